@@ -1,40 +1,38 @@
 /**
- * What `import … from 'greenwave'` gives: a node in your own program, a city on a virtual clock, and
- * the machines themselves. Everything here is what the commands are made of; nothing is made for
- * this list. What a district file says is in seconds and metres, what machines, clocks and this
- * code say in milliseconds, and each name ends in its unit.
+ * The main entry point, `greenwave`: nodes and lamp drivers for your own program, simulation on a
+ * virtual clock, and the state machines. The commands are built from the same functions.
  *
- * Two kinds of errors are thrown, and both list all that is wrong: `ConfigError` by `createNode` and
- * `runNode` (a node that the district does not name), `OperatorError` by whatever reads files or
- * takes places of the host (a district, keys, a store, a socket that is taken).
+ * District files use seconds and metres. The API uses milliseconds, and each name ends in its unit.
  *
- * There is one entry, because what it does not name may change at any time. Rejected: a path for
- * each folder, which would promise every file; a separate entry for pages, because a bundler leaves
- * out what a city does not use. Only the modules of Node must be excluded by hand.
+ * Two error classes report invalid input, and each lists all problems that were found. `createNode`
+ * and `runNode` throw `ConfigError` for invalid options. Functions that read files or acquire host
+ * resources (a store or a socket) throw `OperatorError`.
+ *
+ * Only the exports of this file and of the other entry points in `package.json` are stable API.
  */
 
 /// <reference types="node" preserve="true" />
 
-// A node on this host, or on whatever it is handed.
+// Nodes, on this host or with custom I/O.
 
 export type { Clock, Suspension, WatchSuspension } from './actors/bus/clock.ts';
 export { realClock } from './actors/bus/clock.ts';
 export type { LampHandlers, LampPort, OpenLamps } from './actors/lamps.ts';
 export type { GreenwaveNode, NodeOptions, Reading, SurveyOptions } from './actors/node-types.ts';
 export type { Answer } from './actors/request-client.ts';
-export type { HearSensors, OpenSensors, SensorPort } from './actors/sensors.ts';
+export type { SensorListener, OpenSensors, SensorPort } from './actors/sensors.ts';
 export type { Batch, Store } from './actors/storage.ts';
 export { volatileStore } from './actors/storage.ts';
 export { createNode } from './runtime/create-node.ts';
 export { readDistrict } from './runtime/files/district-file.ts';
 export { OperatorError } from './runtime/files/operator-error.ts';
-export type { End, RunNodeOptions, RunningNode } from './runtime/run-node.ts';
+export type { ExitReason, RunNodeOptions, RunningNode } from './runtime/run-node.ts';
 export { runNode } from './runtime/run-node.ts';
 export { newIncarnation, newStoreId, openLevelStore } from './runtime/store/level-store.ts';
 
-// The lamp driver, and bulbs of your own.
+// The lamp driver and custom lamp hardware.
 
-export type { Door } from './cabinet/address.ts';
+export type { SocketAddress } from './cabinet/address.ts';
 export { CabinetError, cabinetSocket, sensorSocket } from './cabinet/address.ts';
 export type { Bulb, Bulbs, Switch } from './cabinet/bulbs.ts';
 export { bulbsOfHead, switchesFor } from './cabinet/bulbs.ts';
@@ -44,27 +42,27 @@ export { memoryHardware } from './cabinet/hardware.ts';
 export { checkHardware } from './cabinet/lamp-test.ts';
 export type { Report } from './cabinet/server.ts';
 export { printLine } from './runtime/io/live-output.ts';
-export type { LampDoor } from './runtime/lamp-driver-client.ts';
+export type { LampDriverAddress } from './runtime/lamp-driver-client.ts';
 export { lampsAt } from './runtime/lamp-driver-client.ts';
 export type { LampsOptions, RunningLamps, Shown } from './runtime/run-lamp-driver.ts';
 export { runLamps } from './runtime/run-lamp-driver.ts';
 
-// The same nodes without the world.
+// Simulation.
 
-export type { City, CityOptions } from './simulation/district/city.ts';
-export { createCity } from './simulation/district/city.ts';
-export type { CityNode as Place } from './simulation/district/city-node.ts';
-export type { TownOptions } from './simulation/district/town.ts';
-export { town } from './simulation/district/town.ts';
+export type { Simulation, SimulationOptions } from './simulation/district/city.ts';
+export { createSimulation } from './simulation/district/city.ts';
+export type { SimulatedNode } from './simulation/district/city-node.ts';
+export type { DistrictOptions } from './simulation/district/town.ts';
+export { createDistrict } from './simulation/district/town.ts';
 export type { FaultLevel } from './simulation/scenarios/fault-schedule.ts';
 export type { Outcome, SimulateOptions } from './simulation/scenarios/run-seed.ts';
 export { simulate } from './simulation/scenarios/run-seed.ts';
 
-// Faster steps for XState machines of your own.
+// The compiled stepper, for any XState machine.
 
 export { compiled, interpreted } from './simulation/stepper/compiled-machine.ts';
 
-// The machines: for each concern one, and the supervisor that starts them.
+// The state machines of a node, and their supervisor.
 
 export { contractMachine } from './machines/consensus/contract.ts';
 export { electionMachine } from './machines/consensus/election.ts';
@@ -88,14 +86,14 @@ export { witnessMachine } from './machines/shared-intersection/witness.ts';
 export { phasesMachine } from './machines/signal-control/phases.ts';
 export { arrivalsMachine } from './machines/vehicle-detection/arrivals.ts';
 
-// The words, and who judges what is shown.
+// Protocol types, validation and the lamp safety checker.
 
 export type { Problem } from './protocol/assert.ts';
 export { ConfigError } from './protocol/assert.ts';
 export type { Lamp, Lamps } from './protocol/cabinet/lamp.ts';
-export type { Judge, LampsSeen, Unsafe, Verdict } from './protocol/cabinet/lamp-safety-judge.ts';
-export { createJudge } from './protocol/cabinet/lamp-safety-judge.ts';
-export type { Read } from './protocol/cabinet/sensor-readings.ts';
+export type { SafetyChecker, LampObservation, SafetyViolation, SafetyResult } from './protocol/cabinet/lamp-safety-judge.ts';
+export { createSafetyChecker } from './protocol/cabinet/lamp-safety-judge.ts';
+export type { SensorFrame } from './protocol/cabinet/sensor-readings.ts';
 export type { BusEvent, Emitted, Fact, Message } from './protocol/cluster/event.ts';
 export type { Command, State } from './protocol/cluster/log-commands.ts';
 export { checkDistrict } from './protocol/district/check-district.ts';
@@ -115,8 +113,12 @@ export type { District } from './protocol/district/whole-district.ts';
 export type { JournalLine } from './protocol/journal/journal.ts';
 export type { ExpectedChange, GroupForecast } from './protocol/signal-forecast.ts';
 
-// The networks.
+// Transports.
 
 export type { Address, Handlers, Loss, Origin, Port, Transport } from './transport/transport.ts';
 export type { UdpTcpOptions } from './transport/udp-tcp.ts';
 export { udpTcp } from './transport/udp-tcp.ts';
+
+// Deprecated aliases.
+
+export * from './deprecated.ts';

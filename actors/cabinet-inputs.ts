@@ -11,7 +11,7 @@ import type { Order } from '../protocol/cluster/orders.ts';
 
 type Input = Omit<Only<Fact, 'lamps.input'>, 'type'>;
 
-const KINDS = ['preempt', 'call'] as const;
+const INPUT_KINDS = ['preempt', 'call'] as const;
 
 export class CabinetInputs {
   readonly #deliver: (input: Input) => void;
@@ -29,21 +29,21 @@ export class CabinetInputs {
   set(input: Input): void {
     const { group, active } = input;
     if (input.input === 'preempt') {
-      const others = [...this.#preempting].filter((one) => one !== group);
+      const others = [...this.#preempting].filter((other) => other !== group);
       this.#preempting = new Set(active ? [...others, group] : others);
     }
     if (!this.#forced.has(`${input.input}:${group}`)) this.#deliver(input);
   }
 
   /** Replaces the active overrides and emits the resulting input changes. */
-  order(orders: readonly Order[]): void {
+  setOverrides(orders: readonly Order[]): void {
     const before = this.#forced;
     this.#forced = new Map(
       orders.flatMap(({ order, of = '', on = false }) => (order === 'input' ? [[of, on]] : [])),
     );
     for (const name of new Set([...before.keys(), ...this.#forced.keys()])) {
-      const [was, is] = [this.#isActive(name, before), this.#isActive(name, this.#forced)];
-      if (was !== is) this.#tell(name, is);
+      const [wasActive, isActive] = [this.#isActive(name, before), this.#isActive(name, this.#forced)];
+      if (wasActive !== isActive) this.#emit(name, isActive);
     }
   }
 
@@ -51,25 +51,25 @@ export class CabinetInputs {
    * Re-emits the inputs that are forced on. Called after a reconnect, when the cabinet also reports
    * its active inputs again.
    */
-  repeat(): void {
-    for (const [name, on] of this.#forced) if (on) this.#tell(name, true);
+  resendForced(): void {
+    for (const [name, on] of this.#forced) if (on) this.#emit(name, true);
   }
 
   /**
    * Clears the physical inputs after a disconnect. The cabinet reports its active inputs again when
    * it reconnects.
    */
-  forget(): void {
+  clearPhysicalInputs(): void {
     this.#preempting = new Set();
   }
 
-  shown(lamps: Lamps): void {
+  onLampsShown(lamps: Lamps): void {
     const before = this.#lamps;
     this.#lamps = lamps;
     for (const [name, on] of this.#forced) {
       const group = name.slice('call:'.length);
-      const isOver = before[group] === 'green' && lamps[group] !== 'green';
-      if (on && name.startsWith('call:') && isOver) this.#tell(name, true);
+      const hasGreenEnded = before[group] === 'green' && lamps[group] !== 'green';
+      if (on && name.startsWith('call:') && hasGreenEnded) this.#emit(name, true);
     }
   }
 
@@ -78,8 +78,8 @@ export class CabinetInputs {
     return forced.get(name) ?? isPreempting;
   }
 
-  #tell(name: string, active: boolean): void {
-    const input = KINDS.find((kind) => name.startsWith(`${kind}:`));
+  #emit(name: string, active: boolean): void {
+    const input = INPUT_KINDS.find((kind) => name.startsWith(`${kind}:`));
     // Releasing a push button does not produce an event.
     if (!input || (input === 'call' && !active)) return;
     this.#deliver({ input, group: name.slice(input.length + 1), active });

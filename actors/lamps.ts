@@ -14,7 +14,7 @@
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../machines/node.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
-import type { BusEvent, Fact, Flash, Only, Show } from '../protocol/cluster/event.ts';
+import type { BusEvent, Fact, Flash, Only, ShowLampsRequest } from '../protocol/cluster/event.ts';
 import type { Deliver } from './bus/bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
 
@@ -27,7 +27,7 @@ export interface LampHandlers {
    *
    * @param clockSync `boundMs` is the maximum error of the node's estimate of the driver's clock.
    */
-  ready(known: { boundMs: number }): void;
+  ready(clockSync: { boundMs: number }): void;
   /**
    * Reports that the connection to the driver was lost. The node sends no commands until the next
    * `ready` call.
@@ -71,12 +71,12 @@ export interface LampPort {
    * bound of the driver's clock exceeds `sequence.boundMs`, the port sends nothing and calls
    * `ready` with the current bound.
    */
-  show(sequence: Omit<Show, 'type'>): void;
+  show(sequence: Omit<ShowLampsRequest, 'type'>): void;
   /**
    * Executes an operator override: ends every green, then switches the lamps to flashing or dark.
    * If a port omits this method, the lamps stay red or flash, as they do when no commands arrive.
    */
-  flash?(order: Flash & Pick<Show, 'ticket' | 'boundMs'>): void;
+  flash?(order: Flash & Pick<ShowLampsRequest, 'ticket' | 'boundMs'>): void;
   /**
    * Releases the lamps during a graceful stop. The driver runs the accepted sequence to its end.
    */
@@ -94,7 +94,7 @@ export interface LampPort {
  * @returns The connection through which the node sends commands.
  */
 export type OpenLamps = (
-  who: { node: string; intersection: string; incarnation: number; digest: string },
+  identity: { node: string; intersection: string; incarnation: number; digest: string },
   handlers: LampHandlers,
 ) => LampPort;
 
@@ -113,7 +113,7 @@ export const lampsActor = (
   fromCallback<BusEvent, NodeInput>(({ input, receive }) => {
     const { id: node, incarnation, intersection } = input;
     if (!intersection) return () => {};
-    const who = {
+    const identity = {
       node,
       incarnation,
       intersection: intersection.id,
@@ -123,27 +123,27 @@ export const lampsActor = (
      * True once no other node is known to use this id. Commanding the lamps earlier would let a
      * duplicate node fence off the running node, whose incarnation is older.
      */
-    let isSure = false;
+    let isSettled = false;
     let ready: { boundMs: number } | undefined;
     const inputs = new CabinetInputs((input) => deliver({ type: 'lamps.input', ...input }));
-    const tellReady = () => {
-      if (!isSure || !ready) return;
+    const emitReady = () => {
+      if (!isSettled || !ready) return;
       deliver({ type: 'lamps.ready', boundMs: ready.boundMs });
-      inputs.repeat();
+      inputs.resendForced();
     };
-    const port = open(who, {
-      ready: (known) => {
-        ready = known;
-        tellReady();
+    const port = open(identity, {
+      ready: (clockSync) => {
+        ready = clockSync;
+        emitReady();
       },
       lost: (reason, code) => {
         ready = undefined;
-        inputs.forget();
+        inputs.clearPhysicalInputs();
         deliver({ type: 'lamps.lost', reason, ...(code && { code }) });
       },
       shown: (lamps) => {
         deliver({ type: 'lamps.shown', lamps });
-        inputs.shown(lamps);
+        inputs.onLampsShown(lamps);
       },
       input: (input) => inputs.set(input),
       refused: (reason, code) => deliver({ type: 'lamps.refused', reason, ...(code && { code }) }),
@@ -153,20 +153,20 @@ export const lampsActor = (
     receive((event) => {
       try {
         if (event.type === 'membership.settled') {
-          isSure = true;
-          tellReady();
+          isSettled = true;
+          emitReady();
         }
-        if (event.type === 'orders.changed') inputs.order(event.orders);
+        if (event.type === 'orders.changed') inputs.setOverrides(event.orders);
         // Before `membership.settled` the node has sent no commands, and a duplicate node must not
         // release the lamps that the running node controls.
-        if (event.type === 'lamps.leave' && isSure) port.leave();
+        if (event.type === 'lamps.leave' && isSettled) port.leave();
         if (event.type !== 'lamps.show') return;
         const { flash, ticket, boundMs } = event;
-        const word = {
+        const commandOptions = {
           ...(ticket !== undefined && { ticket }),
           ...(boundMs !== undefined && { boundMs }),
         };
-        if (flash) port.flash?.({ ...flash, ...word });
+        if (flash) port.flash?.({ ...flash, ...commandOptions });
         else port.show(event);
       } catch (error) {
         // XState runs the cleanup function when an actor stops, but not when it throws.

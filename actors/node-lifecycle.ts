@@ -4,7 +4,7 @@ import type { GreenwaveNode } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 
 /** Timeout for a graceful stop. */
-const STOP_MS_MAX = 1500;
+const STOP_TIMEOUT_MS = 1500;
 
 export const createLifecycle = (
   wiring: NodeWiring,
@@ -44,7 +44,7 @@ export const createLifecycle = (
           if (supervisor.getSnapshot().status === 'active') supervisor.send({ type: 'node.stop' });
           void store.close().then(resolve);
         };
-        const timeout = clock.setTimeout(finish, STOP_MS_MAX);
+        const timeout = clock.setTimeout(finish, STOP_TIMEOUT_MS);
         if (!supervisor.system.get('membership')) return finish();
         onLeft.push(finish);
         wiring.send({ type: 'node.stopping' });

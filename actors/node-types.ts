@@ -5,7 +5,7 @@ import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts
 import type { decode } from '../protocol/cluster/codec.ts';
 import type { Emitted } from '../protocol/cluster/event.ts';
 import type { Command, State } from '../protocol/cluster/log-commands.ts';
-import type { Seal } from '../protocol/cluster/message-authentication.ts';
+import type { MessageAuthenticator } from '../protocol/cluster/message-authentication.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import type { GroupForecast } from '../protocol/signal-forecast.ts';
@@ -13,7 +13,7 @@ import type { Transport } from '../transport/transport.ts';
 import type { Stopwatch } from './bus/bus.ts';
 import type { Clock, WatchSuspension } from './bus/clock.ts';
 import type { OpenLamps } from './lamps.ts';
-import type { AlarmWatch } from './observability/alarm-watch.ts';
+import type { AlarmTracker } from './observability/alarm-watch.ts';
 import type { Answer } from './request-client.ts';
 import type { OpenSensors } from './sensors.ts';
 import type { Store } from './storage.ts';
@@ -83,7 +83,7 @@ export interface NodeOptions {
    * incoming messages that fail verification. The transport needs the same keys for its
    * connections.
    */
-  readonly seal?: Seal | undefined;
+  readonly seal?: MessageAuthenticator | undefined;
   /**
    * Cluster change callback: called when the node leaves its cluster to merge into another one. The
    * caller must stop the node and create a new one on the same store.
@@ -196,7 +196,7 @@ export interface GreenwaveNode {
    *   if (event.type === 'election.elected') console.log(event.leader);
    * });
    */
-  watch(heard: BusListener): void;
+  watch(listener: BusListener): void;
   /**
    * Acknowledges the active alarms of an intersection, a sensor or a node, on all nodes. The
    * responses arrive as `node.alarms` events. Repeat the call until one arrives.
@@ -211,7 +211,7 @@ export interface GreenwaveNode {
    * The node's active alarms. `standing` lists them. With `raise` and `end`, the caller can raise
    * and clear alarms for faults that the node cannot detect, such as a failed disk.
    */
-  readonly alarms: Pick<AlarmWatch, 'standing' | 'raise' | 'end'>;
+  readonly alarms: Pick<AlarmTracker, 'standing' | 'raise' | 'end'>;
   /** Returns the number of rejected messages by reason (`why`) and source. */
   rejections(): ReturnType<RejectionLog['counts']>;
 }

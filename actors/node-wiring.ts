@@ -10,9 +10,9 @@ import { decode } from '../protocol/cluster/codec.ts';
 import { ALL, type Emitted, type Message, type Send } from '../protocol/cluster/event.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
-import { busActor, createBusQueue, type OnBus, routingTableOf } from './bus/bus.ts';
+import { busActor, createBusQueue, type TimestampedEvent, createRoutingTable } from './bus/bus.ts';
 import type { Trace } from './bus/causality.ts';
-import { type Clock, daysOf, localTimeIn, type Suspension } from './bus/clock.ts';
+import { type Clock, getDayNames, createLocalTimeConverter, type Suspension } from './bus/clock.ts';
 import { lampsActor, lampsEvents } from './lamps.ts';
 import { createNodeInput } from './node-input.ts';
 import type { BusListener, GreenwaveNode, NodeOptions } from './node-types.ts';
@@ -29,7 +29,7 @@ export interface ResolvedNodeOptions extends NodeOptions {
 
 type Publish = (event: { readonly type: string; readonly at?: number }, by?: string) => void;
 
-const routingTable = routingTableOf(concerns, {
+const routingTable = createRoutingTable(concerns, {
   clock: ['clock.wake', 'clock.ask'],
   storage: storageEvents,
   lamps: lampsEvents,
@@ -46,11 +46,11 @@ const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
 /** Returns a function that reads the local time and calendar day, for timetables. */
 const createTimeOfDay = ({ district, wall, minute }: ResolvedNodeOptions) => {
   // A caller that provides `minute` has its own clock, so the host's time zone must not apply.
-  const localTime = localTimeIn(district.timeZone ?? (minute && 'UTC'));
+  const localTime = createLocalTimeConverter(district.timeZone ?? (minute && 'UTC'));
   return () => {
     const wallMs = wall();
     const local = localTime(wallMs);
-    const days = daysOf(local.date, district.holidays ?? []);
+    const days = getDayNames(local.date, district.holidays ?? []);
     return { minute: minute?.() ?? local.minute, ...days, wallMs };
   };
 };
@@ -73,13 +73,13 @@ export class NodeWiring {
     this.#options = options;
     const { clock, inspect } = options;
     this.#enqueue = createBusQueue({
-      audience: routingTable,
+      routes: routingTable,
       receiver: (name) => this.supervisor.system.get(name),
       now: clock.now,
       trace,
       stopwatch: options.stopwatch,
       observe: (event, by) => {
-        for (const listener of this.#listeners) listener(event as Emitted & OnBus, by);
+        for (const listener of this.#listeners) listener(event as Emitted & TimestampedEvent, by);
       },
     });
     this.supervisor = createActor(
@@ -138,13 +138,13 @@ export class NodeWiring {
         timestamp: () => Math.floor(wall() / 1000),
         decode: options.decode ?? decode,
         seal: options.seal,
-        logEnd: () => {
+        getLastLogIndex: () => {
           const replica = this.stateOf('replica')?.context as Replica | undefined;
           return replica ? lastIndexOf(replica.log) : 0;
         },
         deliver: (event) => (isTimeSensitive(event) ? sendTimeSensitive : send)(event, 'wire'),
-        fail: (reason) => this.supervisor.send({ type: 'node.failed', reason }),
-        trouble: this.logError,
+        onFatalError: (reason) => this.supervisor.send({ type: 'node.failed', reason }),
+        onError: this.logError,
         rejections: (counts) => {
           this.rejections = counts;
         },

@@ -61,14 +61,14 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
   const statusClient = createStatusClient(wiring, options.district.name);
   const { alarms, forecast } = createStatusResponder(wiring, options);
   const requests = new RequestClient(wiring.sendTimeSensitive);
-  wiring.watch(requests.takeAnswer);
+  wiring.watch(requests.onEvent);
   return {
     id: options.id,
     ...lifecycle,
     ...statusClient,
     alarms,
     forecast,
-    propose: (command) => requests.ask({ type: 'replica.request', command }),
+    propose: (command) => requests.request({ type: 'replica.request', command }),
     read: () => readUnderLease(wiring, requests),
     stateOf: wiring.stateOf,
     tell: (platoons) => wiring.sendMessage(platoons),
@@ -96,7 +96,7 @@ const attachJournal = (wiring: NodeWiring, options: ResolvedNodeOptions, trace: 
 };
 
 const readUnderLease = async (wiring: NodeWiring, requests: RequestClient): Promise<Reading> => {
-  const { problems, transient } = await requests.ask({ type: 'lease.ask' });
+  const { problems, transient } = await requests.request({ type: 'lease.ask' });
   const replica = wiring.stateOf('replica')?.context as Replica | undefined;
   if (problems.length > 0 || !replica) return { problems, transient };
   // The replica has applied at least all entries that the lease response covers.

@@ -2,7 +2,7 @@
  * Sends external requests to a node's machines. Responses are matched to requests by ticket number,
  * because they may arrive late and out of order.
  */
-import type { Ask, AskRead, Emitted, Fact, Only } from '../protocol/cluster/event.ts';
+import type { AppendRequest, LeaseReadRequest, Emitted, Fact, Only } from '../protocol/cluster/event.ts';
 
 /**
  * The response to a proposal. On success, `problems` is empty and `index` is the position of the
@@ -11,18 +11,18 @@ import type { Ask, AskRead, Emitted, Fact, Only } from '../protocol/cluster/even
  */
 export type Answer = Pick<Only<Fact, 'replica.answered'>, 'index' | 'problems' | 'transient'>;
 
-type Asking = Omit<Ask, 'owner' | 'ticket'> | Omit<AskRead, 'owner' | 'ticket'>;
+type ClientRequest = Omit<AppendRequest, 'owner' | 'ticket'> | Omit<LeaseReadRequest, 'owner' | 'ticket'>;
 
 /** The `owner` value of requests that originate outside the machines. */
 const OPERATOR = 'operator';
 
 export class RequestClient {
-  readonly #send: (request: Ask | AskRead) => void;
+  readonly #send: (request: AppendRequest | LeaseReadRequest) => void;
   /** The callbacks of pending requests, keyed by ticket number. */
-  readonly #waiting = new Map<number, (answer: Answer) => void>();
-  #tickets = 0;
+  readonly #pending = new Map<number, (answer: Answer) => void>();
+  #lastTicket = 0;
 
-  constructor(send: (request: Ask | AskRead) => void) {
+  constructor(send: (request: AppendRequest | LeaseReadRequest) => void) {
     this.#send = send;
   }
 
@@ -30,19 +30,19 @@ export class RequestClient {
    * Sends a request and resolves with its response. The promise never settles if the response is
    * lost in a leader failure.
    */
-  ask(request: Asking): Promise<Answer> {
-    const ticket = ++this.#tickets;
+  request(request: ClientRequest): Promise<Answer> {
+    const ticket = ++this.#lastTicket;
     return new Promise((resolve) => {
-      this.#waiting.set(ticket, resolve);
-      this.#send(Object.assign({}, request, { owner: OPERATOR, ticket }) as Ask | AskRead);
+      this.#pending.set(ticket, resolve);
+      this.#send(Object.assign({}, request, { owner: OPERATOR, ticket }) as AppendRequest | LeaseReadRequest);
     });
   }
 
   /** Resolves the matching pending request if a bus event is a response. */
-  takeAnswer = (event: Emitted): void => {
+  onEvent = (event: Emitted): void => {
     if (event.type !== 'replica.answered' && event.type !== 'lease.answered') return;
     if (event.owner !== OPERATOR) return;
-    this.#waiting.get(event.ticket)?.(event);
-    this.#waiting.delete(event.ticket);
+    this.#pending.get(event.ticket)?.(event);
+    this.#pending.delete(event.ticket);
   };
 }

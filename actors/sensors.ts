@@ -9,7 +9,7 @@
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../machines/node.ts';
-import type { Read } from '../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { Deliver } from './bus/bus.ts';
 
@@ -18,7 +18,7 @@ import type { Deliver } from './bus/bus.ts';
  *
  * @param frame The readings of one step.
  */
-export type HearSensors = (read: Read) => void;
+export type SensorListener = (frame: SensorFrame) => void;
 
 /** A node's connection to its sensors, as returned by {@link OpenSensors}. */
 export interface SensorPort {
@@ -34,8 +34,8 @@ export interface SensorPort {
  * @returns The connection, which the node closes when it stops.
  */
 export type OpenSensors = (
-  who: { readonly node: string; readonly intersection: string },
-  hear: HearSensors,
+  identity: { readonly node: string; readonly intersection: string },
+  listener: SensorListener,
 ) => SensorPort;
 
 /** A sensor connection that never delivers readings, for nodes without sensors. */
@@ -44,8 +44,8 @@ export const noSensors: OpenSensors = () => ({ close: () => {} });
 export const sensorsActor = (open: OpenSensors, deliver: Deliver) =>
   fromCallback<BusEvent, NodeInput>(({ input: { id: node, intersection } }) => {
     if (!intersection) return () => {};
-    const port = open({ node, intersection: intersection.id }, (read) =>
-      deliver({ type: 'sensors.read', ...read }),
+    const port = open({ node, intersection: intersection.id }, (frame) =>
+      deliver({ type: 'sensors.read', ...frame }),
     );
     return () => port.close();
   });

@@ -54,7 +54,7 @@ export interface Store {
 }
 
 /** The recovered state of an empty store. */
-export const nothingStored: Stored = Object.freeze({
+export const emptyStoredState: Stored = Object.freeze({
   group: null,
   ballot: null,
   settled: null,
@@ -76,10 +76,10 @@ export const nothingStored: Stored = Object.freeze({
  */
 export const volatileStore = (
   identity: { id: string; incarnation: number },
-  recovered = nothingStored,
+  recovered = emptyStoredState,
 ): Store => {
   let isClosed = false;
-  const soon = (done: () => void) => {
+  const defer = (done: () => void) => {
     void Promise.resolve().then(() => {
       if (!isClosed) done();
     });
@@ -88,8 +88,8 @@ export const volatileStore = (
     ...identity,
     recovered,
     isVolatile: true,
-    write: (_, done) => soon(done),
-    reset: (_, done) => soon(done),
+    write: (_, done) => defer(done),
+    reset: (_, done) => defer(done),
     close: async () => {
       isClosed = true;
     },
@@ -100,12 +100,12 @@ export const storageEvents = ['storage.write', 'storage.reset'] as const;
 
 export const storageActor = (store: Store, deliver: Deliver) =>
   fromCallback<BusEvent>(({ receive }) => {
-    let isGivenUp = false;
+    let isReset = false;
     receive((event) => {
-      if (isGivenUp || (event.type !== 'storage.write' && event.type !== 'storage.reset')) return;
+      if (isReset || (event.type !== 'storage.write' && event.type !== 'storage.reset')) return;
       const { owner, ticket, puts } = event;
       const done = () => deliver({ type: 'storage.written', owner, ticket });
-      isGivenUp = event.type === 'storage.reset';
+      isReset = event.type === 'storage.reset';
       if (event.type === 'storage.write') store.write({ puts, removes: event.removes }, done);
       else store.reset(() => puts, done);
     });

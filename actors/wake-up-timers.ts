@@ -21,19 +21,19 @@ type TimeOfDay = { readonly minute: number; readonly wallMs: number } & Partial<
  */
 export const clockActor = (clock: Clock, timeOfDay: () => TimeOfDay, deliver: Deliver) =>
   fromCallback<BusEvent>(({ receive }) => {
-    const armed = new Map<string, unknown>();
+    const timers = new Map<string, unknown>();
     receive((event) => {
       if (event.type === 'clock.ask') deliver({ type: 'clock.told', ...timeOfDay() });
       if (event.type !== 'clock.wake') return;
       const { id, atMs } = event;
-      clock.clearTimeout(armed.get(id));
-      const ring = () => {
-        armed.delete(id);
+      clock.clearTimeout(timers.get(id));
+      const fire = () => {
+        timers.delete(id);
         deliver({ type: 'clock.due', id, atMs });
       };
-      armed.set(id, clock.setTimeout(ring, Math.max(0, atMs - clock.now())));
+      timers.set(id, clock.setTimeout(fire, Math.max(0, atMs - clock.now())));
     });
     return () => {
-      for (const timer of armed.values()) clock.clearTimeout(timer);
+      for (const timer of timers.values()) clock.clearTimeout(timer);
     };
   });

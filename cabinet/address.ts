@@ -18,13 +18,13 @@ import type { Discovery } from '../protocol/district/timing.ts';
  */
 const SOCKET_PATH_BYTES_MAX = 104;
 /** Timeout for the connection attempt that checks whether a lamp driver is listening. */
-const CALL_MS_MAX = 2_000;
+const CONNECT_TIMEOUT_MS = 2_000;
 
 /**
  * The address at which a lamp driver listens: a Unix socket path, or a TCP host and port on
  * loopback.
  */
-export type Door = { readonly path: string } | { readonly host: string; readonly port: number };
+export type SocketAddress = { readonly path: string } | { readonly host: string; readonly port: number };
 
 /**
  * Thrown when a lamp driver cannot start for a reason that an operator can fix, such as a missing
@@ -34,7 +34,7 @@ export class CabinetError extends Error {
   override readonly name = 'CabinetError';
 }
 
-interface Named {
+interface DistrictIdentity {
   readonly name: string;
   readonly discovery: Discovery;
 }
@@ -43,11 +43,11 @@ interface Named {
  * Creates the error for a lamp driver that finds another driver already running. `pid` is undefined
  * if the operating system does not reveal it, for example for a process in another container.
  */
-export const takenError = (served: string, at: string, pid: number | undefined): CabinetError => {
-  const where = pid === undefined ? at : `process ${pid}, ${at}`;
+export const createInUseError = (served: string, at: string, pid: number | undefined): CabinetError => {
+  const location = pid === undefined ? at : `process ${pid}, ${at}`;
   const remedy = pid === undefined ? '' : `, or stop it now with: kill ${pid}`;
   return new CabinetError(
-    `another lamp driver serves ${served} (${where}). Stop one of the two; ` +
+    `another lamp driver serves ${served} (${location}). Stop one of the two; ` +
       `the driver of a killed node exits automatically within about a minute${remedy}`,
   );
 };
@@ -59,8 +59,8 @@ export const takenError = (served: string, at: string, pid: number | undefined):
  * @param intersection - The intersection id.
  * @returns A path in a per-user subdirectory of the temporary directory.
  */
-export const cabinetSocket = (district: Named, intersection: string): string =>
-  socketOf(district, [intersection]);
+export const cabinetSocket = (district: DistrictIdentity, intersection: string): string =>
+  deriveSocketPath(district, [intersection]);
 
 /**
  * Returns the default Unix socket path to which an intersection's sensors send their readings.
@@ -69,28 +69,28 @@ export const cabinetSocket = (district: Named, intersection: string): string =>
  * @param intersection - The intersection id.
  * @returns A path in a per-user subdirectory of the temporary directory.
  */
-export const sensorSocket = (district: Named, intersection: string): string =>
-  socketOf(district, [intersection, 'sensors']);
+export const sensorSocket = (district: DistrictIdentity, intersection: string): string =>
+  deriveSocketPath(district, [intersection, 'sensors']);
 
 /** Returns the Unix socket path at which a node serves its status to `greenwave metrics`. */
-export const statusSocket = (district: Named, node: string): string =>
-  socketOf(district, [node, 'node', 'status']);
+export const statusSocket = (district: DistrictIdentity, node: string): string =>
+  deriveSocketPath(district, [node, 'node', 'status']);
 
-const socketOf = ({ name, discovery }: Named, of: readonly string[]): string => {
+const deriveSocketPath = ({ name, discovery }: DistrictIdentity, parts: readonly string[]): string => {
   const { address, port } = discovery;
-  const digest = digestOf([name, address, port, ...of]);
-  const place = join(`greenwave-${process.getuid?.() ?? 'user'}`, `${digest}.sock`);
-  const path = join(tmpdir(), place);
-  return Buffer.byteLength(path) < SOCKET_PATH_BYTES_MAX ? path : join('/tmp', place);
+  const digest = digestOf([name, address, port, ...parts]);
+  const relativePath = join(`greenwave-${process.getuid?.() ?? 'user'}`, `${digest}.sock`);
+  const path = join(tmpdir(), relativePath);
+  return Buffer.byteLength(path) < SOCKET_PATH_BYTES_MAX ? path : join('/tmp', relativePath);
 };
 
 /** Creates the directory of a default socket. Throws unless only the current user can access it. */
-export const makeSocketFolder = (path: string): void => {
+export const createSocketDirectory = (path: string): void => {
   const folder = dirname(path);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const { uid, mode } = lstatSync(folder);
-  const isOurs = process.getuid === undefined || uid === process.getuid();
-  if (!isOurs || (mode & 0o077) !== 0) {
+  const isOwnedByUser = process.getuid === undefined || uid === process.getuid();
+  if (!isOwnedByUser || (mode & 0o077) !== 0) {
     throw new CabinetError(
       `${folder} must be a directory that is owned by the current user and inaccessible to others`,
     );
@@ -98,17 +98,17 @@ export const makeSocketFolder = (path: string): void => {
 };
 
 /** Resolves to true if a process is listening on the Unix socket at `path`. */
-export const isAnswered = (path: string): Promise<boolean> =>
+export const isListening = (path: string): Promise<boolean> =>
   new Promise((resolve) => {
-    const call = connect({ path });
+    const socket = connect({ path });
     // A timeout means that the driver is busy or paused, so it still counts as alive.
-    call.setTimeout(CALL_MS_MAX, () => end(true));
-    const end = (isAlive: boolean) => {
-      call.destroy();
+    socket.setTimeout(CONNECT_TIMEOUT_MS, () => finish(true));
+    const finish = (isAlive: boolean) => {
+      socket.destroy();
       resolve(isAlive);
     };
-    call.once('connect', () => end(true));
-    call.once('error', ({ code }: NodeJS.ErrnoException) =>
-      end(code !== 'ECONNREFUSED' && code !== 'ENOENT'),
+    socket.once('connect', () => finish(true));
+    socket.once('error', ({ code }: NodeJS.ErrnoException) =>
+      finish(code !== 'ECONNREFUSED' && code !== 'ENOENT'),
     );
   });

@@ -13,22 +13,22 @@ export interface DriverClock {
    * `now`.
    */
   read?(): number;
-  setTimeout(fire: () => void, ms: number): unknown;
+  setTimeout(callback: () => void, ms: number): unknown;
   clearTimeout(timer: unknown): void;
 }
 
 /** Returns the current time without side effects. */
 export const readClock = (clock: DriverClock): number => clock.read?.() ?? clock.now();
 
-export class Alarm {
+export class DriverTimer {
   readonly #clock: DriverClock;
-  readonly #ring: (nowMs: number) => void;
+  readonly #onFire: (nowMs: number) => void;
   #timer: unknown;
   #dueMs = Number.POSITIVE_INFINITY;
 
-  constructor(clock: DriverClock, ring: (nowMs: number) => void) {
+  constructor(clock: DriverClock, onFire: (nowMs: number) => void) {
     this.#clock = clock;
-    this.#ring = ring;
+    this.#onFire = onFire;
   }
 
   /**
@@ -38,12 +38,12 @@ export class Alarm {
    */
   set(nowMs: number, instants: readonly (number | undefined)[]): void {
     this.clear();
-    const coming = instants.filter((at): at is number => at !== undefined && at > nowMs);
-    this.#dueMs = Math.min(...coming);
+    const upcoming = instants.filter((at): at is number => at !== undefined && at > nowMs);
+    this.#dueMs = Math.min(...upcoming);
     if (this.#dueMs === Number.POSITIVE_INFINITY) return;
     // Read the clock again, because switching the lamps may have taken some time.
     const waitMs = Math.max(0, this.#dueMs - readClock(this.#clock));
-    this.#timer = this.#clock.setTimeout(() => this.#ring(this.#clock.now()), waitMs);
+    this.#timer = this.#clock.setTimeout(() => this.#onFire(this.#clock.now()), waitMs);
   }
 
   clear(): void {

@@ -48,7 +48,7 @@ export const isFlashing = (lamp: Lamp, { kind }: Pick<Group, 'kind'>): boolean =
 export const bulbsFor = (
   lamp: Lamp,
   { kind }: Pick<Group, 'kind'>,
-  isLightHalf: boolean,
+  isOnPhase: boolean,
 ): readonly Bulb[] => {
   const isPedestrian = kind === 'pedestrian';
   switch (lamp) {
@@ -61,11 +61,11 @@ export const bulbsFor = (
       return ['green'];
     case 'amber':
       if (!isPedestrian) return ['amber'];
-      return isLightHalf ? ['green'] : [];
+      return isOnPhase ? ['green'] : [];
     case 'flashingAmber':
-      return isLightHalf && !isPedestrian ? ['amber'] : [];
+      return isOnPhase && !isPedestrian ? ['amber'] : [];
     case 'flashingRed':
-      return isLightHalf ? ['red'] : [];
+      return isOnPhase ? ['red'] : [];
     case 'dark':
       return [];
   }
@@ -75,10 +75,10 @@ export const bulbsFor = (
  * Returns the lamp state that road users perceive from the lit bulbs. The most permissive bulb
  * takes precedence.
  */
-export const lampOf = (shining: readonly Bulb[]): Lamp => {
-  if (shining.includes('green')) return 'green';
-  if (shining.includes('amber')) return shining.includes('red') ? 'redAmber' : 'amber';
-  return shining.includes('red') ? 'red' : 'dark';
+export const perceiveLamp = (lit: readonly Bulb[]): Lamp => {
+  if (lit.includes('green')) return 'green';
+  if (lit.includes('amber')) return lit.includes('red') ? 'redAmber' : 'amber';
+  return lit.includes('red') ? 'red' : 'dark';
 };
 
 /**
@@ -88,40 +88,40 @@ export const lampOf = (shining: readonly Bulb[]): Lamp => {
  * @param requested - The bulbs to light. A signal group without an entry shows red.
  * @returns One operation for every bulb, ordered so that it is safe to stop after any of them.
  */
-export const switchesFor = (heads: readonly Group[], wanted: Bulbs): readonly Switch[] =>
+export const switchesFor = (heads: readonly Group[], requested: Bulbs): readonly Switch[] =>
   heads
     .flatMap((head) => {
-      const on = wanted[head.id] ?? ['red'];
+      const on = requested[head.id] ?? ['red'];
       return bulbsOfHead(head).map((bulb): Switch & { rank: number } => {
         const isOn = on.includes(bulb);
         const isGo = isOn && (bulb === 'green' || (bulb === 'amber' && on.includes('red')));
-        return { group: head.id, bulb, isOn, isGo, rank: rankOf(bulb, isOn, isGo) };
+        return { group: head.id, bulb, isOn, isGo, rank: computeSwitchRank(bulb, isOn, isGo) };
       });
     })
     .sort((a, b) => a.rank - b.rank)
     .map(({ rank: _, ...rest }) => rest);
 
-const rankOf = (bulb: Bulb, isOn: boolean, isGo: boolean): number => {
+const computeSwitchRank = (bulb: Bulb, isOn: boolean, isGo: boolean): number => {
   if (isGo) return 2;
   if (isOn) return 0;
   return bulb === 'red' ? 3 : 1;
 };
 
 /** Describes how the lit bulbs differ from the requested bulbs. Returns undefined if they match. */
-export const differenceOf = (
+export const describeMismatch = (
   heads: readonly Group[],
-  asked: Bulbs,
-  shining: Bulbs,
+  requested: Bulbs,
+  lit: Bulbs,
 ): string | undefined => {
-  const odd = heads.flatMap((head) =>
+  const mismatches = heads.flatMap((head) =>
     bulbsOfHead(head).flatMap((bulb) => {
-      const isAsked = asked[head.id]?.includes(bulb) === true;
-      const shines = shining[head.id]?.includes(bulb) === true;
-      if (isAsked === shines) return [];
+      const isRequested = requested[head.id]?.includes(bulb) === true;
+      const isLit = lit[head.id]?.includes(bulb) === true;
+      if (isRequested === isLit) return [];
       return [
-        `${head.id} ${bulb} ${shines ? 'is lit but switched off' : 'is dark but switched on'}`,
+        `${head.id} ${bulb} ${isLit ? 'is lit but switched off' : 'is dark but switched on'}`,
       ];
     }),
   );
-  return odd.length === 0 ? undefined : odd.join(', ');
+  return mismatches.length === 0 ? undefined : mismatches.join(', ');
 };

@@ -6,13 +6,13 @@
  */
 
 import type { LampsSequence } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { isLater, type LastSequence } from '../protocol/cluster/incarnation.ts';
+import { isNewerSequence, type LastSequence } from '../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 
 /** Counter value that marks an incarnation as having left. No command can have a higher counter. */
-const LEFT = Number.MAX_SAFE_INTEGER;
+const LEFT_COUNTER = Number.MAX_SAFE_INTEGER;
 
-type Word = Pick<LampsSequence, 'incarnation' | 'counter' | 'timelines'>;
+type FencedCommand = Pick<LampsSequence, 'incarnation' | 'counter' | 'timelines'>;
 
 /** Returns the id of the node that commands a signal group. */
 export const commanderOf = ({ node, nodes }: Intersection, group: string): string | undefined =>
@@ -30,67 +30,67 @@ export class CommandFence {
    * Returns the fencing token of the last command accepted from `node`, or undefined if there is
    * none.
    */
-  lastWordOf(node: string): LastSequence | undefined {
+  lastAcceptedFrom(node: string): LastSequence | undefined {
     return this.#fences.get(node);
   }
 
   /** Returns the reason for rejecting a command, or undefined if it is acceptable. */
-  refusal(word: Word): string | undefined {
-    const named = Object.keys(word.timelines);
+  validate(command: FencedCommand): string | undefined {
+    const commandedGroups = Object.keys(command.timelines);
     const groups = this.#intersection.groups.map(({ id }) => id);
-    const unknown = named.find((id) => !groups.includes(id));
+    const unknown = commandedGroups.find((id) => !groups.includes(id));
     if (unknown !== undefined) return `unknown signal group ${unknown}`;
-    const node = this.#commander(word);
-    const foreign = named.find((id) => commanderOf(this.#intersection, id) !== node);
-    if (foreign !== undefined || node === undefined) {
-      return `signal groups ${named[0]} and ${foreign} are commanded by different nodes`;
+    const node = this.#findCommander(command);
+    const otherNodeGroup = commandedGroups.find((id) => commanderOf(this.#intersection, id) !== node);
+    if (otherNodeGroup !== undefined || node === undefined) {
+      return `signal groups ${commandedGroups[0]} and ${otherNodeGroup} are commanded by different nodes`;
     }
     const missing = groups.find(
-      (id) => commanderOf(this.#intersection, id) === node && !named.includes(id),
+      (id) => commanderOf(this.#intersection, id) === node && !commandedGroups.includes(id),
     );
     if (missing !== undefined)
       return `${missing}: timeline is missing, although ${node} commands this signal group`;
-    return this.lateness(node, word);
+    return this.checkStale(node, command);
   }
 
   /**
    * Returns a rejection reason if the command is not newer than the last one accepted from `node`,
    * otherwise undefined.
    */
-  lateness(node: string, word: LastSequence): string | undefined {
+  checkStale(node: string, command: LastSequence): string | undefined {
     const fence = this.#fences.get(node);
-    if (fence && !isLater(word, fence)) {
+    if (fence && !isNewerSequence(command, fence)) {
       const last =
-        fence.counter === LEFT
+        fence.counter === LEFT_COUNTER
           ? `the leave message of incarnation ${fence.incarnation}`
-          : textOf(fence);
-      return `stale command from ${node}: ${textOf(word)} is not newer than ${last}`;
+          : formatToken(fence);
+      return `stale command from ${node}: ${formatToken(command)} is not newer than ${last}`;
     }
     return undefined;
   }
 
   /** Records an accepted command, so that only newer commands are accepted afterwards. */
-  accepted(word: Word): void {
-    const node = this.#commander(word);
-    if (node !== undefined) this.heed(node, word);
+  recordAccepted(command: FencedCommand): void {
+    const node = this.#findCommander(command);
+    if (node !== undefined) this.advance(node, command);
   }
 
   /** Advances the fence of `node`, so that only newer commands from that node are accepted. */
-  heed(node: string, { incarnation, counter }: LastSequence): void {
+  advance(node: string, { incarnation, counter }: LastSequence): void {
     this.#fences.set(node, { incarnation, counter });
   }
 
   /** Rejects all further commands from this incarnation of `node`. */
-  left(node: string, incarnation: number): void {
-    const fence = { incarnation, counter: LEFT };
-    const known = this.#fences.get(node);
-    if (!known || isLater(fence, known)) this.#fences.set(node, fence);
+  recordLeave(node: string, incarnation: number): void {
+    const fence = { incarnation, counter: LEFT_COUNTER };
+    const current = this.#fences.get(node);
+    if (!current || isNewerSequence(fence, current)) this.#fences.set(node, fence);
   }
 
-  #commander({ timelines }: Word): string | undefined {
+  #findCommander({ timelines }: FencedCommand): string | undefined {
     const [group] = Object.keys(timelines);
     return group === undefined ? undefined : commanderOf(this.#intersection, group);
   }
 }
 
-const textOf = ({ incarnation, counter }: LastSequence): string => `${incarnation}.${counter}`;
+const formatToken = ({ incarnation, counter }: LastSequence): string => `${incarnation}.${counter}`;

@@ -33,13 +33,13 @@ const CLAIMS: Record<Lamp, Claim> = {
 };
 
 /** Returns the claim of `lamp`, given the claim of the preceding lamp state. */
-export const claimOf = (lamp: Lamp, before: Claim = 'none'): Claim =>
-  lamp === 'amber' && before === 'yielding' ? 'yielding' : CLAIMS[lamp];
+export const claimOf = (lamp: Lamp, previous: Claim = 'none'): Claim =>
+  lamp === 'amber' && previous === 'yielding' ? 'yielding' : CLAIMS[lamp];
 
 export const isGreen = (lamp: Lamp): boolean => lamp === 'green' || lamp === 'greenPermissive';
 
 /** The current lamp state of a signal group, and the history that still constrains it. */
-export interface Shown {
+export interface HeadState {
   readonly lamp: Lamp;
   readonly claim: Claim;
   /**
@@ -60,7 +60,7 @@ export interface Shown {
   /** The time at which the green was actually lit. The minimum green is enforced from this time. */
   readonly greenLitMs: number;
   /** The claim that the group held before it turned red. It determines the red clearance. */
-  readonly ended: Claim;
+  readonly previousClaim: Claim;
   /**
    * The time until which vehicles that entered on a protected green may still be in the junction
    * after that green turned permissive. The group's claim counts as protected until then.
@@ -69,7 +69,7 @@ export interface Shown {
 }
 
 /** A signal group and its claim at one point in time. */
-export interface Claimant {
+export interface GroupClaim {
   readonly group: string;
   readonly claim: Claim;
 }
@@ -87,60 +87,60 @@ export const durationsOf = (group: Group) => ({
  * Returns how long a driver shows all-red when the previous lamp states are unknown: long enough
  * for every vehicle to clear the junction.
  */
-export const startUpMsOf = ({ groups }: Intersection): number =>
+export const computeStartUpRedMs = ({ groups }: Intersection): number =>
   Math.max(...groups.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
 
 /**
  * Returns the maximum time that a driver needs to shut down: the minimum green of a green that has
  * just started, plus amber and red clearance.
  */
-export const stopMsMaxOf = ({ groups }: Intersection): number =>
+export const computeMaxShutdownMs = ({ groups }: Intersection): number =>
   Math.max(
     ...groups.map(({ minGreenS, amberS, redClearanceS }) => {
       return (minGreenS + amberS + redClearanceS) * 1000;
     }),
   );
 
-export interface Table {
+export interface ConflictTable {
   /** Returns true if the two claims must not be active at the same time. */
-  readonly clash: (a: Claimant, b: Claimant) => boolean;
+  readonly hasConflict: (a: GroupClaim, b: GroupClaim) => boolean;
 }
 
 /**
  * Builds the conflict table of an intersection. If a pair is listed in both `conflicts` and
  * `yields`, `yields` takes precedence.
  */
-export const createTable = ({ conflicts, yields }: Intersection): Table => {
-  const foes = pairs(conflicts);
-  const yielders = pairs(yields);
-  const gives = (a: Claimant, b: Claimant) => yielders.get(a.group)?.has(b.group) === true;
+export const createConflictTable = ({ conflicts, yields }: Intersection): ConflictTable => {
+  const conflicting = indexPairs(conflicts);
+  const yieldTargets = indexPairs(yields);
+  const yieldsTo = (a: GroupClaim, b: GroupClaim) => yieldTargets.get(a.group)?.has(b.group) === true;
   return {
-    clash(a, b) {
+    hasConflict(a, b) {
       if (a.group === b.group || a.claim === 'none' || b.claim === 'none') return false;
       if (a.claim === 'cautious' && b.claim === 'cautious') return false;
-      const aGives = gives(a, b);
-      const bGives = gives(b, a);
-      if (aGives || bGives) {
-        return !(aGives && a.claim === 'yielding') && !(bGives && b.claim === 'yielding');
+      const aYields = yieldsTo(a, b);
+      const bYields = yieldsTo(b, a);
+      if (aYields || bYields) {
+        return !(aYields && a.claim === 'yielding') && !(bYields && b.claim === 'yielding');
       }
-      return foes.get(a.group)?.has(b.group) === true || foes.get(b.group)?.has(a.group) === true;
+      return conflicting.get(a.group)?.has(b.group) === true || conflicting.get(b.group)?.has(a.group) === true;
     },
   };
 };
 
-const pairs = (list: readonly (readonly [string, string])[]) => {
-  const found = new Map<string, Set<string>>();
-  for (const [a, b] of list) found.set(a, (found.get(a) ?? new Set()).add(b));
-  return found;
+const indexPairs = (list: readonly (readonly [string, string])[]) => {
+  const index = new Map<string, Set<string>>();
+  for (const [a, b] of list) index.set(a, (index.get(a) ?? new Set()).add(b));
+  return index;
 };
 
 /** Returns the first conflicting pair of claims, or undefined if there is no conflict. */
-export const firstClash = (
-  table: Table,
-  claimants: readonly Claimant[],
-): readonly [Claimant, Claimant] | undefined => {
-  for (const [k, a] of claimants.entries()) {
-    const b = claimants.slice(0, k).find((other) => table.clash(a, other));
+export const findFirstConflict = (
+  table: ConflictTable,
+  claims: readonly GroupClaim[],
+): readonly [GroupClaim, GroupClaim] | undefined => {
+  for (const [k, a] of claims.entries()) {
+    const b = claims.slice(0, k).find((other) => table.hasConflict(a, other));
     if (b) return [b, a];
   }
   return undefined;

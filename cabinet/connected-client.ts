@@ -8,42 +8,42 @@ import type {
   LampsFlash,
   LampsSequence,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { clearWord, type LampsClear } from '../protocol/cabinet/lamp-driver-lines.ts';
+import { formatClearChallenge, type LampsClear } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { commanderOf } from './command-fence.ts';
 import type { Driver } from './driver.ts';
 
 export interface ConnectedClient {
   readonly socket: Socket;
   /** The client's `lamps.enter` registrations, keyed by intersection id. */
-  readonly entered: Map<string, LampsEnter>;
+  readonly registrations: Map<string, LampsEnter>;
   /**
    * The intersections whose lamp changes the client has subscribed to, explicitly or by setting an
    * input.
    */
-  readonly watches: Set<string>;
+  readonly subscriptions: Set<string>;
   /** The nonce that the client must sign to clear a latch. */
   nonce?: string | undefined;
   /** Number of malformed lines received from the client. */
-  malformed: number;
+  malformedCount: number;
 }
 
 /** Authenticates operators, if an operator key is configured. */
-export interface Operators {
+export interface OperatorAuthenticator {
   readonly hasOperators: boolean;
   nonce(): string;
-  hasSigned(word: string, proof: string): boolean;
+  hasSigned(text: string, proof: string): boolean;
 }
 
 /**
  * Authorises a request to clear a latch. Returns `refused` with a reason, a `nonce` that the client
  * must sign first, or an empty object if the request is allowed.
  */
-export const clearanceOf = (
+export const authoriseClear = (
   client: ConnectedClient,
   { intersection, proof }: LampsClear,
-  operators: Operators | undefined,
+  operators: OperatorAuthenticator | undefined,
 ): { readonly refused?: string; readonly nonce?: string } => {
-  if (client.entered.size > 0) return { refused: 'only an operator can clear a latch, not a node' };
+  if (client.registrations.size > 0) return { refused: 'only an operator can clear a latch, not a node' };
   if (!operators?.hasOperators) return {};
   const { nonce } = client;
   client.nonce = undefined;
@@ -51,29 +51,29 @@ export const clearanceOf = (
     client.nonce = operators.nonce();
     return { nonce: client.nonce };
   }
-  const isProven =
-    nonce !== undefined && operators.hasSigned(clearWord(intersection, nonce), proof);
-  return isProven ? {} : { refused: 'clearing a latch requires the operator key' };
+  const isVerified =
+    nonce !== undefined && operators.hasSigned(formatClearChallenge(intersection, nonce), proof);
+  return isVerified ? {} : { refused: 'clearing a latch requires the operator key' };
 };
 
 /**
  * Returns the reason why a client may not send this lamp command, or undefined if it is allowed.
  */
-export const refusalOf = (
+export const authoriseCommand = (
   client: ConnectedClient,
   line: LampsSequence | LampsFlash,
   driver: Driver,
 ): string | undefined => {
   const { intersection, incarnation } = line;
-  const entered = client.entered.get(intersection);
-  if (!entered) return 'not registered: send lamps.enter first';
-  if (entered.incarnation !== incarnation)
-    return `the connection is registered as incarnation ${entered.incarnation}`;
+  const registration = client.registrations.get(intersection);
+  if (!registration) return 'not registered: send lamps.enter first';
+  if (registration.incarnation !== incarnation)
+    return `the connection is registered as incarnation ${registration.incarnation}`;
   if (line.type === 'lamps.flash') return undefined;
   const { timelines } = line;
-  const foreign = Object.keys(timelines).find((group) => {
+  const otherNodeGroup = Object.keys(timelines).find((group) => {
     const commander = commanderOf(driver.intersection, group);
-    return commander !== undefined && commander !== entered.node;
+    return commander !== undefined && commander !== registration.node;
   });
-  return foreign === undefined ? undefined : `${foreign} is not commanded by ${entered.node}`;
+  return otherNodeGroup === undefined ? undefined : `${otherNodeGroup} is not commanded by ${registration.node}`;
 };

@@ -24,24 +24,24 @@ import type {
   LampsSequence,
   Timeline,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { createJudge, type Judge } from '../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type SafetyChecker } from '../protocol/cabinet/lamp-safety-judge.ts';
 import { LATCHED_PREFIX } from '../protocol/cabinet/latch-refusal.ts';
 import type { LastSequence } from '../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import { Alarm, type DriverClock, readClock } from './alarm.ts';
-import { checkCourses, HORIZON_MS_MAX } from './check-sequence.ts';
+import { DriverTimer, type DriverClock, readClock } from './alarm.ts';
+import { validateSchedules, MAX_HORIZON_MS } from './check-sequence.ts';
 import { CommandFence, commanderOf } from './command-fence.ts';
-import { startUpMsOf } from './conflict-table.ts';
-import { Heads, type Ordered, type Want } from './heads.ts';
-import { type Latch, type Later, whenThere } from './latch.ts';
-import { isOver, nextChangeMs, wantedAt } from './timeline.ts';
+import { computeStartUpRedMs } from './conflict-table.ts';
+import { SignalHeads, type OverrideDisplay, type TargetLookup } from './heads.ts';
+import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
+import { isTimelineFinished, nextChangeMs, targetStateAt } from './timeline.ts';
 
 /**
  * A timer that is late by more than this indicates that the host was suspended or the process was
  * paused. All earlier commands are then discarded.
  */
-export const SLEEP_MS_MIN = 3_000;
+export const SUSPENSION_THRESHOLD_MS = 3_000;
 
 export interface DriverOptions {
   readonly intersection: Intersection;
@@ -65,7 +65,7 @@ export interface DriverOptions {
 }
 
 /** The result of an operator's command to clear a latch. */
-export interface Cleared {
+export interface ClearLatchResult {
   /** The cause of the latch. Absent if the driver was not latched. */
   readonly reason?: string;
   /** The reason why the latch could not be cleared. */
@@ -73,17 +73,17 @@ export interface Cleared {
 }
 
 /** A node's command to the driver: `lamps.sequence` without its envelope. */
-export type Command = Omit<LampsSequence, 'type' | 'intersection'>;
+export type SequenceCommand = Omit<LampsSequence, 'type' | 'intersection'>;
 
 /** An operator override to flashing or dark lamps: `lamps.flash` without its envelope. */
-export type Flash = Omit<LampsFlash, 'type' | 'intersection'>;
+export type FlashCommand = Omit<LampsFlash, 'type' | 'intersection'>;
 
 /** The current mode of a driver and its cause. */
-export interface Standing {
+export interface DriverStatus {
   readonly mode: DriverMode;
   /** The cause of the latch, if the driver is latched. */
   readonly reason?: string;
-  readonly ordered?: Ordered;
+  readonly ordered?: OverrideDisplay;
 }
 
 export interface Driver {
@@ -92,12 +92,12 @@ export interface Driver {
    * Starts executing a sequence. If the sequence is rejected, returns the reason and continues with
    * the previous one. Never throws.
    */
-  accept(command: Command): { refused?: string };
+  accept(command: SequenceCommand): { refused?: string };
   /**
    * Ends every green, then shows flashing or dark lamps until `untilMs` or the next sequence. If
    * the override is rejected, returns the reason and changes nothing.
    */
-  flash(node: string, order: Flash): { refused?: string };
+  flash(node: string, override: FlashCommand): { refused?: string };
   /**
    * Rejects all further commands from this incarnation of the node. Sequences that were already
    * accepted run to completion.
@@ -107,10 +107,10 @@ export interface Driver {
    * Returns the fencing token of the last command accepted from a node. A new command must have a
    * higher incarnation or counter.
    */
-  lastWordOf(node: string): LastSequence | undefined;
+  lastAcceptedFrom(node: string): LastSequence | undefined;
   /** Returns the current lamp states. */
   lamps(): Lamps;
-  standing(): Standing;
+  status(): DriverStatus;
   /**
    * Returns true if traffic may be moving under the current lamps, or if an accepted sequence has
    * not finished.
@@ -120,23 +120,23 @@ export interface Driver {
    * Checks the lamp states that the cabinet has read back from the hardware, and latches if they
    * conflict.
    */
-  sensed(lamps: Lamps): void;
+  checkSensedLamps(lamps: Lamps): void;
   /** Latches the driver because the lamps do not follow their commands. */
   fail(reason: string): void;
   /** Discards all sequences after the host, and therefore its monotonic clock, was suspended. */
-  suspended(byMs: number): void;
+  handleSuspension(byMs: number): void;
   /**
    * Clears the latch after an operator has inspected the lamps. The driver restarts with steady
    * red.
    */
-  clear(): Later<Cleared>;
+  clear(): MaybePromise<ClearLatchResult>;
   /**
    * Shuts the driver down. Rejects further commands, ends every green after its minimum duration,
    * completes amber and red clearance, and then calls `onStopped`.
    */
-  end(ended: () => void): void;
+  stop(onStopped: () => void): void;
   /** Returns true once `stop` has been called. */
-  isEnding(): boolean;
+  isStopping(): boolean;
 }
 
 /** Creates a lamp driver. It starts with all-red, or with flashing red if a latch is stored. */
@@ -148,26 +148,26 @@ class LampDriver implements Driver {
   readonly #latch: Latch;
   readonly #show: DriverOptions['show'];
   readonly #report: DriverOptions['report'];
-  readonly #fault: () => string | undefined;
-  readonly #heads: Heads;
+  readonly #readFault: () => string | undefined;
+  readonly #heads: SignalHeads;
   readonly #fence: CommandFence;
-  readonly #alarm: Alarm;
-  #judge: Judge;
+  readonly #timer: DriverTimer;
+  #safetyChecker: SafetyChecker;
   #mode: DriverMode = 'steady';
   /** The cause of the latch. */
-  #reason = '';
+  #latchReason = '';
   /**
    * Set while the stored latch is being deleted. Records whether the lamps have failed again in the
    * meantime.
    */
   #clearing: { hasFailed: boolean } | undefined;
   /** The active operator override to flashing or dark lamps. */
-  #ordered: Pick<Flash, 'lamps' | 'untilMs'> | undefined;
+  #override: Pick<FlashCommand, 'lamps' | 'untilMs'> | undefined;
   #timelines = new Map<string, Timeline>();
   /** The end of the start-up red. No green may start before this time. */
   #greenFromMs: number;
-  #missed = new Set<string>();
-  #ended: () => void = () => {};
+  #skippedGroups = new Set<string>();
+  #onStopped: () => void = () => {};
 
   constructor(options: DriverOptions) {
     const { intersection, clock, latch, show, report, fault = () => undefined } = options;
@@ -176,62 +176,62 @@ class LampDriver implements Driver {
     this.#latch = latch;
     this.#show = show;
     this.#report = report;
-    this.#fault = fault;
-    this.#judge = createJudge([intersection]);
+    this.#readFault = fault;
+    this.#safetyChecker = createSafetyChecker([intersection]);
     const nowMs = clock.now();
-    this.#heads = new Heads(intersection, nowMs);
+    this.#heads = new SignalHeads(intersection, nowMs);
     this.#fence = new CommandFence(intersection);
-    this.#alarm = new Alarm(clock, (atMs) => this.#step(atMs));
+    this.#timer = new DriverTimer(clock, (atMs) => this.#step(atMs));
     this.#greenFromMs = Number.POSITIVE_INFINITY;
     const reason = latch.read();
     if (reason !== undefined) {
       this.#mode = 'latched';
-      this.#reason = reason;
+      this.#latchReason = reason;
       this.#heads.flash(nowMs, 'red');
       report(`still latched to flashing: ${reason}; ${this.#remedy}`);
     }
-    this.#light(nowMs);
-    this.#greenFromMs = readClock(clock) + startUpMsOf(intersection);
-    this.#arm(nowMs);
+    this.#checkAndSwitch(nowMs);
+    this.#greenFromMs = readClock(clock) + computeStartUpRedMs(intersection);
+    this.#scheduleTimer(nowMs);
   }
 
-  accept(command: Command): { refused?: string } {
+  accept(command: SequenceCommand): { refused?: string } {
     const nowMs = this.#clock.now();
     this.#step(nowMs);
-    const refused = this.#refusal(command, nowMs);
+    const refused = this.#validateSequence(command, nowMs);
     if (refused !== undefined) return { refused };
-    this.#fence.accepted(command);
+    this.#fence.recordAccepted(command);
     for (const [group, timeline] of Object.entries(command.timelines)) {
       this.#timelines.set(group, timeline);
     }
-    this.#ordered = undefined;
+    this.#override = undefined;
     if (this.#mode === 'flashing') this.#startUp(nowMs);
     this.#step(nowMs);
     return {};
   }
 
-  flash(node: string, order: Flash): { refused?: string } {
+  flash(node: string, override: FlashCommand): { refused?: string } {
     const nowMs = this.#clock.now();
     this.#step(nowMs);
-    const refused = this.#barred() ?? this.#flashRefusal(node, order, nowMs);
+    const refused = this.#checkBlocked() ?? this.#validateFlash(node, override, nowMs);
     if (refused !== undefined) return { refused };
-    this.#fence.heed(node, order);
-    const isNew = this.#ordered?.lamps !== order.lamps;
-    this.#ordered = order;
+    this.#fence.advance(node, override);
+    const isNew = this.#override?.lamps !== override.lamps;
+    this.#override = override;
     if (this.#mode === 'steady') this.#endGreensOf(node);
     else if (isNew) this.#flash(nowMs);
     this.#step(nowMs);
-    this.#arm(nowMs);
+    this.#scheduleTimer(nowMs);
     return {};
   }
 
-  #flashRefusal(node: string, order: Flash, nowMs: number): string | undefined {
-    const { untilMs } = order;
-    const [now, end, most] = [nowMs, untilMs, HORIZON_MS_MAX].map((ms) => `${Math.round(ms)} ms`);
+  #validateFlash(node: string, override: FlashCommand, nowMs: number): string | undefined {
+    const { untilMs } = override;
+    const [now, end, horizon] = [nowMs, untilMs, MAX_HORIZON_MS].map((ms) => `${Math.round(ms)} ms`);
     if (!(untilMs > nowMs)) return `the whole override is in the past (now ${now})`;
-    if (untilMs > nowMs + HORIZON_MS_MAX)
-      return `ends at ${end}, more than ${most} after the current time (${now})`;
-    return this.#fence.lateness(node, order);
+    if (untilMs > nowMs + MAX_HORIZON_MS)
+      return `ends at ${end}, more than ${horizon} after the current time (${now})`;
+    return this.#fence.checkStale(node, override);
   }
 
   /**
@@ -249,80 +249,80 @@ class LampDriver implements Driver {
   }
 
   leave(node: string, incarnation: number): void {
-    this.#fence.left(node, incarnation);
+    this.#fence.recordLeave(node, incarnation);
   }
 
-  lastWordOf(node: string): LastSequence | undefined {
-    return this.#fence.lastWordOf(node);
+  lastAcceptedFrom(node: string): LastSequence | undefined {
+    return this.#fence.lastAcceptedFrom(node);
   }
 
   lamps(): Lamps {
     return this.#heads.lamps();
   }
 
-  standing(): Standing {
+  status(): DriverStatus {
     const mode = this.#mode;
-    if (mode === 'latched') return { mode, reason: this.#reason };
-    return this.#ordered && this.#isByOrder() ? { mode, ordered: this.#ordered.lamps } : { mode };
+    if (mode === 'latched') return { mode, reason: this.#latchReason };
+    return this.#override && this.#isOverridden() ? { mode, ordered: this.#override.lamps } : { mode };
   }
 
   isBusy(): boolean {
     const nowMs = this.#clock.now();
-    const isMoving = this.#mode === 'steady' || this.#mode === 'ending';
-    return isMoving && !(this.#isOut(nowMs) && this.#heads.isSettled(nowMs));
+    const isRunning = this.#mode === 'steady' || this.#mode === 'ending';
+    return isRunning && !(this.#areTimelinesFinished(nowMs) && this.#heads.isSettled(nowMs));
   }
 
-  sensed(lamps: Lamps): void {
-    const clash = this.#heads.clash(lamps);
-    if (clash) this.#latchTo(`sensed conflicting lamps: ${clash}`, readClock(this.#clock));
+  checkSensedLamps(lamps: Lamps): void {
+    const conflict = this.#heads.describeConflict(lamps);
+    if (conflict) this.#enterLatch(`sensed conflicting lamps: ${conflict}`, readClock(this.#clock));
   }
 
   // A bulb may fail in the middle of a lamp change. Avoid `clock.now()` here, because it could
   // detect a suspension and start a nested lamp change.
   fail(reason: string): void {
     if (this.#mode === 'latched') this.#report(`lamp fault while latched: ${reason}`);
-    this.#latchTo(reason, readClock(this.#clock));
+    this.#enterLatch(reason, readClock(this.#clock));
   }
 
-  suspended(byMs: number): void {
+  handleSuspension(byMs: number): void {
     const nowMs = this.#clock.now();
-    this.#drop(`the host was suspended for ${Math.round(byMs)} ms`, nowMs);
+    this.#discardSequences(`the host was suspended for ${Math.round(byMs)} ms`, nowMs);
     this.#step(nowMs);
   }
 
-  clear(): Later<Cleared> {
+  clear(): MaybePromise<ClearLatchResult> {
     if (this.#mode !== 'latched') return {};
-    const reason = this.#reason;
-    const refuse = (why: string) => ({ reason, refused: `the latch cannot be cleared: ${why}` });
-    const fault = this.#fault();
+    const reason = this.#latchReason;
+    const refuse = (cause: string) => ({ reason, refused: `the latch cannot be cleared: ${cause}` });
+    const fault = this.#readFault();
     if (fault !== undefined) return { reason, refused: `the fault is still present: ${fault}` };
     if (this.#clearing) return refuse('another operator is already clearing it');
     const clearing = { hasFailed: false };
     this.#clearing = clearing;
-    return whenThere(this.#latch.write(undefined), (trouble) => {
+    return whenResolved(this.#latch.write(undefined), (writeError) => {
       this.#clearing = undefined;
-      if (trouble === undefined && !clearing.hasFailed) {
-        if (this.#isLatched()) this.#cleared();
+      if (writeError === undefined && !clearing.hasFailed) {
+        if (this.#isLatched()) this.#resumeAfterClear();
         return { reason };
       }
       void this.#latch.write(reason);
-      return refuse(trouble ?? 'the lamps have failed again');
+      return refuse(writeError ?? 'the lamps have failed again');
     });
   }
 
-  #cleared(): void {
-    this.#report(`an operator cleared the latch: ${this.#reason}`);
+  #resumeAfterClear(): void {
+    this.#report(`an operator cleared the latch: ${this.#latchReason}`);
     const nowMs = this.#clock.now();
     this.#timelines.clear();
-    this.#judge = createJudge([this.intersection]);
+    this.#safetyChecker = createSafetyChecker([this.intersection]);
     this.#startUp(nowMs);
     this.#step(nowMs);
   }
 
-  end(ended: () => void): void {
+  stop(onStopped: () => void): void {
     const nowMs = this.#clock.now();
     this.#step(nowMs);
-    this.#ended = ended;
+    this.#onStopped = onStopped;
     if (this.#mode === 'ending') return;
     if (this.#mode !== 'steady') {
       this.#finish();
@@ -334,60 +334,60 @@ class LampDriver implements Driver {
     this.#step(nowMs);
   }
 
-  isEnding(): boolean {
+  isStopping(): boolean {
     return this.#mode === 'ending' || this.#mode === 'ended';
   }
 
   /** Returns the reason why the driver currently rejects all commands, if there is one. */
-  #barred(): string | undefined {
-    if (this.#mode === 'latched') return `${LATCHED_PREFIX}${this.#reason}`;
-    return this.isEnding() ? 'the driver is shutting down' : undefined;
+  #checkBlocked(): string | undefined {
+    if (this.#mode === 'latched') return `${LATCHED_PREFIX}${this.#latchReason}`;
+    return this.isStopping() ? 'the driver is shutting down' : undefined;
   }
 
-  #refusal(command: Command, nowMs: number): string | undefined {
-    const barred = this.#barred();
-    if (barred !== undefined) return barred;
+  #validateSequence(command: SequenceCommand, nowMs: number): string | undefined {
+    const blockedReason = this.#checkBlocked();
+    if (blockedReason !== undefined) return blockedReason;
     if (!(nowMs <= command.notAfterMs)) {
       return (
         `the command arrived too late: deadline ${Math.round(command.notAfterMs)} ms, ` +
         `now ${Math.round(nowMs)} ms`
       );
     }
-    const misplaced = this.#fence.refusal(command);
-    if (misplaced) return misplaced;
-    const courses = this.#heads.courses(command.timelines, this.#timelines, nowMs);
-    return checkCourses(this.#heads.table, courses, this.#heads.present(nowMs));
+    const fenceError = this.#fence.validate(command);
+    if (fenceError) return fenceError;
+    const schedules = this.#heads.buildSchedules(command.timelines, this.#timelines, nowMs);
+    return validateSchedules(this.#heads.table, schedules, this.#heads.startTiming(nowMs));
   }
 
   /** Applies all lamp changes that are due at `nowMs`. */
   #step(nowMs: number): void {
-    const lateMs = this.#alarm.lateMs(nowMs);
-    if (lateMs > SLEEP_MS_MIN)
-      this.#drop(`the process was paused for ${Math.round(lateMs)} ms`, nowMs);
-    if (this.#mode === 'flashing' && this.#ordered && nowMs >= this.#ordered.untilMs) {
-      this.#ordered = undefined;
+    const lateMs = this.#timer.lateMs(nowMs);
+    if (lateMs > SUSPENSION_THRESHOLD_MS)
+      this.#discardSequences(`the process was paused for ${Math.round(lateMs)} ms`, nowMs);
+    if (this.#mode === 'flashing' && this.#override && nowMs >= this.#override.untilMs) {
+      this.#override = undefined;
       this.#flash(nowMs);
     }
     if (this.#mode !== 'steady' && this.#mode !== 'ending') return;
-    const want: Want = (group) => wantedAt(this.#timelines.get(group), nowMs);
-    while (this.#heads.pass(nowMs, want, this.#greenFromMs)) {
-      const clash = this.#heads.clash(this.lamps());
-      if (clash) {
-        this.#latchTo(`blocked conflicting lamps: ${clash}`, nowMs);
+    const getTarget: TargetLookup = (group) => targetStateAt(this.#timelines.get(group), nowMs);
+    while (this.#heads.applyTransitions(nowMs, getTarget, this.#greenFromMs)) {
+      const conflict = this.#heads.describeConflict(this.lamps());
+      if (conflict) {
+        this.#enterLatch(`blocked conflicting lamps: ${conflict}`, nowMs);
         return;
       }
-      if (!this.#light(nowMs)) return;
+      if (!this.#checkAndSwitch(nowMs)) return;
     }
-    if (this.#mode === 'steady') this.#tellMissed(this.#heads.missed(nowMs, want));
-    if (this.#isOut(nowMs) && this.#heads.isSettled(nowMs)) this.#rest(nowMs);
-    this.#arm(nowMs);
+    if (this.#mode === 'steady') this.#reportSkippedGreens(this.#heads.findSkippedGreens(nowMs, getTarget));
+    if (this.#areTimelinesFinished(nowMs) && this.#heads.isSettled(nowMs)) this.#handleIdle(nowMs);
+    this.#scheduleTimer(nowMs);
   }
 
   /**
    * Stops the driver or falls back to flashing. Called when all sequences have finished and the
    * junction is clear.
    */
-  #rest(nowMs: number): void {
+  #handleIdle(nowMs: number): void {
     if (this.#mode === 'ending') {
       this.#finish();
     } else if (nowMs >= this.#greenFromMs) {
@@ -401,25 +401,25 @@ class LampDriver implements Driver {
    * flash.
    */
   #flash(nowMs: number): void {
-    if (this.#ordered) this.#heads.obey(nowMs, this.#ordered.lamps);
+    if (this.#override) this.#heads.applyOverride(nowMs, this.#override.lamps);
     else this.#heads.flash(nowMs, 'described');
-    this.#light(nowMs);
+    this.#checkAndSwitch(nowMs);
   }
 
   /**
    * Outputs the state of the signal heads unless the safety checker rejects it. Returns false if
    * the driver is latched.
    */
-  #light(nowMs: number): boolean {
+  #checkAndSwitch(nowMs: number): boolean {
     const lamps = this.lamps();
     if (this.#mode === 'latched') {
       this.#switch(lamps, nowMs);
       return false;
     }
     const { id } = this.intersection;
-    this.#judge.see({ t: nowMs, intersection: id, lamps, byOrder: this.#isByOrder() });
-    const [unsafe] = this.#judge.verdict().unsafe;
-    if (unsafe) this.#latchTo(`blocked an unsafe lamp change: ${unsafe.message}`, nowMs);
+    this.#safetyChecker.see({ t: nowMs, intersection: id, lamps, byOrder: this.#isOverridden() });
+    const [violation] = this.#safetyChecker.verdict().unsafe;
+    if (violation) this.#enterLatch(`blocked an unsafe lamp change: ${violation.message}`, nowMs);
     else this.#switch(lamps, nowMs);
     // Switching the lamps may reveal a hardware fault, which latches the driver.
     return !this.#isLatched();
@@ -430,12 +430,12 @@ class LampDriver implements Driver {
    * that time.
    */
   #switch(lamps: Lamps, nowMs: number): void {
-    this.#show(lamps, nowMs, this.#isByOrder());
-    this.#heads.lit(nowMs, readClock(this.#clock));
+    this.#show(lamps, nowMs, this.#isOverridden());
+    this.#heads.recordSwitchTime(nowMs, readClock(this.#clock));
   }
 
-  #isByOrder(): boolean {
-    return this.#mode === 'flashing' && this.#ordered !== undefined;
+  #isOverridden(): boolean {
+    return this.#mode === 'flashing' && this.#override !== undefined;
   }
 
   #isLatched(): boolean {
@@ -446,23 +446,23 @@ class LampDriver implements Driver {
     return `after the repair, run: greenwave clear ${this.intersection.id}`;
   }
 
-  #isOut(nowMs: number): boolean {
-    return [...this.#timelines.values()].every((timeline) => isOver(timeline, nowMs));
+  #areTimelinesFinished(nowMs: number): boolean {
+    return [...this.#timelines.values()].every((timeline) => isTimelineFinished(timeline, nowMs));
   }
 
   /** Discards all earlier commands, ends every green and repeats the start-up red. */
-  #drop(why: string, nowMs: number): void {
-    this.#report(`${why}; discarded all sequences`);
-    this.#alarm.clear();
+  #discardSequences(cause: string, nowMs: number): void {
+    this.#report(`${cause}; discarded all sequences`);
+    this.#timer.clear();
     if (isShared(this.intersection) && this.#mode !== 'ended' && !this.#isLatched()) {
-      this.#giveWay(nowMs);
-    } else if (this.#mode === 'flashing' && this.#ordered) {
-      this.#ordered = undefined;
+      this.#flashRedImmediately(nowMs);
+    } else if (this.#mode === 'flashing' && this.#override) {
+      this.#override = undefined;
       this.#flash(nowMs);
     }
     if (this.#mode !== 'steady') return;
     this.#timelines = this.#heads.endGreens();
-    this.#greenFromMs = nowMs + startUpMsOf(this.intersection);
+    this.#greenFromMs = nowMs + computeStartUpRedMs(this.intersection);
   }
 
   /**
@@ -470,64 +470,64 @@ class LampDriver implements Driver {
    * and another driver, whose state is unknown here, may have lit a conflicting green. There is no
    * time for amber, which would also still let traffic enter.
    */
-  #giveWay(nowMs: number): void {
+  #flashRedImmediately(nowMs: number): void {
     this.#timelines.clear();
-    this.#ordered = undefined;
-    this.#judge = createJudge([this.intersection]);
+    this.#override = undefined;
+    this.#safetyChecker = createSafetyChecker([this.intersection]);
     this.#mode = 'flashing';
     this.#heads.flash(nowMs, 'red');
-    this.#light(nowMs);
+    this.#checkAndSwitch(nowMs);
   }
 
-  #tellMissed(missed: readonly string[]): void {
-    for (const group of missed) {
-      if (this.#missed.has(group)) continue;
+  #reportSkippedGreens(skippedGroups: readonly string[]): void {
+    for (const group of skippedGroups) {
+      if (this.#skippedGroups.has(group)) continue;
       this.#report(`${group} stays red: too late for its minimum green`);
     }
-    this.#missed = new Set(missed);
+    this.#skippedGroups = new Set(skippedGroups);
   }
 
   /** Switches from flashing to the steady start-up red. */
   #startUp(nowMs: number): void {
     this.#mode = 'steady';
-    this.#heads.unflash(nowMs);
-    this.#light(nowMs);
-    this.#greenFromMs = readClock(this.#clock) + startUpMsOf(this.intersection);
+    this.#heads.stopFlashing(nowMs);
+    this.#checkAndSwitch(nowMs);
+    this.#greenFromMs = readClock(this.#clock) + computeStartUpRedMs(this.intersection);
   }
 
-  #latchTo(reason: string, nowMs: number): void {
+  #enterLatch(reason: string, nowMs: number): void {
     if (this.#clearing) this.#clearing.hasFailed = true;
     if (this.#mode === 'latched') return;
-    const wasEnding = this.#mode === 'ending';
+    const wasStopping = this.#mode === 'ending';
     this.#mode = 'latched';
-    this.#reason = reason;
+    this.#latchReason = reason;
     this.#heads.flash(nowMs, 'red');
-    this.#light(nowMs);
-    this.#arm(nowMs);
-    const trouble = this.#latch.write(reason);
+    this.#checkAndSwitch(nowMs);
+    this.#scheduleTimer(nowMs);
+    const writeResult = this.#latch.write(reason);
     this.#report(`latched to flashing: ${reason}; ${this.#remedy}`);
-    void whenThere(trouble, (why) => {
-      if (why !== undefined) this.#report(`the latch could not be persisted: ${why}`);
+    void whenResolved(writeResult, (cause) => {
+      if (cause !== undefined) this.#report(`the latch could not be persisted: ${cause}`);
     });
-    if (wasEnding) this.#ended();
+    if (wasStopping) this.#onStopped();
   }
 
   #finish(): void {
     this.#mode = 'ended';
-    this.#arm(this.#clock.now());
-    this.#ended();
+    this.#scheduleTimer(this.#clock.now());
+    this.#onStopped();
   }
 
-  #arm(nowMs: number): void {
+  #scheduleTimer(nowMs: number): void {
     const timelines = [...this.#timelines.values()];
-    const isMoving = this.#mode === 'steady' || this.#mode === 'ending';
-    if (this.#mode === 'flashing' && this.#ordered) {
-      this.#alarm.set(nowMs, [this.#ordered.untilMs]);
-    } else if (!isMoving) this.#alarm.clear();
+    const isRunning = this.#mode === 'steady' || this.#mode === 'ending';
+    if (this.#mode === 'flashing' && this.#override) {
+      this.#timer.set(nowMs, [this.#override.untilMs]);
+    } else if (!isRunning) this.#timer.clear();
     else {
-      this.#alarm.set(nowMs, [
+      this.#timer.set(nowMs, [
         ...timelines.map((timeline) => nextChangeMs(timeline, nowMs)),
-        this.#heads.nextMs(nowMs),
+        this.#heads.nextDeadlineMs(nowMs),
         this.#greenFromMs,
       ]);
     }

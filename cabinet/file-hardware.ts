@@ -20,7 +20,7 @@ import { CabinetError } from './address.ts';
 import { type Bulb, bulbsOfHead, switchesFor } from './bulbs.ts';
 import type { Hardware } from './hardware.ts';
 
-interface Wire {
+interface BulbFiles {
   readonly group: string;
   readonly bulb: Bulb;
   readonly value: string;
@@ -39,60 +39,60 @@ interface Wire {
  * because the driver would otherwise assume that an unwired bulb is lit.
  */
 export const fileHardware = (folder: string, intersection: Intersection): Hardware => {
-  const wires = wiresOf(folder, intersection);
-  const home = join(folder, nameOf(intersection.id));
-  if (!existsSync(home)) makeFiles(wires);
-  const missing = wires.filter(({ value }) => !existsSync(value));
+  const bulbFiles = resolveBulbFiles(folder, intersection);
+  const intersectionDirectory = join(folder, encodeFileName(intersection.id));
+  if (!existsSync(intersectionDirectory)) createFiles(bulbFiles);
+  const missing = bulbFiles.filter(({ value }) => !existsSync(value));
   if (missing.length > 0) {
     const list = missing.map(({ value }) => `  ${value}`).join('\n');
     throw new CabinetError(
       `bulb files of ${intersection.id} are missing; link each bulb to its pin:\n${list}`,
     );
   }
-  return throughFiles(intersection, wires);
+  return createFileBackend(intersection, bulbFiles);
 };
 
-const throughFiles = ({ groups }: Intersection, wires: readonly Wire[]): Hardware => {
+const createFileBackend = ({ groups }: Intersection, bulbFiles: readonly BulbFiles[]): Hardware => {
   /** The last state written to each bulb. A failed write is retried on the next call. */
-  const switched = new Map<Wire, boolean>();
+  const switched = new Map<BulbFiles, boolean>();
   return {
-    files: wires.map(({ value }) => value),
-    light: (wanted) => {
-      const troubles: string[] = [];
-      for (const { group, bulb, isOn, isGo } of switchesFor(groups, wanted)) {
-        const wire = wires.find((one) => one.group === group && one.bulb === bulb);
-        if (!wire || switched.get(wire) === isOn) continue;
-        if (isGo && troubles.length > 0) break;
-        switched.delete(wire);
-        const trouble = write(wire.value, isOn);
-        if (trouble === undefined) switched.set(wire, isOn);
+    files: bulbFiles.map(({ value }) => value),
+    light: (requested) => {
+      const errors: string[] = [];
+      for (const { group, bulb, isOn, isGo } of switchesFor(groups, requested)) {
+        const entry = bulbFiles.find((candidate) => candidate.group === group && candidate.bulb === bulb);
+        if (!entry || switched.get(entry) === isOn) continue;
+        if (isGo && errors.length > 0) break;
+        switched.delete(entry);
+        const writeError = writeValue(entry.value, isOn);
+        if (writeError === undefined) switched.set(entry, isOn);
         else
-          troubles.push(`${group} ${bulb} cannot be switched ${isOn ? 'on' : 'off'}: ${trouble}`);
+          errors.push(`${group} ${bulb} cannot be switched ${isOn ? 'on' : 'off'}: ${writeError}`);
       }
-      if (troubles.length > 0) throw new Error(troubles.join('; '));
+      if (errors.length > 0) throw new Error(errors.join('; '));
     },
     sense: () =>
       Object.fromEntries(
         groups.map(({ id }) => {
-          const own = wires.filter(({ group }) => group === id);
-          return [id, own.filter(({ sensed }) => read(sensed)).map(({ bulb }) => bulb)];
+          const own = bulbFiles.filter(({ group }) => group === id);
+          return [id, own.filter(({ sensed }) => readValue(sensed)).map(({ bulb }) => bulb)];
         }),
       ),
   };
 };
 
-const wiresOf = (folder: string, { id, groups }: Intersection): Wire[] =>
+const resolveBulbFiles = (folder: string, { id, groups }: Intersection): BulbFiles[] =>
   groups.flatMap((group) =>
     bulbsOfHead(group).map((bulb) => {
-      const place = join(folder, nameOf(id), nameOf(group.id));
-      const value = join(place, bulb, 'value');
-      const sensed = join(place, `${bulb}-sensed`, 'value');
+      const groupDirectory = join(folder, encodeFileName(id), encodeFileName(group.id));
+      const value = join(groupDirectory, bulb, 'value');
+      const sensed = join(groupDirectory, `${bulb}-sensed`, 'value');
       return { group: group.id, bulb, value, sensed: existsSync(sensed) ? sensed : value };
     }),
   );
 
-const makeFiles = (wires: readonly Wire[]): void => {
-  for (const { value } of wires) {
+const createFiles = (bulbFiles: readonly BulbFiles[]): void => {
+  for (const { value } of bulbFiles) {
     mkdirSync(dirname(value), { recursive: true });
     try {
       writeFileSync(value, '0\n', { flag: 'wx' });
@@ -105,20 +105,20 @@ const makeFiles = (wires: readonly Wire[]): void => {
 };
 
 /** Encodes an id as a safe file name: it contains no slash and is neither `.` nor `..`. */
-const nameOf = (id: string): string =>
+const encodeFileName = (id: string): string =>
   encodeURIComponent(id).replace(/^\.+$/, (dots) => `%${dots}`);
 
 /**
  * Overwrites the value in place, so that readers never see an empty file. Returns an error message
  * on failure.
  */
-const write = (path: string, isOn: boolean): string | undefined => {
+const writeValue = (path: string, isOn: boolean): string | undefined => {
   try {
-    const opened = openSync(path, 'r+');
+    const fd = openSync(path, 'r+');
     try {
-      writeSync(opened, isOn ? '1\n' : '0\n', 0);
+      writeSync(fd, isOn ? '1\n' : '0\n', 0);
     } finally {
-      closeSync(opened);
+      closeSync(fd);
     }
     return undefined;
   } catch (error) {
@@ -126,7 +126,7 @@ const write = (path: string, isOn: boolean): string | undefined => {
   }
 };
 
-const read = (path: string): boolean => {
+const readValue = (path: string): boolean => {
   const text = readFileSync(path, 'utf8').trim();
   if (text !== '0' && text !== '1')
     throw new Error(`${path} contains "${text.slice(0, 20)}", expected 0 or 1`);

@@ -18,7 +18,7 @@ export const readLatch = async (file: string): Promise<string | undefined> => {
   try {
     return (await readFile(file, 'utf8')).trim();
   } catch (error) {
-    const code = codeOf(error);
+    const code = errorCodeOf(error);
     return code === 'ENOENT' ? undefined : `${file} cannot be read (${code})`;
   }
 };
@@ -28,16 +28,16 @@ export const readLatch = async (file: string): Promise<string | undefined> => {
  * change cannot be persisted.
  */
 export const writeLatch = (file: string, reason: string | undefined): Promise<void> =>
-  reason === undefined ? remove(file) : replace(file, `${reason}\n`);
+  reason === undefined ? removeDurably(file) : replaceAtomically(file, `${reason}\n`);
 
 /** Deletes the file and syncs its directory, so that the file cannot reappear after a power cut. */
-const remove = async (file: string): Promise<void> => {
+const removeDurably = async (file: string): Promise<void> => {
   await rm(file, { force: true });
   try {
-    await sync(dirname(file));
+    await syncDirectory(dirname(file));
   } catch (error) {
     // If the directory does not exist, there was no file to remove.
-    if (codeOf(error) !== 'ENOENT') throw error;
+    if (errorCodeOf(error) !== 'ENOENT') throw error;
   }
 };
 
@@ -45,8 +45,8 @@ const remove = async (file: string): Promise<void> => {
  * Replaces the file atomically: after a power cut it contains either the old text or the new text,
  * never a partial write.
  */
-const replace = async (file: string, text: string): Promise<void> => {
-  await makeFolder(dirname(file));
+const replaceAtomically = async (file: string, text: string): Promise<void> => {
+  await createDirectory(dirname(file));
   const draft = await open(`${file}.draft`, 'w');
   try {
     await draft.writeFile(text);
@@ -55,15 +55,15 @@ const replace = async (file: string, text: string): Promise<void> => {
     await draft.close();
   }
   await rename(`${file}.draft`, file);
-  await sync(dirname(file));
+  await syncDirectory(dirname(file));
 };
 
-const sync = async (folder: string): Promise<void> => {
-  const opened = await open(folder, 'r');
+const syncDirectory = async (folder: string): Promise<void> => {
+  const handle = await open(folder, 'r');
   try {
-    await opened.sync();
+    await handle.sync();
   } finally {
-    await opened.close();
+    await handle.close();
   }
 };
 
@@ -71,18 +71,18 @@ const sync = async (folder: string): Promise<void> => {
  * Creates a directory and its parents. Node's recursive `mkdir` is avoided because it loops forever
  * on file systems that do not allow new directories, such as /proc.
  */
-export const makeFolder = async (folder: string, mode?: number): Promise<void> => {
-  const make = () =>
+export const createDirectory = async (folder: string, mode?: number): Promise<void> => {
+  const create = () =>
     mkdir(folder, { mode }).catch((error) => {
-      if (codeOf(error) !== 'EEXIST') throw error;
+      if (errorCodeOf(error) !== 'EEXIST') throw error;
     });
   try {
-    await make();
+    await create();
   } catch (error) {
-    if (codeOf(error) !== 'ENOENT' || dirname(folder) === folder) throw error;
-    await makeFolder(dirname(folder), mode);
-    await make();
+    if (errorCodeOf(error) !== 'ENOENT' || dirname(folder) === folder) throw error;
+    await createDirectory(dirname(folder), mode);
+    await create();
   }
 };
 
-const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
+const errorCodeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;

@@ -16,18 +16,18 @@ import { stat } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { CabinetError, takenError } from './address.ts';
-import { lockHolder } from './lock-holder.ts';
+import { CabinetError, createInUseError } from './address.ts';
+import { findLockHolder } from './lock-holder.ts';
 
 /** Timeout for acquiring the locks. After this time the driver starts without them. */
-const LOCK_MS_MAX = 10_000;
+const LOCK_TIMEOUT_MS = 10_000;
 /**
  * Shell script that locks the file descriptors given as arguments. On failure, it prints the
  * descriptor and the exit code of `flock`.
  */
-const LOCK_ALL = 'for fd do flock -n "$fd" || { echo "$fd $?"; exit; }; done';
+const LOCK_SCRIPT = 'for fd do flock -n "$fd" || { echo "$fd $?"; exit; }; done';
 /** The first file descriptor of a child process after its standard streams. */
-const FIRST_SHARED = 3;
+const FIRST_INHERITED_FD = 3;
 /**
  * The `open` flag that takes an exclusive lock (`fcntl.h` on macOS and the BSDs), or 0 on other
  * platforms.
@@ -64,27 +64,27 @@ export const lockHardware = async (
   const release = () => {
     for (const { fd } of files.splice(0)) close(fd);
   };
-  const unlocked = (why: string) => {
+  const warnUnlocked = (reason: string) => {
     report(
-      `cannot lock the bulb files of ${served}, so a second lamp driver would not be detected: ${why}`,
+      `cannot lock the bulb files of ${served}, so a second lamp driver would not be detected: ${reason}`,
     );
   };
   try {
-    const taken = await openAll(paths, files);
-    const found: Locking = taken === undefined && O_EXLOCK === 0 ? await flock(files) : { taken };
-    if (found.taken !== undefined) throw await takenBy(found.taken, served);
-    if (found.trouble !== undefined) unlocked(found.trouble);
+    const lockedPath = await openAll(paths, files);
+    const result: LockResult = lockedPath === undefined && O_EXLOCK === 0 ? await flock(files) : { lockedPath };
+    if (result.lockedPath !== undefined) throw await createLockConflictError(result.lockedPath, served);
+    if (result.error !== undefined) warnUnlocked(result.error);
   } catch (error) {
     release();
     if ((error as NodeJS.ErrnoException).code === undefined) throw error;
-    unlocked((error as Error).message);
+    warnUnlocked((error as Error).message);
   }
   return { release };
 };
 
-const takenBy = async (path: string, served: string): Promise<CabinetError> => {
-  const pid = await lockHolder(path);
-  if (pid !== process.pid) return takenError(served, path, pid);
+const createLockConflictError = async (path: string, served: string): Promise<CabinetError> => {
+  const pid = await findLockHolder(path);
+  if (pid !== process.pid) return createInUseError(served, path, pid);
   return new CabinetError(
     `${path} of ${served} is also used by another intersection; link each bulb to its own pin`,
   );
@@ -114,40 +114,40 @@ const openAll = async (
   return undefined;
 };
 
-interface Locking {
+interface LockResult {
   /** The path of a file that is already locked by another process. */
-  readonly taken?: string | undefined;
+  readonly lockedPath?: string | undefined;
   /** The reason why locking failed. */
-  readonly trouble?: string;
+  readonly error?: string;
 }
 
 /** Locks open files with the `flock` utility from util-linux or BusyBox. */
-const flock = async (files: readonly LockedFile[]): Promise<Locking> => {
+const flock = async (files: readonly LockedFile[]): Promise<LockResult> => {
   if (files.length === 0) return {};
-  const numbers = files.map((_, k) => `${FIRST_SHARED + k}`);
-  const child = spawn('sh', ['-c', LOCK_ALL, 'sh', ...numbers], {
+  const descriptors = files.map((_, k) => `${FIRST_INHERITED_FD + k}`);
+  const child = spawn('sh', ['-c', LOCK_SCRIPT, 'sh', ...descriptors], {
     stdio: ['ignore', 'pipe', 'pipe', ...files.map(({ fd }) => fd)],
   });
   const failed = new Promise<never>((_, reject) => child.on('error', reject));
-  const late = new AbortController();
-  const limit = sleep(LOCK_MS_MAX, undefined, { signal: late.signal }).catch(() => undefined);
+  const timeoutController = new AbortController();
+  const timeout = sleep(LOCK_TIMEOUT_MS, undefined, { signal: timeoutController.signal }).catch(() => undefined);
   const output = Promise.all([child.stdout, child.stderr].map((out) => (out ? text(out) : '')));
   try {
-    const said = await Promise.race([output, failed, limit]);
-    if (!said) return { trouble: `flock timed out after ${LOCK_MS_MAX} ms` };
-    return resultOf(said[0] ?? '', (said[1] ?? '').trim(), files);
+    const streams = await Promise.race([output, failed, timeout]);
+    if (!streams) return { error: `flock timed out after ${LOCK_TIMEOUT_MS} ms` };
+    return parseFlockOutput(streams[0] ?? '', (streams[1] ?? '').trim(), files);
   } finally {
-    late.abort();
+    timeoutController.abort();
     child.kill('SIGKILL');
   }
 };
 
-const resultOf = (result: string, complaint: string, files: readonly LockedFile[]): Locking => {
-  if (result === '') return complaint === '' ? {} : { trouble: complaint };
-  const [number, code] = result.trim().split(' ');
-  const { path = '' } = files[Number(number) - FIRST_SHARED] ?? {};
+const parseFlockOutput = (stdout: string, stderr: string, files: readonly LockedFile[]): LockResult => {
+  if (stdout === '') return stderr === '' ? {} : { error: stderr };
+  const [descriptor, code] = stdout.trim().split(' ');
+  const { path = '' } = files[Number(descriptor) - FIRST_INHERITED_FD] ?? {};
   // If the lock is already held, flock exits with code 1 and prints nothing.
-  if (code === '1' && complaint === '') return { taken: path };
-  if (code === '127') return { trouble: 'the flock command was not found; install util-linux' };
-  return { trouble: `${path}: ${complaint || `flock exited with code ${code}`}` };
+  if (code === '1' && stderr === '') return { lockedPath: path };
+  if (code === '127') return { error: 'the flock command was not found; install util-linux' };
+  return { error: `${path}: ${stderr || `flock exited with code ${code}`}` };
 };

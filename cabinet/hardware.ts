@@ -18,7 +18,7 @@ export interface Hardware {
    * @throws If a switch operation fails. Before throwing, the implementation must attempt every
    * operation that stops traffic, and must not light any further bulb that releases traffic.
    */
-  light(wanted: Bulbs): void;
+  light(requested: Bulbs): void;
   /**
    * Reads back the state of the bulbs.
    *
@@ -41,17 +41,17 @@ export interface Hardware {
  * @returns Hardware that reads back the bulbs that were last switched on.
  */
 export const memoryHardware = ({ groups }: Intersection): Hardware => {
-  let shining: Bulbs = {};
+  let lit: Bulbs = {};
   return {
-    light: (wanted) => {
-      const on = switchesFor(groups, wanted).filter(({ isOn }) => isOn);
-      shining = Object.fromEntries(
+    light: (requested) => {
+      const on = switchesFor(groups, requested).filter(({ isOn }) => isOn);
+      lit = Object.fromEntries(
         groups.map(({ id }) => [
           id,
           on.filter(({ group }) => group === id).map(({ bulb }) => bulb),
         ]),
       );
     },
-    sense: () => shining,
+    sense: () => lit,
   };
 };

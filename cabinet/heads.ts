@@ -9,38 +9,38 @@ import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import type { Course } from './check-sequence.ts';
+import type { GroupSchedule } from './check-sequence.ts';
 import {
   type Claim,
-  type Claimant,
+  type GroupClaim,
   claimOf,
-  createTable,
+  createConflictTable,
   durationsOf,
-  firstClash,
+  findFirstConflict,
   isGreen,
-  type Shown,
-  type Table,
+  type HeadState,
+  type ConflictTable,
 } from './conflict-table.ts';
-import { asPlanned, BACK_RED_MS, leavingMs, meetsStart } from './protected-green.ts';
+import { computePlannedState, MIN_RED_BEFORE_RESUME_MS, computeClearanceMs, hasConflictingStart } from './protected-green.ts';
 import {
-  countedFrom,
-  greenLeftMs,
-  type Present,
-  START_LATE_ALONE_MS_MAX,
-  START_LATE_MS_MAX,
+  computeEffectiveStartMs,
+  computeRemainingGreenMs,
+  type StartTiming,
+  SINGLE_DRIVER_START_TOLERANCE_MS,
+  START_TOLERANCE_MS,
   TOLERANCE_MS,
-  type Wanted,
+  type TargetState,
 } from './timeline.ts';
 
 /** The display that an operator override can select instead of normal signalling. */
-export type Ordered = 'amber' | 'dark' | 'red';
+export type OverrideDisplay = 'amber' | 'dark' | 'red';
 
 /** Returns the state that the accepted sequences specify for a signal group. */
-export type Want = (group: string) => Wanted;
+export type TargetLookup = (group: string) => TargetState;
 
 interface Head {
   readonly group: Group;
-  shown: Shown;
+  shown: HeadState;
   /**
    * The time until which a green is held past its scheduled end; see `computeEarliestGreenEndMs`.
    */
@@ -49,42 +49,42 @@ interface Head {
    * The scheduled start of a green that was interrupted because it lost its protection. Undefined
    * if no green is interrupted.
    */
-  cutGreenMs?: number | undefined;
+  interruptedGreenSinceMs?: number | undefined;
 }
 
-const red = (nowMs: number, before?: Shown): Shown => ({
+const createRedState = (nowMs: number, before?: HeadState): HeadState => ({
   lamp: 'red',
   claim: 'none',
   sinceMs: nowMs,
   dueMs: nowMs,
   greenSinceMs: nowMs,
   greenLitMs: nowMs,
-  ended: before?.claim ?? 'none',
+  previousClaim: before?.claim ?? 'none',
 });
 
-export class Heads {
-  readonly table: Table;
+export class SignalHeads {
+  readonly table: ConflictTable;
   readonly #heads: ReadonlyMap<string, Head>;
   /**
    * The fail-safe flash pattern: as configured, or all red if the configured pattern has a conflict
    * or several nodes command the signal groups.
    */
-  readonly #flash: Lamps;
-  readonly #ordered: Record<Ordered, Lamps>;
+  readonly #failSafeLamps: Lamps;
+  readonly #overrideLamps: Record<OverrideDisplay, Lamps>;
   readonly #isShared: boolean;
-  #lateMsMax: number;
+  #startToleranceMs: number;
 
   constructor(intersection: Intersection, nowMs: number) {
     this.#isShared = isShared(intersection);
-    this.#lateMsMax = this.#usualLateMsMax;
-    this.table = createTable(intersection);
+    this.#startToleranceMs = this.#defaultStartToleranceMs;
+    this.table = createConflictTable(intersection);
     this.#heads = new Map(
-      intersection.groups.map((group) => [group.id, { group, shown: red(nowMs) }]),
+      intersection.groups.map((group) => [group.id, { group, shown: createRedState(nowMs) }]),
     );
-    this.#flash = flashOf(intersection, this.table);
+    this.#failSafeLamps = buildFailSafeFlash(intersection, this.table);
     const all = (lamp: Lamp) => Object.fromEntries(intersection.groups.map(({ id }) => [id, lamp]));
-    this.#ordered = {
-      amber: orderedFlashOf(intersection),
+    this.#overrideLamps = {
+      amber: buildOverrideFlash(intersection),
       dark: all('dark'),
       red: all('flashingRed'),
     };
@@ -95,34 +95,34 @@ export class Heads {
   }
 
   /** Returns the current time together with the current tolerance for late green starts. */
-  present(nowMs: number): Present {
-    return { nowMs, lateMsMax: this.#lateMsMax };
+  startTiming(nowMs: number): StartTiming {
+    return { nowMs, startToleranceMs: this.#startToleranceMs };
   }
 
-  get #usualLateMsMax(): number {
-    return this.#isShared ? START_LATE_MS_MAX : START_LATE_ALONE_MS_MAX;
+  get #defaultStartToleranceMs(): number {
+    return this.#isShared ? START_TOLERANCE_MS : SINGLE_DRIVER_START_TOLERANCE_MS;
   }
 
   /**
    * Returns the current state and future timeline of each signal group, assuming that `commanded`
    * replaces the `accepted` timelines.
    */
-  courses(commanded: Timelines, accepted: ReadonlyMap<string, Timeline>, nowMs: number): Course[] {
-    return [...this.#heads].map(([id, { group, shown: real, cutGreenMs }]) => {
+  buildSchedules(commanded: Timelines, accepted: ReadonlyMap<string, Timeline>, nowMs: number): GroupSchedule[] {
+    return [...this.#heads].map(([id, { group, shown: actual, interruptedGreenSinceMs }]) => {
       const isCommanded = Object.hasOwn(commanded, id);
       const timeline = isCommanded ? commanded[id] : accepted.get(id);
-      const shown = asPlanned(real, cutGreenMs, { accepted: accepted.get(id), nowMs });
+      const shown = computePlannedState(actual, interruptedGreenSinceMs, { accepted: accepted.get(id), nowMs });
       return { group, shown, timeline, isCommanded };
     });
   }
 
   /** Describes the first conflicting pair in `lamps`, or returns undefined if there is none. */
-  clash(lamps: Lamps): string | undefined {
-    const claimants = Object.entries(lamps).map(([group, lamp]) => {
+  describeConflict(lamps: Lamps): string | undefined {
+    const claims = Object.entries(lamps).map(([group, lamp]) => {
       const shown = this.#heads.get(group)?.shown;
       return { group, claim: shown?.lamp === lamp ? shown.claim : claimOf(lamp) };
     });
-    return firstClash(this.table, claimants)
+    return findFirstConflict(this.table, claims)
       ?.map(({ group }) => `${group} ${lamps[group]}`)
       .join(' with ');
   }
@@ -142,15 +142,15 @@ export class Heads {
    * Applies the transitions that are allowed now, at most one per signal group. Returns true if any
    * lamp changed.
    */
-  pass(nowMs: number, want: Want, greenFromMs: number): boolean {
+  applyTransitions(nowMs: number, getTarget: TargetLookup, greenFromMs: number): boolean {
     const before = [...this.#heads.values()].map((head) => ({ head, shown: head.shown }));
-    for (const { head } of before) this.#end(head, want, nowMs);
+    for (const { head } of before) this.#tryEnd(head, getTarget, nowMs);
     for (const { head, shown } of before) {
       if (head.shown === shown && nowMs >= greenFromMs) {
-        this.#begin(head, want(head.group.id), nowMs);
+        this.#tryStart(head, getTarget(head.group.id), nowMs);
       }
     }
-    if (this.#lateMsMax > this.#usualLateMsMax) this.#catchUp(nowMs, want);
+    if (this.#startToleranceMs > this.#defaultStartToleranceMs) this.#resetToleranceIfOnTime(nowMs, getTarget);
     return before.some(({ head, shown }) => head.shown !== shown);
   }
 
@@ -158,20 +158,20 @@ export class Heads {
    * Restores the default tolerance for late starts once a green has started on time and no other
    * green is waiting.
    */
-  #catchUp(nowMs: number, want: Want): void {
+  #resetToleranceIfOnTime(nowMs: number, getTarget: TargetLookup): void {
     const heads = [...this.#heads.values()];
     const isWaiting = ({ group, shown }: Head) =>
-      !isGreen(shown.lamp) && isBeginning(want(group.id).lamp);
+      !isGreen(shown.lamp) && isGreenOrRedAmber(getTarget(group.id).lamp);
     const isOnTime = ({ shown }: Head) =>
-      shown.sinceMs === nowMs && isGreen(shown.lamp) && nowMs - shown.dueMs <= START_LATE_MS_MAX;
-    if (heads.some(isOnTime) && !heads.some(isWaiting)) this.#lateMsMax = this.#usualLateMsMax;
+      shown.sinceMs === nowMs && isGreen(shown.lamp) && nowMs - shown.dueMs <= START_TOLERANCE_MS;
+    if (heads.some(isOnTime) && !heads.some(isWaiting)) this.#startToleranceMs = this.#defaultStartToleranceMs;
   }
 
   /**
    * Records that the lamps changed at `nowMs` were physically switched by `litMs`. Safety intervals
    * are measured from `litMs`, not from the time at which the change was decided.
    */
-  lit(nowMs: number, litMs: number): void {
+  recordSwitchTime(nowMs: number, litMs: number): void {
     for (const head of this.#heads.values()) {
       const { sinceMs, greenLitMs } = head.shown;
       if (sinceMs !== nowMs) continue;
@@ -184,12 +184,12 @@ export class Heads {
    * Returns the red signal groups whose scheduled green has too little time left for the minimum
    * green.
    */
-  missed(nowMs: number, want: Want): string[] {
+  findSkippedGreens(nowMs: number, getTarget: TargetLookup): string[] {
     return [...this.#heads.values()]
       .filter(({ group, shown }) => {
-        const wanted = want(group.id);
+        const target = getTarget(group.id);
         return (
-          shown.lamp === 'red' && isBeginning(wanted.lamp) && !this.#isEnough(group, wanted, nowMs)
+          shown.lamp === 'red' && isGreenOrRedAmber(target.lamp) && !this.#hasTimeForMinGreen(group, target, nowMs)
         );
       })
       .map(({ group }) => group.id);
@@ -198,63 +198,63 @@ export class Heads {
   /** Returns true if all signal groups are red and all red clearance intervals have elapsed. */
   isSettled(nowMs: number): boolean {
     return [...this.#heads.values()].every(
-      (head) => head.shown.lamp === 'red' && nowMs >= clearMs(head),
+      (head) => head.shown.lamp === 'red' && nowMs >= clearanceEndMs(head),
     );
   }
 
   /** Returns the next time at which a clearance interval, an amber or a held green ends. */
-  nextMs(nowMs: number): number | undefined {
+  nextDeadlineMs(nowMs: number): number | undefined {
     const instants = [...this.#heads.values()].flatMap((head) => [
-      head.shown.lamp === 'amber' ? amberEndMs(head) : clearMs(head),
+      head.shown.lamp === 'amber' ? amberEndMs(head) : clearanceEndMs(head),
       head.heldUntilMs ?? nowMs,
       head.shown.insideUntilMs ?? nowMs,
-      head.cutGreenMs === undefined ? nowMs : backMs(head),
+      head.interruptedGreenSinceMs === undefined ? nowMs : computeResumeMs(head),
     ]);
-    const coming = instants.filter((instant) => instant > nowMs);
-    return coming.length > 0 ? Math.min(...coming) : undefined;
+    const upcoming = instants.filter((instant) => instant > nowMs);
+    return upcoming.length > 0 ? Math.min(...upcoming) : undefined;
   }
 
   /**
    * Switches all signal groups to flashing: the configured pattern (`described`), or all red if the
    * lamps are unreliable.
    */
-  flash(nowMs: number, how: 'described' | 'red'): void {
+  flash(nowMs: number, pattern: 'described' | 'red'): void {
     for (const head of this.#heads.values()) {
-      const described = this.#flash[head.group.id] ?? 'flashingRed';
-      const lamp = how === 'red' ? 'flashingRed' : described;
-      head.shown = { ...red(nowMs), lamp, claim: claimOf(lamp) };
+      const configured = this.#failSafeLamps[head.group.id] ?? 'flashingRed';
+      const lamp = pattern === 'red' ? 'flashingRed' : configured;
+      head.shown = { ...createRedState(nowMs), lamp, claim: claimOf(lamp) };
     }
   }
 
   /** Switches all signal groups to the display that an operator override selects. */
-  obey(nowMs: number, ordered: Ordered): void {
+  applyOverride(nowMs: number, display: OverrideDisplay): void {
     for (const head of this.#heads.values()) {
-      const lamp = this.#ordered[ordered][head.group.id] ?? 'flashingRed';
+      const lamp = this.#overrideLamps[display][head.group.id] ?? 'flashingRed';
       const claim = lamp === 'flashingRed' ? 'none' : 'cautious';
-      head.shown = { ...red(nowMs), lamp, claim };
+      head.shown = { ...createRedState(nowMs), lamp, claim };
     }
   }
 
   /** Switches all signal groups from flashing to steady red. */
-  unflash(nowMs: number): void {
-    for (const head of this.#heads.values()) head.shown = red(nowMs, head.shown);
+  stopFlashing(nowMs: number): void {
+    for (const head of this.#heads.values()) head.shown = createRedState(nowMs, head.shown);
   }
 
-  #end(head: Head, want: Want, nowMs: number): void {
+  #tryEnd(head: Head, getTarget: TargetLookup, nowMs: number): void {
     const { lamp, dueMs } = head.shown;
-    const wanted = want(head.group.id);
-    const due = Math.max(dueMs, Math.min(nowMs, wanted.fromMs));
-    if (lamp === 'red' && !isBeginning(wanted.lamp)) head.cutGreenMs = undefined;
-    const isTurning = lamp === 'green' && wanted.lamp === 'greenPermissive';
-    const isCut = isTurning && this.#meetsStart(head, want);
-    if (isGreen(lamp) && (isCut || !isGreen(wanted.lamp))) {
-      const isOnTime = this.#isShared && !isCut;
-      head.heldUntilMs = isOnTime ? nowMs : leastEndMs(head, isCut ? undefined : wanted);
+    const target = getTarget(head.group.id);
+    const due = Math.max(dueMs, Math.min(nowMs, target.fromMs));
+    if (lamp === 'red' && !isGreenOrRedAmber(target.lamp)) head.interruptedGreenSinceMs = undefined;
+    const isTurningPermissive = lamp === 'green' && target.lamp === 'greenPermissive';
+    const isInterrupted = isTurningPermissive && this.#hasConflictingStart(head, getTarget);
+    if (isGreen(lamp) && (isInterrupted || !isGreen(target.lamp))) {
+      const isOnTime = this.#isShared && !isInterrupted;
+      head.heldUntilMs = isOnTime ? nowMs : computeEarliestGreenEndMs(head, isInterrupted ? undefined : target);
       if (nowMs < head.heldUntilMs) return;
-      if (isCut) this.#cut(head);
+      if (isInterrupted) this.#interruptGreen(head);
       const amber = claimOf('amber', claimAt(head.shown, nowMs));
       // An unscheduled amber uses the current time as its scheduled start.
-      const amberDueMs = wanted.lamp === 'amber' ? due : nowMs;
+      const amberDueMs = target.lamp === 'amber' ? due : nowMs;
       head.shown = {
         ...head.shown,
         lamp: 'amber',
@@ -262,67 +262,67 @@ export class Heads {
         sinceMs: nowMs,
         dueMs: amberDueMs,
       };
-    } else if (isTurning) {
-      const insideUntilMs = nowMs + leavingMs(head.group);
-      const turned = { lamp: wanted.lamp, claim: 'yielding', insideUntilMs } as const;
-      head.shown = { ...head.shown, ...turned, sinceMs: nowMs };
-    } else if (lamp === 'amber' && wanted.lamp !== 'amber' && nowMs >= amberEndMs(head)) {
-      head.shown = { ...red(nowMs, head.shown), dueMs: wanted.lamp === 'red' ? due : nowMs };
-    } else if (lamp === 'redAmber' && !this.#isEnough(head.group, wanted, nowMs)) {
-      head.shown = red(nowMs, head.shown);
+    } else if (isTurningPermissive) {
+      const insideUntilMs = nowMs + computeClearanceMs(head.group);
+      const permissive = { lamp: target.lamp, claim: 'yielding', insideUntilMs } as const;
+      head.shown = { ...head.shown, ...permissive, sinceMs: nowMs };
+    } else if (lamp === 'amber' && target.lamp !== 'amber' && nowMs >= amberEndMs(head)) {
+      head.shown = { ...createRedState(nowMs, head.shown), dueMs: target.lamp === 'red' ? due : nowMs };
+    } else if (lamp === 'redAmber' && !this.#hasTimeForMinGreen(head.group, target, nowMs)) {
+      head.shown = createRedState(nowMs, head.shown);
     }
   }
 
-  #meetsStart({ group }: Head, want: Want): boolean {
+  #hasConflictingStart({ group }: Head, getTarget: TargetLookup): boolean {
     const others = [...this.#heads].map(([id, { shown }]) => {
-      return { group: id, claim: shown.claim, wanted: want(id) };
+      return { group: id, claim: shown.claim, target: getTarget(id) };
     });
-    return meetsStart(this.table, { group: group.id, wanted: want(group.id) }, others);
+    return hasConflictingStart(this.table, { group: group.id, target: getTarget(group.id) }, others);
   }
 
   /**
    * Interrupts a green that the sequence would continue. Subsequent greens may start late by the
    * length of the interruption.
    */
-  #cut(head: Head): void {
-    head.cutGreenMs = head.shown.greenSinceMs;
-    const lateMs = leavingMs(head.group) + BACK_RED_MS;
-    if (!this.#isShared) this.#lateMsMax = this.#usualLateMsMax + lateMs;
+  #interruptGreen(head: Head): void {
+    head.interruptedGreenSinceMs = head.shown.greenSinceMs;
+    const lateMs = computeClearanceMs(head.group) + MIN_RED_BEFORE_RESUME_MS;
+    if (!this.#isShared) this.#startToleranceMs = this.#defaultStartToleranceMs + lateMs;
   }
 
-  #begin(head: Head, wanted: Wanted, nowMs: number): void {
+  #tryStart(head: Head, target: TargetState, nowMs: number): void {
     const { lamp, greenSinceMs, greenLitMs } = head.shown;
-    if (!isBeginning(wanted.lamp) || lamp === wanted.lamp) return;
+    if (!isGreenOrRedAmber(target.lamp) || lamp === target.lamp) return;
     if (lamp !== 'red' && lamp !== 'redAmber' && lamp !== 'greenPermissive') return;
-    if (!isGreen(lamp) && !this.#isEnough(head.group, wanted, nowMs)) return;
-    if (head.cutGreenMs !== undefined && nowMs < backMs(head)) return;
-    const claim = claimOf(wanted.lamp);
+    if (!isGreen(lamp) && !this.#hasTimeForMinGreen(head.group, target, nowMs)) return;
+    if (head.interruptedGreenSinceMs !== undefined && nowMs < computeResumeMs(head)) return;
+    const claim = claimOf(target.lamp);
     if (!this.#isClear({ group: head.group.id, claim }, nowMs)) return;
-    const dueMs = countedFrom(wanted.fromMs, this.present(nowMs));
-    head.cutGreenMs = undefined;
+    const dueMs = computeEffectiveStartMs(target.fromMs, this.startTiming(nowMs));
+    head.interruptedGreenSinceMs = undefined;
     head.shown = {
-      lamp: wanted.lamp,
+      lamp: target.lamp,
       claim,
       sinceMs: nowMs,
       dueMs,
       greenSinceMs: isGreen(lamp) ? greenSinceMs : dueMs,
       greenLitMs: isGreen(lamp) ? greenLitMs : nowMs,
-      ended: 'none',
+      previousClaim: 'none',
     };
   }
 
-  #isEnough(group: Group, wanted: Wanted, nowMs: number): boolean {
-    const leastMs = durationsOf(group).minGreenMs - TOLERANCE_MS;
-    return isBeginning(wanted.lamp) && greenLeftMs(wanted, this.present(nowMs)) >= leastMs;
+  #hasTimeForMinGreen(group: Group, target: TargetState, nowMs: number): boolean {
+    const requiredMs = durationsOf(group).minGreenMs - TOLERANCE_MS;
+    return isGreenOrRedAmber(target.lamp) && computeRemainingGreenMs(target, this.startTiming(nowMs)) >= requiredMs;
   }
 
-  #isClear(me: Claimant, nowMs: number): boolean {
+  #isClear(candidate: GroupClaim, nowMs: number): boolean {
     return [...this.#heads.values()].every((other) => {
       const group = other.group.id;
-      const { ended } = other.shown;
+      const { previousClaim } = other.shown;
       const claim = claimAt(other.shown, nowMs);
-      if (this.table.clash(me, { group, claim })) return false;
-      return nowMs >= clearMs(other) || !this.table.clash(me, { group, claim: ended });
+      if (this.table.hasConflict(candidate, { group, claim })) return false;
+      return nowMs >= clearanceEndMs(other) || !this.table.hasConflict(candidate, { group, claim: previousClaim });
     });
   }
 }
@@ -331,40 +331,40 @@ export class Heads {
  * Returns the effective claim of a signal group, which stays protected while vehicles from its
  * protected green may still be in the junction.
  */
-const claimAt = ({ claim, insideUntilMs = 0 }: Shown, nowMs: number): Claim =>
+const claimAt = ({ claim, insideUntilMs = 0 }: HeadState, nowMs: number): Claim =>
   claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;
 
 /** Returns the earliest time at which an interrupted green may resume. */
-const backMs = (head: Head): number => Math.max(clearMs(head), head.shown.sinceMs + BACK_RED_MS);
+const computeResumeMs = (head: Head): number => Math.max(clearanceEndMs(head), head.shown.sinceMs + MIN_RED_BEFORE_RESUME_MS);
 
-const isBeginning = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
+const isGreenOrRedAmber = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
 
 /**
  * Returns the earliest time at which a green may end: the minimum green after it was actually lit,
  * which may be slightly later than scheduled. At a shared intersection a green ends on schedule
  * instead, because its right of way expires then.
  */
-const leastEndMs = ({ group, shown }: Head, wanted: Wanted | undefined): number => {
+const computeEarliestGreenEndMs = ({ group, shown }: Head, target: TargetState | undefined): number => {
   const { greenLitMs, greenSinceMs } = shown;
-  const leastMs = greenLitMs + durationsOf(group).minGreenMs;
+  const minGreenEndMs = greenLitMs + durationsOf(group).minGreenMs;
   // A green that is cut short after a suspension is not held for its full minimum duration.
-  return Math.min(leastMs, (wanted?.fromMs ?? leastMs) + greenLitMs - greenSinceMs);
+  return Math.min(minGreenEndMs, (target?.fromMs ?? minGreenEndMs) + greenLitMs - greenSinceMs);
 };
 
 const amberEndMs = ({ group, shown }: Head): number => shown.sinceMs + durationsOf(group).amberMs;
 
 /** Returns the time at which the red clearance of a red signal group ends. */
-const clearMs = ({ group, shown }: Head): number =>
-  shown.sinceMs + (shown.ended === 'none' ? 0 : durationsOf(group).redClearanceMs);
+const clearanceEndMs = ({ group, shown }: Head): number =>
+  shown.sinceMs + (shown.previousClaim === 'none' ? 0 : durationsOf(group).redClearanceMs);
 
 const FLASHES = { red: 'flashingRed', amber: 'flashingAmber', dark: 'dark' } as const;
 
-const flashOf = ({ groups, nodes }: Intersection, table: Table): Lamps => {
-  const described = groups.map(({ id, flash = 'red' }) => [id, FLASHES[flash]] as const);
-  const claimants = described.map(([group, lamp]) => ({ group, claim: claimOf(lamp) }));
-  const isOneNodes = new Set(Object.values(nodes ?? {})).size <= 1;
-  const isSafe = isOneNodes && !firstClash(table, claimants);
-  return Object.fromEntries(isSafe ? described : groups.map(({ id }) => [id, 'flashingRed']));
+const buildFailSafeFlash = ({ groups, nodes }: Intersection, table: ConflictTable): Lamps => {
+  const configured = groups.map(({ id, flash = 'red' }) => [id, FLASHES[flash]] as const);
+  const claims = configured.map(([group, lamp]) => ({ group, claim: claimOf(lamp) }));
+  const hasSingleNode = new Set(Object.values(nodes ?? {})).size <= 1;
+  const isSafe = hasSingleNode && !findFirstConflict(table, claims);
+  return Object.fromEntries(isSafe ? configured : groups.map(({ id }) => [id, 'flashingRed']));
 };
 
 /**
@@ -372,12 +372,12 @@ const flashOf = ({ groups, nodes }: Intersection, table: Table): Lamps => {
  * pattern if there is one, for countries that forbid flashing amber on conflicting approaches.
  * Otherwise all vehicle signals flash amber and pedestrian signals are dark.
  */
-const orderedFlashOf = ({ groups }: Intersection): Lamps => {
-  const isDescribed = groups.some(({ flash }) => flash !== undefined);
+const buildOverrideFlash = ({ groups }: Intersection): Lamps => {
+  const isConfigured = groups.some(({ flash }) => flash !== undefined);
   return Object.fromEntries(
     groups.map(({ id, kind, flash = 'red' }) => {
-      const usual = kind === 'pedestrian' ? 'dark' : 'flashingAmber';
-      return [id, isDescribed ? FLASHES[flash] : usual];
+      const fallback = kind === 'pedestrian' ? 'dark' : 'flashingAmber';
+      return [id, isConfigured ? FLASHES[flash] : fallback];
     }),
   );
 };

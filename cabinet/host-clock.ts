@@ -7,7 +7,7 @@ import type { DriverClock } from './alarm.ts';
 /** The host's monotonic clock, in milliseconds since boot. */
 export const hostClock: DriverClock = {
   now: () => Number(process.hrtime.bigint()) / 1e6,
-  setTimeout: (fire, ms) => setTimeout(fire, ms),
+  setTimeout: (callback, ms) => setTimeout(callback, ms),
   clearTimeout: (timer) => {
     if (timer instanceof Object) clearTimeout(timer as NodeJS.Timeout);
   },
@@ -17,4 +17,4 @@ export const hostClock: DriverClock = {
  * Returns milliseconds since the Unix epoch, computed as the process start time plus the monotonic
  * time elapsed. The value never decreases, but may drift from the wall clock.
  */
-export const hostStamp = (): number => Math.round(performance.timeOrigin + performance.now());
+export const hostTimestamp = (): number => Math.round(performance.timeOrigin + performance.now());

@@ -9,41 +9,41 @@ import type { LampsInput } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { DriverClock } from './alarm.ts';
 
-type Told = Omit<LampsInput, 'forMs'>;
+type InputChange = Omit<LampsInput, 'forMs'>;
 
-export interface InputsOptions {
+export interface CabinetInputsOptions {
   readonly intersection: Intersection;
   readonly clock: DriverClock;
   /** Sends an input change to every connected node. */
-  readonly tell: (input: Told) => void;
+  readonly onChange: (input: InputChange) => void;
 }
 
-export class Inputs {
-  readonly #options: InputsOptions;
+export class CabinetInputs {
+  readonly #options: CabinetInputsOptions;
   /** The expiry timers of the active preemptions, keyed by signal group id. */
-  readonly #standing = new Map<string, unknown>();
+  readonly #activePreemptions = new Map<string, unknown>();
 
-  constructor(options: InputsOptions) {
+  constructor(options: CabinetInputsOptions) {
     this.#options = options;
   }
 
   /** Sets or clears an input. Returns an error message if the signal group is unknown. */
   set({ input, group, active, forMs }: LampsInput): string | undefined {
-    const { intersection, clock, tell } = this.#options;
+    const { intersection, clock, onChange } = this.#options;
     const groups = intersection.groups.map(({ id }) => id);
     if (!groups.includes(group)) {
       return `unknown signal group ${group} at ${intersection.id}; valid groups: ${groups.join(', ')}`;
     }
-    const told = { type: 'lamps.input' as const, intersection: intersection.id, input, group };
+    const change = { type: 'lamps.input' as const, intersection: intersection.id, input, group };
     if (input === 'preempt') {
-      clock.clearTimeout(this.#standing.get(group));
-      this.#standing.delete(group);
-      const end = () => void this.set({ ...told, active: false });
+      clock.clearTimeout(this.#activePreemptions.get(group));
+      this.#activePreemptions.delete(group);
+      const expire = () => void this.set({ ...change, active: false });
       if (active) {
-        this.#standing.set(group, forMs === undefined ? undefined : clock.setTimeout(end, forMs));
+        this.#activePreemptions.set(group, forMs === undefined ? undefined : clock.setTimeout(expire, forMs));
       }
     }
-    tell({ ...told, active });
+    onChange({ ...change, active });
     return undefined;
   }
 
@@ -51,9 +51,9 @@ export class Inputs {
    * Returns the active preemptions, for a node that has just connected. Earlier pedestrian calls
    * are not replayed, so pedestrians have to press the button again.
    */
-  standing(): Told[] {
+  listActive(): InputChange[] {
     const { intersection } = this.#options;
-    return [...this.#standing.keys()].map((group) => ({
+    return [...this.#activePreemptions.keys()].map((group) => ({
       type: 'lamps.input',
       intersection: intersection.id,
       input: 'preempt',

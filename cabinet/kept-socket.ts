@@ -11,64 +11,64 @@ import { type BigIntStats, lstatSync } from 'node:fs';
 import { lstat, mkdir, rename, unlink } from 'node:fs/promises';
 import { connect, type Server } from 'node:net';
 import { dirname } from 'node:path';
-import { lineOf, readLineFromDriver } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { CabinetError, type Door, isAnswered, takenError } from './address.ts';
-import { hearLines } from './lines.ts';
+import { serialiseLampLine, parseLineFromDriver } from '../protocol/cabinet/lamp-driver-lines.ts';
+import { CabinetError, type SocketAddress, isListening, createInUseError } from './address.ts';
+import { readSocketLines } from './lines.ts';
 
 /** Default interval between checks that the socket file still exists. */
-const LOOK_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 /** Timeout for a driver's reply to a `lamps.process` query. */
-const ANSWER_MS_MAX = 1_000;
+const REPLY_TIMEOUT_MS = 1_000;
 /** Poll interval and timeout with which a starting driver waits for the previous driver to exit. */
-const ENDING_LOOK_MS = 250;
-const ENDING_MS_MAX = 60_000;
+const SHUTDOWN_POLL_INTERVAL_MS = 250;
+const SHUTDOWN_TIMEOUT_MS = 60_000;
 
-export interface KeptSocketOptions {
+export interface MonitoredSocketOptions {
   readonly server: Server;
-  readonly door: Door;
+  readonly address: SocketAddress;
   /** The name of what the server provides, such as intersection ids, for use in messages. */
   readonly served: string;
   /** Called with warnings for the operator. */
   readonly report: (message: string) => void;
   /** Interval between checks that the socket file still exists, in milliseconds. */
-  readonly lookMs?: number;
+  readonly pollIntervalMs?: number;
 }
 
 /**
  * Listens for local connections and recreates its socket file if it is deleted. `open` throws a
  * `CabinetError` if another process is listening at the address.
  */
-export class KeptSocket {
-  readonly #options: KeptSocketOptions;
+export class MonitoredSocket {
+  readonly #options: MonitoredSocketOptions;
   /**
    * The stats of the socket file that this server created, read shortly after creation. `gone` if
    * the file had already been deleted by then.
    */
-  #own: BigIntStats | 'gone' | undefined;
+  #ownStats: BigIntStats | 'gone' | undefined;
   /** The last reported error, so that a persistent error is reported only once. */
-  #told: string | undefined;
+  #lastError: string | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  static async open(options: KeptSocketOptions): Promise<KeptSocket> {
-    const { door, server, served } = options;
-    const kept = new KeptSocket(options);
+  static async open(options: MonitoredSocketOptions): Promise<MonitoredSocket> {
+    const { address, server, served } = options;
+    const monitored = new MonitoredSocket(options);
     // An error on a single connection must not crash the process.
     server.on('error', () => {});
-    if ('path' in door) {
-      await removeStaleSocket(door.path, served);
-      await kept.#listen();
-      kept.#arm();
+    if ('path' in address) {
+      await removeStaleSocket(address.path, served);
+      await monitored.#listen();
+      monitored.#schedulePoll();
     } else {
-      if (!/^(127(\.\d+){3}|::1|localhost)$/.test(door.host)) {
-        throw new CabinetError(`${door.host}: a lamp driver can only listen on a loopback address`);
+      if (!/^(127(\.\d+){3}|::1|localhost)$/.test(address.host)) {
+        throw new CabinetError(`${address.host}: a lamp driver can only listen on a loopback address`);
       }
-      await kept.#listen();
+      await monitored.#listen();
     }
-    return kept;
+    return monitored;
   }
 
-  private constructor(options: KeptSocketOptions) {
+  private constructor(options: MonitoredSocketOptions) {
     this.#options = options;
   }
 
@@ -76,9 +76,9 @@ export class KeptSocket {
   close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    const { server, door } = this.#options;
-    const found = 'path' in door && lstatSync(door.path, { bigint: true, throwIfNoEntry: false });
-    if (found && !this.#isOwn(found)) {
+    const { server, address } = this.#options;
+    const stats = 'path' in address && lstatSync(address.path, { bigint: true, throwIfNoEntry: false });
+    if (stats && !this.#isOwn(stats)) {
       // Do not close the server: that would unlink the path, which now belongs to another server's
       // socket.
       server.unref();
@@ -90,67 +90,67 @@ export class KeptSocket {
   }
 
   async #listen(): Promise<void> {
-    const { server, door, served } = this.#options;
-    this.#own = undefined;
-    server.listen(door);
+    const { server, address, served } = this.#options;
+    this.#ownStats = undefined;
+    server.listen(address);
     try {
       await once(server, 'listening');
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code !== 'EADDRINUSE') throw new CabinetError(message);
-      throw takenError(served, 'path' in door ? door.path : `port ${door.port}`, undefined);
+      throw createInUseError(served, 'path' in address ? address.path : `port ${address.port}`, undefined);
     }
     // Not awaited, so that the caller can finish its setup before the first connection event is
     // handled.
-    void this.#find().then((found) => {
-      this.#own = found ?? 'gone';
+    void this.#statSocket().then((stats) => {
+      this.#ownStats = stats ?? 'gone';
     });
   }
 
-  #arm(): void {
-    const { lookMs = LOOK_MS } = this.#options;
-    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#look(), lookMs).unref();
+  #schedulePoll(): void {
+    const { pollIntervalMs = POLL_INTERVAL_MS } = this.#options;
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), pollIntervalMs).unref();
   }
 
-  async #look(): Promise<void> {
-    const found = await this.#find();
+  async #poll(): Promise<void> {
+    const stats = await this.#statSocket();
     try {
-      if (!this.#isClosed && !(found && this.#isOwn(found))) await this.#listenAgain();
-      this.#told = undefined;
+      if (!this.#isClosed && !(stats && this.#isOwn(stats))) await this.#recreateSocket();
+      this.#lastError = undefined;
     } catch (error) {
-      this.#tell(`the socket no longer accepts connections: ${(error as Error).message}`);
+      this.#reportOnce(`the socket no longer accepts connections: ${(error as Error).message}`);
     }
-    this.#arm();
+    this.#schedulePoll();
   }
 
-  async #listenAgain(): Promise<void> {
-    const { server, door, served, report } = this.#options;
-    if (!('path' in door)) return;
-    await makeFolder(dirname(door.path));
-    await removeStaleSocket(door.path, served);
+  async #recreateSocket(): Promise<void> {
+    const { server, address, served, report } = this.#options;
+    if (!('path' in address)) return;
+    await ensureSocketDirectory(dirname(address.path));
+    await removeStaleSocket(address.path, served);
     if (this.#isClosed) return;
     // This only stops listening. Existing connections stay open.
     server.close();
     await this.#listen();
     report(
-      `the socket ${door.path} was deleted and has been recreated; exclude its directory from cleanup`,
+      `the socket ${address.path} was deleted and has been recreated; exclude its directory from cleanup`,
     );
   }
 
-  #tell(message: string): void {
-    if (message === this.#told) return;
-    this.#told = message;
+  #reportOnce(message: string): void {
+    if (message === this.#lastError) return;
+    this.#lastError = message;
     this.#options.report(message);
   }
 
-  async #find(): Promise<BigIntStats | undefined> {
-    const { door } = this.#options;
-    return 'path' in door ? lstat(door.path, { bigint: true }).catch(() => undefined) : undefined;
+  async #statSocket(): Promise<BigIntStats | undefined> {
+    const { address } = this.#options;
+    return 'path' in address ? lstat(address.path, { bigint: true }).catch(() => undefined) : undefined;
   }
 
   #isOwn({ dev, ino }: BigIntStats): boolean {
-    if (this.#own === 'gone') return false;
-    return !this.#own || (dev === this.#own.dev && ino === this.#own.ino);
+    if (this.#ownStats === 'gone') return false;
+    return !this.#ownStats || (dev === this.#ownStats.dev && ino === this.#ownStats.ino);
   }
 }
 
@@ -158,7 +158,7 @@ export class KeptSocket {
  * Recreates the socket directory and verifies its owner. Another user could have created the
  * deleted directory and could then replace the socket.
  */
-const makeFolder = async (folder: string): Promise<void> => {
+const ensureSocketDirectory = async (folder: string): Promise<void> => {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const { uid } = await lstat(folder);
   if (process.getuid && uid !== process.getuid() && uid !== 0) {
@@ -171,34 +171,34 @@ const makeFolder = async (folder: string): Promise<void> => {
  * on it.
  */
 const removeStaleSocket = async (path: string, served: string): Promise<void> => {
-  const found = await lstat(path).catch(() => undefined);
-  if (!found) return;
-  if (!found.isSocket()) throw new CabinetError(`${path} exists but is not a socket`);
-  if (await isAnswered(path)) throw takenError(served, path, (await processAt(path))?.pid);
+  const stats = await lstat(path).catch(() => undefined);
+  if (!stats) return;
+  if (!stats.isSocket()) throw new CabinetError(`${path} exists but is not a socket`);
+  if (await isListening(path)) throw createInUseError(served, path, (await queryDriverProcess(path))?.pid);
   // Another driver may have replaced the socket since the check, so move it aside and probe it
   // again before deleting it.
-  const aside = `${path}.${process.pid}`;
-  await rename(path, aside);
-  if (await isAnswered(aside)) {
-    await rename(aside, path);
-    throw takenError(served, path, (await processAt(path))?.pid);
+  const movedPath = `${path}.${process.pid}`;
+  await rename(path, movedPath);
+  if (await isListening(movedPath)) {
+    await rename(movedPath, path);
+    throw createInUseError(served, path, (await queryDriverProcess(path))?.pid);
   }
-  await unlink(aside);
+  await unlink(movedPath);
 };
 
 /**
  * Waits while the lamp driver at `path` shuts down and ends its greens. A driver shuts down when it
  * is asked to stop, or after the node that started it has exited.
  */
-export const waitForEnding = async (
+export const waitForPreviousDriver = async (
   path: string,
   served: string,
   report: (message: string) => void,
 ): Promise<void> => {
-  const untilMs = performance.now() + ENDING_MS_MAX;
+  const untilMs = performance.now() + SHUTDOWN_TIMEOUT_MS;
   let hasReported = false;
   while (performance.now() < untilMs) {
-    const driver = await processAt(path);
+    const driver = await queryDriverProcess(path);
     if (!driver?.isEnding) return;
     if (!hasReported) {
       report(
@@ -206,7 +206,7 @@ export const waitForEnding = async (
       );
     }
     hasReported = true;
-    await new Promise((resolve) => setTimeout(resolve, ENDING_LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, SHUTDOWN_POLL_INTERVAL_MS));
   }
 };
 
@@ -219,19 +219,19 @@ interface DriverProcess {
  * Queries the process id and shutdown state of the lamp driver at a Unix socket. Resolves to
  * undefined if no driver replies.
  */
-export const processAt = (path: string): Promise<DriverProcess | undefined> =>
+export const queryDriverProcess = (path: string): Promise<DriverProcess | undefined> =>
   new Promise((resolve) => {
     const socket = connect({ path });
-    const end = (found?: DriverProcess) => {
+    const finish = (driver?: DriverProcess) => {
       socket.destroy();
-      resolve(found);
+      resolve(driver);
     };
-    socket.setTimeout(ANSWER_MS_MAX, () => end());
-    socket.on('error', () => end());
-    socket.on('close', () => end());
-    hearLines(socket, (text) => {
-      const line = readLineFromDriver(text);
-      end(line?.type === 'lamps.process' ? line : undefined);
+    socket.setTimeout(REPLY_TIMEOUT_MS, () => finish());
+    socket.on('error', () => finish());
+    socket.on('close', () => finish());
+    readSocketLines(socket, (text) => {
+      const line = parseLineFromDriver(text);
+      finish(line?.type === 'lamps.process' ? line : undefined);
     });
-    socket.write(lineOf({ type: 'lamps.process' }));
+    socket.write(serialiseLampLine({ type: 'lamps.process' }));
   });

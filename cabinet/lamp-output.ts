@@ -7,19 +7,19 @@
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { DriverClock } from './alarm.ts';
-import { type Bulbs, bulbsFor, differenceOf, isFlashing, lampOf } from './bulbs.ts';
+import { type Bulbs, bulbsFor, describeMismatch, isFlashing, perceiveLamp } from './bulbs.ts';
 import type { Hardware } from './hardware.ts';
 
 /** Duration of the on phase, and of the off phase, of a flashing lamp. */
-export const FLASH_HALF_MS = 500;
+export const FLASH_HALF_PERIOD_MS = 500;
 /** Interval between bulb checks. A shorter interval is used after a mismatch. */
-export const LOOK_MS = 250;
-const LOOK_AGAIN_MS = 50;
+export const BULB_POLL_INTERVAL_MS = 250;
+const MISMATCH_POLL_INTERVAL_MS = 50;
 /**
  * Maximum time for a bulb to follow its switch. A mismatch that lasts longer is a fault. (Cabinet
  * conflict monitors wait at least this long and at most 450 ms; NEMA TS 2 §4.)
  */
-export const FAULT_MS = 200;
+export const FAULT_THRESHOLD_MS = 200;
 
 export interface LampOutputOptions {
   readonly intersection: Intersection;
@@ -29,7 +29,7 @@ export interface LampOutputOptions {
    * Called when the bulbs do not follow their commands. `lamps` contains the lamp states that road
    * users perceive, if the bulbs can be read.
    */
-  readonly failed: (reason: string, lamps?: Lamps) => void;
+  readonly onFault: (reason: string, lamps?: Lamps) => void;
 }
 
 interface Fault {
@@ -43,11 +43,11 @@ export class LampOutput {
   #lamps: Lamps = {};
   #lit: Bulbs = {};
   #flashFromMs = 0;
-  #oddSinceMs: number | undefined;
+  #mismatchSinceMs: number | undefined;
   /** The most recent fault, and the time at which it was last observed. */
   #fault: Fault | undefined;
   /** The last reported fault, so that a persistent fault is reported only once. */
-  #told: string | undefined;
+  #lastReported: string | undefined;
   #isStarted = false;
   #timer: unknown;
 
@@ -59,21 +59,21 @@ export class LampOutput {
   show(lamps: Lamps, nowMs: number): void {
     if (!this.#isFlashing()) this.#flashFromMs = nowMs;
     this.#lamps = lamps;
-    this.#play(nowMs);
+    this.#update(nowMs);
   }
 
   /** Enables fault reporting. */
   start(): void {
     this.#isStarted = true;
-    this.#play(this.#options.clock.now());
+    this.#update(this.#options.clock.now());
   }
 
   /** Returns the current bulb fault, including one observed during the last flash cycle. */
   fault(): string | undefined {
     const nowMs = this.#options.clock.now();
-    this.#find(nowMs);
-    const isFresh = this.#fault && nowMs - this.#fault.atMs <= 2 * FLASH_HALF_MS + LOOK_MS;
-    return isFresh ? this.#fault?.reason : undefined;
+    this.#detectFault(nowMs);
+    const isRecent = this.#fault && nowMs - this.#fault.atMs <= 2 * FLASH_HALF_PERIOD_MS + BULB_POLL_INTERVAL_MS;
+    return isRecent ? this.#fault?.reason : undefined;
   }
 
   /**
@@ -83,20 +83,20 @@ export class LampOutput {
     this.#options.clock.clearTimeout(this.#timer);
     const { groups } = this.#options.intersection;
     this.#lamps = Object.fromEntries(groups.map(({ id }) => [id, 'red' as const]));
-    this.#find(this.#options.clock.now());
+    this.#detectFault(this.#options.clock.now());
   }
 
-  #play(nowMs: number): void {
-    const fault = this.#find(nowMs);
+  #update(nowMs: number): void {
+    const fault = this.#detectFault(nowMs);
     // Schedule the timer before reporting, because the fault handler synchronously outputs new lamp
     // states.
-    this.#arm(nowMs);
+    this.#scheduleUpdate(nowMs);
     if (!this.#isStarted) return;
     if (!fault) {
-      if (this.#oddSinceMs === undefined) this.#told = undefined;
-    } else if (fault.reason !== this.#told) {
-      this.#told = fault.reason;
-      this.#options.failed(fault.reason, fault.lamps);
+      if (this.#mismatchSinceMs === undefined) this.#lastReported = undefined;
+    } else if (fault.reason !== this.#lastReported) {
+      this.#lastReported = fault.reason;
+      this.#options.onFault(fault.reason, fault.lamps);
     }
   }
 
@@ -104,27 +104,27 @@ export class LampOutput {
    * Switches the bulbs and reads them back. Returns a fault on a hardware error, or if a mismatch
    * has lasted too long.
    */
-  #find(nowMs: number): Fault | undefined {
-    const found = this.#oddNow(nowMs);
-    if (!found) {
-      this.#oddSinceMs = undefined;
+  #detectFault(nowMs: number): Fault | undefined {
+    const mismatch = this.#switchAndCompare(nowMs);
+    if (!mismatch) {
+      this.#mismatchSinceMs = undefined;
       return undefined;
     }
-    this.#oddSinceMs ??= nowMs;
-    if (!found.isCertain && nowMs - this.#oddSinceMs < FAULT_MS) return undefined;
-    this.#fault = found;
-    return found;
+    this.#mismatchSinceMs ??= nowMs;
+    if (!mismatch.isCertain && nowMs - this.#mismatchSinceMs < FAULT_THRESHOLD_MS) return undefined;
+    this.#fault = mismatch;
+    return mismatch;
   }
 
-  #oddNow(nowMs: number): (Fault & { isCertain: boolean }) | undefined {
+  #switchAndCompare(nowMs: number): (Fault & { isCertain: boolean }) | undefined {
     const { intersection, hardware } = this.#options;
     const { groups } = intersection;
     try {
-      this.#light(nowMs);
-      const shining = hardware.sense();
-      const reason = differenceOf(groups, this.#lit, shining);
+      this.#switchBulbs(nowMs);
+      const sensed = hardware.sense();
+      const reason = describeMismatch(groups, this.#lit, sensed);
       if (reason === undefined) return undefined;
-      const lamps = Object.fromEntries(groups.map(({ id }) => [id, this.#seen(id, shining)]));
+      const lamps = Object.fromEntries(groups.map(({ id }) => [id, this.#perceivedLamp(id, sensed)]));
       return { reason, atMs: nowMs, lamps, isCertain: false };
     } catch (error) {
       return { reason: (error as Error).message, atMs: nowMs, isCertain: true };
@@ -135,20 +135,20 @@ export class LampOutput {
    * Returns the lamp state that road users perceive for a signal group. This is the commanded state
    * if the correct bulbs are lit.
    */
-  #seen(group: string, shining: Bulbs): Lamp {
-    const bulbs = shining[group] ?? [];
+  #perceivedLamp(group: string, sensed: Bulbs): Lamp {
+    const bulbs = sensed[group] ?? [];
     const lit = this.#lit[group] ?? [];
-    const isAsAsked = bulbs.length === lit.length && lit.every((bulb) => bulbs.includes(bulb));
-    return isAsAsked ? (this.#lamps[group] ?? 'red') : lampOf(bulbs);
+    const isAsRequested = bulbs.length === lit.length && lit.every((bulb) => bulbs.includes(bulb));
+    return isAsRequested ? (this.#lamps[group] ?? 'red') : perceiveLamp(bulbs);
   }
 
-  #light(nowMs: number): void {
-    const half = Math.floor((nowMs - this.#flashFromMs) / FLASH_HALF_MS);
-    const isLightHalf = half % 2 === 0;
+  #switchBulbs(nowMs: number): void {
+    const half = Math.floor((nowMs - this.#flashFromMs) / FLASH_HALF_PERIOD_MS);
+    const isOnPhase = half % 2 === 0;
     this.#lit = Object.fromEntries(
       this.#options.intersection.groups.map((group) => [
         group.id,
-        bulbsFor(this.#lamps[group.id] ?? 'red', group, isLightHalf),
+        bulbsFor(this.#lamps[group.id] ?? 'red', group, isOnPhase),
       ]),
     );
     this.#options.hardware.light(this.#lit);
@@ -160,12 +160,12 @@ export class LampOutput {
     );
   }
 
-  #arm(nowMs: number): void {
+  #scheduleUpdate(nowMs: number): void {
     const { clock } = this.#options;
     clock.clearTimeout(this.#timer);
-    const lookMs = this.#oddSinceMs === undefined ? LOOK_MS : LOOK_AGAIN_MS;
-    const spentMs = (nowMs - this.#flashFromMs) % FLASH_HALF_MS;
-    const ms = this.#isFlashing() ? Math.min(lookMs, FLASH_HALF_MS - spentMs) : lookMs;
-    this.#timer = clock.setTimeout(() => this.#play(clock.now()), ms);
+    const pollIntervalMs = this.#mismatchSinceMs === undefined ? BULB_POLL_INTERVAL_MS : MISMATCH_POLL_INTERVAL_MS;
+    const elapsedMs = (nowMs - this.#flashFromMs) % FLASH_HALF_PERIOD_MS;
+    const ms = this.#isFlashing() ? Math.min(pollIntervalMs, FLASH_HALF_PERIOD_MS - elapsedMs) : pollIntervalMs;
+    this.#timer = clock.setTimeout(() => this.#update(clock.now()), ms);
   }
 }

@@ -7,10 +7,10 @@
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
 import type { DriverClock } from './alarm.ts';
-import { type Bulbs, bulbsFor, differenceOf } from './bulbs.ts';
+import { type Bulbs, bulbsFor, describeMismatch } from './bulbs.ts';
 import type { Hardware } from './hardware.ts';
 import { hostClock } from './host-clock.ts';
-import { FAULT_MS } from './lamp-output.ts';
+import { FAULT_THRESHOLD_MS } from './lamp-output.ts';
 
 /**
  * Lamp states that cover every bulb combination of a signal head. `dark` covers the off phase of
@@ -18,7 +18,7 @@ import { FAULT_MS } from './lamp-output.ts';
  */
 const LAMPS: readonly Lamp[] = ['redAmber', 'green', 'amber', 'dark', 'red'];
 /** Interval between checks while waiting for the bulbs to follow a command. */
-const LOOK_MS = 10;
+const POLL_INTERVAL_MS = 10;
 
 /**
  * Runs a lamp test: lights every bulb combination, one signal group at a time, and reads the bulbs
@@ -42,35 +42,35 @@ export const checkHardware = async (
   hardware: Hardware,
   clock: DriverClock = hostClock,
 ): Promise<readonly string[]> => {
-  const reds: Bulbs = Object.fromEntries(groups.map(({ id }) => [id, ['red' as const]]));
-  const found: string[] = [];
-  const look = async (asked: Bulbs, what: string) => {
-    const trouble = await troubleOf(groups, asked, hardware, clock);
-    if (trouble !== undefined) found.push(`${what}: ${trouble}`);
+  const allRed: Bulbs = Object.fromEntries(groups.map(({ id }) => [id, ['red' as const]]));
+  const problems: string[] = [];
+  const runStep = async (requested: Bulbs, label: string) => {
+    const problem = await verifyBulbs(groups, requested, hardware, clock);
+    if (problem !== undefined) problems.push(`${label}: ${problem}`);
   };
-  await look(reds, 'all red');
+  await runStep(allRed, 'all red');
   for (const group of groups) {
     for (const lamp of LAMPS) {
-      await look({ ...reds, [group.id]: bulbsFor(lamp, group, true) }, `${group.id} ${lamp}`);
+      await runStep({ ...allRed, [group.id]: bulbsFor(lamp, group, true) }, `${group.id} ${lamp}`);
     }
   }
-  await look(reds, 'all red again');
-  return found;
+  await runStep(allRed, 'all red again');
+  return problems;
 };
 
-const troubleOf = async (
+const verifyBulbs = async (
   groups: readonly Group[],
-  asked: Bulbs,
+  requested: Bulbs,
   hardware: Hardware,
   clock: DriverClock,
 ): Promise<string | undefined> => {
-  const untilMs = clock.now() + FAULT_MS;
+  const untilMs = clock.now() + FAULT_THRESHOLD_MS;
   try {
-    hardware.light(asked);
+    hardware.light(requested);
     for (;;) {
-      const odd = differenceOf(groups, asked, hardware.sense());
-      if (odd === undefined || clock.now() >= untilMs) return odd;
-      await new Promise<void>((resolve) => void clock.setTimeout(resolve, LOOK_MS));
+      const mismatch = describeMismatch(groups, requested, hardware.sense());
+      if (mismatch === undefined || clock.now() >= untilMs) return mismatch;
+      await new Promise<void>((resolve) => void clock.setTimeout(resolve, POLL_INTERVAL_MS));
     }
   } catch (error) {
     return error instanceof Error ? error.message : String(error);

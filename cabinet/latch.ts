@@ -12,26 +12,26 @@ export interface Latch {
    * Stores the cause of the latch, or clears the latch if `reason` is undefined. Returns an error
    * message if the change could not be persisted. Disk-backed implementations may return a promise.
    */
-  write(reason: string | undefined): Later<string | undefined>;
+  write(reason: string | undefined): MaybePromise<string | undefined>;
 }
 
 /** A value, or a promise of that value. */
-export type Later<T> = T | Promise<T>;
+export type MaybePromise<T> = T | Promise<T>;
 
 /**
  * Calls `callback` with the value: synchronously for a plain value, or after resolution for a
  * promise.
  */
-export const whenThere = <T, R>(value: Later<T>, act: (value: T) => R): Later<R> =>
-  value instanceof Promise ? value.then(act) : act(value);
+export const whenResolved = <T, R>(value: MaybePromise<T>, callback: (value: T) => R): MaybePromise<R> =>
+  value instanceof Promise ? value.then(callback) : callback(value);
 
 /** Creates an in-memory latch, which is lost when the process exits. */
 export const memoryLatch = (): Latch => {
-  let kept: string | undefined;
+  let storedReason: string | undefined;
   return {
-    read: () => kept,
+    read: () => storedReason,
     write: (reason) => {
-      kept = reason;
+      storedReason = reason;
       return undefined;
     },
   };

@@ -11,24 +11,24 @@ const NEWLINE = 0x0a;
  * Calls `onLine` for each non-empty line received on `socket`. Destroys the socket if a line
  * exceeds `maxBytes`.
  */
-export const hearLines = (
+export const readSocketLines = (
   socket: Socket,
-  heard: (line: string) => void,
-  bytesMax = LAMP_LINE_BYTES_MAX,
+  onLine: (line: string) => void,
+  maxBytes = LAMP_LINE_BYTES_MAX,
 ): void => {
-  let held: Buffer = Buffer.alloc(0);
+  let buffer: Buffer = Buffer.alloc(0);
   socket.on('data', (bytes: Buffer) => {
-    held = held.length === 0 ? bytes : Buffer.concat([held, bytes]);
+    buffer = buffer.length === 0 ? bytes : Buffer.concat([buffer, bytes]);
     let from = 0;
-    for (let end = held.indexOf(NEWLINE); end >= 0; end = held.indexOf(NEWLINE, from)) {
-      if (end - from > bytesMax) break;
-      if (end > from) heard(held.toString('utf8', from, end));
+    for (let end = buffer.indexOf(NEWLINE); end >= 0; end = buffer.indexOf(NEWLINE, from)) {
+      if (end - from > maxBytes) break;
+      if (end > from) onLine(buffer.toString('utf8', from, end));
       from = end + 1;
       if (socket.destroyed) return;
     }
-    held = held.subarray(from);
-    if (held.length > bytesMax) {
-      socket.destroy(new Error(`line exceeds ${bytesMax} bytes`));
+    buffer = buffer.subarray(from);
+    if (buffer.length > maxBytes) {
+      socket.destroy(new Error(`line exceeds ${maxBytes} bytes`));
     }
   });
 };

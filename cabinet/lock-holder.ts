@@ -7,16 +7,16 @@ import { readdir, readFile, stat } from 'node:fs/promises';
  * exited since. Returns undefined on platforms other than Linux, and for processes of other users
  * or containers, which Linux hides.
  */
-export const lockHolder = async (path: string): Promise<number | undefined> => {
+export const findLockHolder = async (path: string): Promise<number | undefined> => {
   const { dev, ino } = await stat(path, { bigint: true });
   const names = await readdir('/proc').catch(() => []);
   for (const pid of names.filter((name) => /^\d+$/.test(name))) {
     const files = await readdir(`/proc/${pid}/fd`).catch(() => []);
     for (const fd of files) {
-      const held = await stat(`/proc/${pid}/fd/${fd}`, { bigint: true }).catch(() => undefined);
-      if (held?.ino !== ino || held.dev !== dev) continue;
-      const state = await readFile(`/proc/${pid}/fdinfo/${fd}`, 'utf8').catch(() => '');
-      if (/^lock:.*\bFLOCK\b/m.test(state)) return Number(pid);
+      const stats = await stat(`/proc/${pid}/fd/${fd}`, { bigint: true }).catch(() => undefined);
+      if (stats?.ino !== ino || stats.dev !== dev) continue;
+      const fdInfo = await readFile(`/proc/${pid}/fdinfo/${fd}`, 'utf8').catch(() => '');
+      if (/^lock:.*\bFLOCK\b/m.test(fdInfo)) return Number(pid);
     }
   }
   return undefined;

@@ -2,41 +2,41 @@
  * Process metrics for `greenwave metrics`, collected on demand. Only timer lag has to be recorded
  * continuously, and it is measured on a timer that the process already runs.
  */
-import type { ProcessFigures } from '../protocol/host-status.ts';
+import type { ProcessMetrics } from '../protocol/host-status.ts';
 
 /**
  * Length of one measurement window. The maximum timer lag covers the current and the previous
  * window.
  */
-const PERIOD_MS = 60_000;
+const WINDOW_MS = 60_000;
 
 /** Tracks the maximum lag of a periodic timer over the last one to two minutes. */
-export class Lateness {
-  #sinceMs = Number.NEGATIVE_INFINITY;
-  #worstMs = 0;
-  #beforeMs = 0;
+export class TimerLag {
+  #windowStartMs = Number.NEGATIVE_INFINITY;
+  #currentMaxMs = 0;
+  #previousMaxMs = 0;
 
   /** Records that a timer scheduled for `dueMs` fired at `nowMs`. */
-  fired(dueMs: number, nowMs: number): void {
-    this.#turn(nowMs);
-    this.#worstMs = Math.max(this.#worstMs, nowMs - dueMs);
+  record(dueMs: number, nowMs: number): void {
+    this.#rotateWindow(nowMs);
+    this.#currentMaxMs = Math.max(this.#currentMaxMs, nowMs - dueMs);
   }
 
-  worstMs(nowMs: number): number {
-    this.#turn(nowMs);
-    return Math.max(this.#worstMs, this.#beforeMs);
+  maxMs(nowMs: number): number {
+    this.#rotateWindow(nowMs);
+    return Math.max(this.#currentMaxMs, this.#previousMaxMs);
   }
 
-  #turn(nowMs: number): void {
-    const pastMs = nowMs - this.#sinceMs;
-    if (pastMs < PERIOD_MS) return;
-    this.#beforeMs = pastMs < 2 * PERIOD_MS ? this.#worstMs : 0;
-    this.#worstMs = 0;
-    this.#sinceMs = nowMs;
+  #rotateWindow(nowMs: number): void {
+    const elapsedMs = nowMs - this.#windowStartMs;
+    if (elapsedMs < WINDOW_MS) return;
+    this.#previousMaxMs = elapsedMs < 2 * WINDOW_MS ? this.#currentMaxMs : 0;
+    this.#currentMaxMs = 0;
+    this.#windowStartMs = nowMs;
   }
 }
 
-export const processFigures = (lateMs: number): ProcessFigures => {
+export const readProcessMetrics = (lateMs: number): ProcessMetrics => {
   const { user, system } = process.cpuUsage();
   return {
     pid: process.pid,

@@ -15,40 +15,40 @@ import {
   claimOf,
   durationsOf,
   isGreen,
-  type Shown,
-  type Table,
+  type HeadState,
+  type ConflictTable,
 } from './conflict-table.ts';
-import { type Wanted, wantedAt } from './timeline.ts';
+import { type TargetState, targetStateAt } from './timeline.ts';
 
 /**
  * Minimum red time before an interrupted green resumes, regardless of the group's red clearance.
  */
-export const BACK_RED_MS = 1_000;
+export const MIN_RED_BEFORE_RESUME_MS = 1_000;
 
 /** Another signal group, with its current claim and its target state. */
-export interface Other {
+export interface OtherGroup {
   readonly group: string;
   readonly claim: Claim;
-  readonly wanted: Wanted;
+  readonly target: TargetState;
 }
 
 /**
  * Returns true if, while `group` continues on a permissive green, another movement starts or
  * becomes protected and conflicts with the vehicles that entered on the protected green.
  */
-export const meetsStart = (
-  table: Table,
-  { group, wanted }: { readonly group: string; readonly wanted: Wanted },
-  others: readonly Other[],
+export const hasConflictingStart = (
+  table: ConflictTable,
+  { group, target }: { readonly group: string; readonly target: TargetState },
+  others: readonly OtherGroup[],
 ): boolean => {
-  const disturbs = ({ group: other }: Other, claim: Claim) =>
-    table.clash({ group, claim: 'protected' }, { group: other, claim });
+  const conflictsWith = ({ group: other }: OtherGroup, claim: Claim) =>
+    table.hasConflict({ group, claim: 'protected' }, { group: other, claim });
   return others.some((other) => {
-    const { coming, lamp } = other.wanted;
-    if (disturbs(other, other.claim)) return false;
-    if (isGreen(lamp) && disturbs(other, claimOf(lamp))) return true;
-    const isSoon = coming !== undefined && coming.fromMs < wanted.greenUntilMs;
-    return isSoon && disturbs(other, claimOf(coming.lamp));
+    const { nextGreen, lamp } = other.target;
+    if (conflictsWith(other, other.claim)) return false;
+    if (isGreen(lamp) && conflictsWith(other, claimOf(lamp))) return true;
+    const startsDuringGreen = nextGreen !== undefined && nextGreen.fromMs < target.greenUntilMs;
+    return startsDuringGreen && conflictsWith(other, claimOf(nextGreen.lamp));
   });
 };
 
@@ -56,7 +56,7 @@ export const meetsStart = (
  * Returns the time that vehicles which entered on a protected green need to clear the junction:
  * amber plus red clearance.
  */
-export const leavingMs = (group: Group): number => {
+export const computeClearanceMs = (group: Group): number => {
   const { amberMs, redClearanceMs } = durationsOf(group);
   return amberMs + redClearanceMs;
 };
@@ -66,12 +66,12 @@ export const leavingMs = (group: Group): number => {
  * had continued according to the `accepted` timeline. New sequences are validated against this
  * state.
  */
-export const asPlanned = (
-  shown: Shown,
+export const computePlannedState = (
+  shown: HeadState,
   greenSinceMs: number | undefined,
   { accepted, nowMs }: { readonly accepted: Timeline | undefined; readonly nowMs: number },
-): Shown => {
-  const { lamp, fromMs } = wantedAt(accepted, nowMs);
+): HeadState => {
+  const { lamp, fromMs } = targetStateAt(accepted, nowMs);
   if (greenSinceMs === undefined || !isGreen(lamp)) return shown;
   return {
     ...shown,
@@ -80,6 +80,6 @@ export const asPlanned = (
     sinceMs: fromMs,
     dueMs: fromMs,
     greenSinceMs,
-    ended: 'none',
+    previousClaim: 'none',
   };
 };

@@ -16,29 +16,29 @@ import {
   type LampsStatus,
   type LineFromDriver,
   type LineFromNode,
-  lineOf,
-  readLineFromNode,
+  serialiseLampLine,
+  parseLineFromNode,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
-import type { Door } from './address.ts';
+import type { SocketAddress } from './address.ts';
 import type { DriverClock } from './alarm.ts';
 import {
   type ConnectedClient,
-  clearanceOf,
-  type Operators,
-  refusalOf,
+  authoriseClear,
+  type OperatorAuthenticator,
+  authoriseCommand,
 } from './connected-client.ts';
 import { createDriver, type Driver } from './driver.ts';
 import type { Hardware } from './hardware.ts';
 import { type HardwareLock, lockHardware } from './hardware-lock.ts';
-import { Inputs } from './inputs.ts';
-import { KeptSocket, waitForEnding } from './kept-socket.ts';
+import { CabinetInputs } from './inputs.ts';
+import { MonitoredSocket, waitForPreviousDriver } from './kept-socket.ts';
 import { LampOutput } from './lamp-output.ts';
-import { type Latch, type Later, whenThere } from './latch.ts';
-import { hearLines } from './lines.ts';
-import { type Lateness, processFigures } from './process-figures.ts';
+import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
+import { readSocketLines } from './lines.ts';
+import { type TimerLag, readProcessMetrics } from './process-figures.ts';
 
 /** Maximum number of concurrent connections. */
 const CLIENTS_MAX = 256;
@@ -55,17 +55,17 @@ export interface CabinetOptions {
    */
   readonly clock: DriverClock;
   /** Returns milliseconds since the Unix epoch. The value must never decrease. */
-  readonly stamp: () => number;
+  readonly timestamp: () => number;
   /**
    * Authenticates the operators who may clear latches. If it is omitted or there is no operator
    * key, any client that is not a node may clear them.
    */
-  readonly operators?: Operators | undefined;
+  readonly operators?: OperatorAuthenticator | undefined;
   /**
    * Loads the latch of an intersection. Called only after the previous driver has released the
    * lamps.
    */
-  readonly latchOf: (intersection: string) => Later<Latch>;
+  readonly latchOf: (intersection: string) => MaybePromise<Latch>;
   /**
    * Returns the hardware of an intersection, or undefined if it has none on this host. Throws a
    * `CabinetError` if bulbs are missing.
@@ -78,7 +78,7 @@ export interface CabinetOptions {
   readonly show: (intersection: string, line: Omit<LampsShowing, 'type' | 'intersection'>) => void;
   readonly report: (report: Report) => void;
   /** The timer lag of this process, which is included in status replies. */
-  readonly lateness?: Lateness;
+  readonly lateness?: TimerLag;
 }
 
 /**
@@ -94,11 +94,11 @@ export interface Report {
 export interface Cabinet {
   readonly drivers: ReadonlyMap<string, Driver>;
   /** Returns the number of connected clients that are registered as nodes. */
-  entered(): number;
+  countRegisteredNodes(): number;
   /**
    * Discards all earlier commands after the host, and therefore its monotonic clock, was suspended.
    */
-  suspended(byMs: number): void;
+  handleSuspension(byMs: number): void;
   /** Stops listening and leaves the hardware at red. The drivers must be stopped first. */
   close(): Promise<void>;
 }
@@ -108,19 +108,19 @@ export interface Cabinet {
  * down. Throws a `CabinetError` if another driver listens at the address or controls the same
  * bulbs.
  */
-export const openCabinet = async (door: Door, options: CabinetOptions): Promise<Cabinet> => {
+export const openCabinet = async (address: SocketAddress, options: CabinetOptions): Promise<Cabinet> => {
   const server = new CabinetServer(options);
-  await server.open(door);
+  await server.open(address);
   return server;
 };
 
 class CabinetServer implements Cabinet {
   readonly drivers = new Map<string, Driver>();
   readonly #server: Server;
-  #socket: KeptSocket | undefined;
+  #socket: MonitoredSocket | undefined;
   #lock: HardwareLock | undefined;
   readonly #files: string[] = [];
-  readonly #inputs = new Map<string, Inputs>();
+  readonly #inputs = new Map<string, CabinetInputs>();
   readonly #options: CabinetOptions;
   readonly #clients = new Set<ConnectedClient>();
   readonly #outputs = new Map<string, LampOutput>();
@@ -131,19 +131,19 @@ class CabinetServer implements Cabinet {
     this.#server.maxConnections = CLIENTS_MAX;
   }
 
-  async open(door: Door): Promise<void> {
+  async open(address: SocketAddress): Promise<void> {
     const served = this.#options.intersections.map(({ id }) => id).join(', ');
     const report = (message: string) => this.#options.report({ kind: 'error', message });
     this.#openHardware();
-    if ('path' in door) await waitForEnding(door.path, served, report);
+    if ('path' in address) await waitForPreviousDriver(address.path, served, report);
     this.#lock = await lockHardware(this.#files, { served, report });
     const { intersections, latchOf } = this.#options;
     try {
-      const latched = await Promise.all(
-        intersections.map(async (one) => [one, await latchOf(one.id)] as const),
+      const latches = await Promise.all(
+        intersections.map(async (intersection) => [intersection, await latchOf(intersection.id)] as const),
       );
-      this.#socket = await KeptSocket.open({ server: this.#server, door, served, report });
-      this.#start(latched);
+      this.#socket = await MonitoredSocket.open({ server: this.#server, address, served, report });
+      this.#start(latches);
     } catch (error) {
       this.#lock.release();
       throw error;
@@ -157,18 +157,18 @@ class CabinetServer implements Cabinet {
       const hardware = hardwareOf?.(intersection);
       if (!hardware) continue;
       this.#files.push(...(hardware.files ?? []));
-      const failed = (reason: string, lamps: Lamps = {}) => {
+      const onFault = (reason: string, lamps: Lamps = {}) => {
         // Check for conflicts first, so that a conflict is recorded as the cause of the latch.
-        this.drivers.get(id)?.sensed(lamps);
+        this.drivers.get(id)?.checkSensedLamps(lamps);
         this.drivers.get(id)?.fail(reason);
       };
-      this.#outputs.set(id, new LampOutput({ intersection, clock, hardware, failed }));
+      this.#outputs.set(id, new LampOutput({ intersection, clock, hardware, onFault }));
     }
   }
 
-  #start(latched: readonly (readonly [Intersection, Latch])[]): void {
+  #start(latches: readonly (readonly [Intersection, Latch])[]): void {
     const { clock, report } = this.#options;
-    for (const [intersection, latch] of latched) {
+    for (const [intersection, latch] of latches) {
       const { id } = intersection;
       const driver = createDriver({
         intersection,
@@ -180,20 +180,20 @@ class CabinetServer implements Cabinet {
       });
       this.drivers.set(id, driver);
       this.#outputs.get(id)?.start();
-      const tell = (input: LampsInput) => this.#tellInput(id, input);
-      this.#inputs.set(id, new Inputs({ intersection, clock, tell }));
+      const onChange = (input: LampsInput) => this.#broadcastInput(id, input);
+      this.#inputs.set(id, new CabinetInputs({ intersection, clock, onChange }));
     }
   }
 
-  entered(): number {
-    return [...this.#clients].filter(({ entered }) => entered.size > 0).length;
+  countRegisteredNodes(): number {
+    return [...this.#clients].filter(({ registrations }) => registrations.size > 0).length;
   }
 
-  suspended(byMs: number): void {
+  handleSuspension(byMs: number): void {
     // Drop all connections, because buffered lines were sent before the suspension. Nodes that were
     // also suspended must reconnect.
     for (const { socket } of this.#clients) socket.destroy();
-    for (const driver of this.drivers.values()) driver.suspended(byMs);
+    for (const driver of this.drivers.values()) driver.handleSuspension(byMs);
   }
 
   async close(): Promise<void> {
@@ -204,11 +204,11 @@ class CabinetServer implements Cabinet {
   }
 
   #show(intersection: string, lamps: Lamps, nowMs: number, byOrder: boolean): void {
-    const t = this.#options.stamp();
+    const t = this.#options.timestamp();
     const line = { t, nowMs, lamps, ...(byOrder && { byOrder }) };
     this.#options.show(intersection, line);
     for (const client of this.#clients) {
-      if (client.entered.has(intersection) || client.watches.has(intersection)) {
+      if (client.registrations.has(intersection) || client.subscriptions.has(intersection)) {
         this.#send(client, { type: 'lamps.showing', intersection, ...line });
       }
     }
@@ -220,15 +220,15 @@ class CabinetServer implements Cabinet {
   #accept(socket: Socket): void {
     const client: ConnectedClient = {
       socket,
-      entered: new Map(),
-      watches: new Set(),
-      malformed: 0,
+      registrations: new Map(),
+      subscriptions: new Set(),
+      malformedCount: 0,
     };
     this.#clients.add(client);
     socket.on('error', ({ message }) => this.#reject(client, message));
     socket.on('close', () => this.#clients.delete(client));
-    hearLines(socket, (text) => {
-      const line = readLineFromNode(text);
+    readSocketLines(socket, (text) => {
+      const line = parseLineFromNode(text);
       if (line) this.#receive(client, line);
       else this.#rejectMalformed(client);
     });
@@ -243,49 +243,49 @@ class CabinetServer implements Cabinet {
       return;
     }
     if (line.type === 'lamps.process') {
-      const isEnding = [...this.drivers.values()].some((driver) => driver.isEnding());
+      const isEnding = [...this.drivers.values()].some((driver) => driver.isStopping());
       this.#send(client, { type: 'lamps.process', pid: process.pid, isEnding });
       return;
     }
     if (line.type === 'lamps.status') {
-      this.#send(client, this.#status(nowMs));
+      this.#send(client, this.#buildStatus(nowMs));
       return;
     }
     const driver = this.drivers.get(line.intersection);
     if (!driver)
       this.#reject(client, `this driver does not serve intersection ${line.intersection}`);
-    else if (line.type === 'lamps.enter') this.#enter(client, line, driver);
+    else if (line.type === 'lamps.enter') this.#register(client, line, driver);
     else if (line.type === 'lamps.sequence' || line.type === 'lamps.flash') {
-      this.#follow(client, line, driver);
-    } else if (line.type === 'lamps.clear') this.#clear(client, line, driver);
-    else if (line.type === 'lamps.input') this.#input(client, line);
-    else if (line.type === 'lamps.watch') this.#watch(client, line.intersection, driver);
+      this.#handleCommand(client, line, driver);
+    } else if (line.type === 'lamps.clear') this.#handleClear(client, line, driver);
+    else if (line.type === 'lamps.input') this.#handleInput(client, line);
+    else if (line.type === 'lamps.watch') this.#subscribe(client, line.intersection, driver);
     else {
-      const entered = client.entered.get(line.intersection);
-      if (entered) driver.leave(entered.node, line.incarnation);
-      client.entered.delete(line.intersection);
+      const registration = client.registrations.get(line.intersection);
+      if (registration) driver.leave(registration.node, line.incarnation);
+      client.registrations.delete(line.intersection);
     }
   }
 
-  #status(nowMs: number): LampsStatus {
-    const lateMs = this.#options.lateness?.worstMs(nowMs) ?? 0;
+  #buildStatus(nowMs: number): LampsStatus {
+    const lateMs = this.#options.lateness?.maxMs(nowMs) ?? 0;
     const intersections = [...this.drivers].map(([intersection, driver]) => ({
       intersection,
-      ...driver.standing(),
+      ...driver.status(),
     }));
-    return { type: 'lamps.status', process: processFigures(lateMs), intersections };
+    return { type: 'lamps.status', process: readProcessMetrics(lateMs), intersections };
   }
 
-  #enter(client: ConnectedClient, line: LampsEnter, driver: Driver): void {
+  #register(client: ConnectedClient, line: LampsEnter, driver: Driver): void {
     const { node, intersection } = line;
     if (!nodesOf(driver.intersection).includes(node)) {
       this.#reject(client, `${node} does not serve ${intersection}`);
       return;
     }
-    client.entered.set(intersection, line);
+    client.registrations.set(intersection, line);
     const nowMs = this.#options.clock.now();
     const digest = digestOf(driver.intersection);
-    const last = driver.lastWordOf(node);
+    const last = driver.lastAcceptedFrom(node);
     this.#send(client, {
       type: 'lamps.entered',
       intersection,
@@ -293,20 +293,20 @@ class CabinetServer implements Cabinet {
       nowMs,
       ...(last && { last }),
     });
-    this.#showTo(client, intersection, driver);
-    for (const input of this.#inputs.get(intersection)?.standing() ?? []) this.#send(client, input);
+    this.#sendLamps(client, intersection, driver);
+    for (const input of this.#inputs.get(intersection)?.listActive() ?? []) this.#send(client, input);
   }
 
-  #showTo(client: ConnectedClient, intersection: string, driver: Driver): void {
+  #sendLamps(client: ConnectedClient, intersection: string, driver: Driver): void {
     const nowMs = this.#options.clock.now();
     const lamps = driver.lamps();
-    const t = this.#options.stamp();
-    const byOrder = driver.standing().ordered !== undefined && { byOrder: true };
+    const t = this.#options.timestamp();
+    const byOrder = driver.status().ordered !== undefined && { byOrder: true };
     this.#send(client, { type: 'lamps.showing', intersection, t, nowMs, lamps, ...byOrder });
   }
 
   /** Sets an input and subscribes the client to the intersection's lamp changes. */
-  #input(client: ConnectedClient, line: LampsInput): void {
+  #handleInput(client: ConnectedClient, line: LampsInput): void {
     const { intersection } = line;
     const refused = this.#inputs.get(intersection)?.set(line);
     const driver = this.drivers.get(intersection);
@@ -314,27 +314,27 @@ class CabinetServer implements Cabinet {
       this.#reject(client, refused ?? `this driver does not serve intersection ${intersection}`);
       return;
     }
-    this.#watch(client, intersection, driver);
+    this.#subscribe(client, intersection, driver);
   }
 
-  #watch(client: ConnectedClient, intersection: string, driver: Driver): void {
-    client.watches.add(intersection);
-    this.#showTo(client, intersection, driver);
+  #subscribe(client: ConnectedClient, intersection: string, driver: Driver): void {
+    client.subscriptions.add(intersection);
+    this.#sendLamps(client, intersection, driver);
   }
 
-  #tellInput(intersection: string, input: LampsInput): void {
+  #broadcastInput(intersection: string, input: LampsInput): void {
     for (const client of this.#clients) {
-      if (client.entered.has(intersection)) this.#send(client, input);
+      if (client.registrations.has(intersection)) this.#send(client, input);
     }
   }
 
-  #follow(client: ConnectedClient, line: LampsSequence | LampsFlash, driver: Driver): void {
+  #handleCommand(client: ConnectedClient, line: LampsSequence | LampsFlash, driver: Driver): void {
     const { intersection, incarnation, counter } = line;
-    const entered = client.entered.get(intersection);
-    const obeyed = () =>
-      line.type === 'lamps.flash' ? driver.flash(entered?.node ?? '', line) : driver.accept(line);
-    const refused = refusalOf(client, line, driver) ?? obeyed().refused;
-    const last = refused !== undefined && entered && driver.lastWordOf(entered.node);
+    const registration = client.registrations.get(intersection);
+    const execute = () =>
+      line.type === 'lamps.flash' ? driver.flash(registration?.node ?? '', line) : driver.accept(line);
+    const refused = authoriseCommand(client, line, driver) ?? execute().refused;
+    const last = refused !== undefined && registration && driver.lastAcceptedFrom(registration.node);
     this.#send(client, {
       type: 'lamps.answer',
       intersection,
@@ -344,28 +344,28 @@ class CabinetServer implements Cabinet {
       ...(last && { last }),
     });
     if (refused !== undefined) {
-      const who = entered?.node ?? 'an unregistered client';
-      const message = `command ${incarnation}.${counter} from ${who}: ${refused}`;
+      const sender = registration?.node ?? 'an unregistered client';
+      const message = `command ${incarnation}.${counter} from ${sender}: ${refused}`;
       this.#options.report({ kind: 'refused', intersection, message });
     }
   }
 
-  #clear(client: ConnectedClient, line: LampsClear, driver: Driver): void {
+  #handleClear(client: ConnectedClient, line: LampsClear, driver: Driver): void {
     const { intersection } = line;
-    const { refused, nonce } = clearanceOf(client, line, this.#options.operators);
+    const { refused, nonce } = authoriseClear(client, line, this.#options.operators);
     if (nonce !== undefined) {
       this.#send(client, { type: 'lamps.prove', intersection, nonce });
       return;
     }
-    void whenThere(refused === undefined ? driver.clear() : { refused }, (cleared) =>
+    void whenResolved(refused === undefined ? driver.clear() : { refused }, (cleared) =>
       this.#send(client, { type: 'lamps.cleared', intersection, ...cleared }),
     );
   }
 
   #rejectMalformed(client: ConnectedClient): void {
-    client.malformed += 1;
-    this.#reject(client, `malformed line (${client.malformed} on this connection)`);
-    if (client.malformed >= MALFORMED_LINES_MAX) client.socket.destroy();
+    client.malformedCount += 1;
+    this.#reject(client, `malformed line (${client.malformedCount} on this connection)`);
+    if (client.malformedCount >= MALFORMED_LINES_MAX) client.socket.destroy();
   }
 
   #reject(client: ConnectedClient, reason: string): void {
@@ -375,7 +375,7 @@ class CabinetServer implements Cabinet {
 
   #send({ socket }: ConnectedClient, line: LineFromDriver): void {
     if (socket.destroyed) return;
-    socket.write(lineOf(line));
+    socket.write(serialiseLampLine(line));
     if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy();
   }
 }

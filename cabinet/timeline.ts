@@ -14,13 +14,13 @@ import { isGreen } from './conflict-table.ts';
  * Maximum delay with which a green still counts as having started on time, since timers are never
  * exact.
  */
-export const START_LATE_MS_MAX = 250;
+export const START_TOLERANCE_MS = 250;
 /**
  * The tolerance for late green starts when a single driver controls the whole intersection. Such a
  * driver can hold a late green for its minimum duration, because the following greens wait. A busy
  * host that is late on every change therefore does not skip greens.
  */
-export const START_LATE_ALONE_MS_MAX = 1_000;
+export const SINGLE_DRIVER_START_TOLERANCE_MS = 1_000;
 
 /**
  * Allowed difference between the times in consecutive sequences, because each sequence is converted
@@ -29,7 +29,7 @@ export const START_LATE_ALONE_MS_MAX = 1_000;
 export const TOLERANCE_MS = 50;
 
 /** The state that a timeline specifies at a given time. */
-export interface Wanted {
+export interface TargetState {
   readonly lamp: Lamp;
   /** The scheduled start of this lamp state, or `nowMs` if the timeline does not specify it. */
   readonly fromMs: number;
@@ -40,38 +40,38 @@ export interface Wanted {
   readonly greenFromMs: number;
   readonly greenUntilMs: number;
   /** The next green that follows a red, if there is one. */
-  readonly coming?: { readonly lamp: Lamp; readonly fromMs: number } | undefined;
+  readonly nextGreen?: { readonly lamp: Lamp; readonly fromMs: number } | undefined;
 }
 
 /**
  * Returns the state that `timeline` specifies at `nowMs`. A finished or missing timeline yields
  * red.
  */
-export const wantedAt = (timeline: Timeline | undefined, nowMs: number): Wanted => {
+export const targetStateAt = (timeline: Timeline | undefined, nowMs: number): TargetState => {
   const steps = timeline ?? [];
-  const at = steps.findIndex(({ untilMs }) => untilMs > nowMs);
-  const step = steps[at];
+  const index = steps.findIndex(({ untilMs }) => untilMs > nowMs);
+  const step = steps[index];
   if (!step) {
     const fromMs = steps.at(-1)?.untilMs ?? nowMs;
     return { lamp: 'red', fromMs, greenFromMs: fromMs, greenUntilMs: fromMs };
   }
   // Consecutive steps may have the same lamp state, so find the first of them.
-  let first = at;
+  let first = index;
   while (steps[first - 1]?.lamp === step.lamp) first -= 1;
   const fromMs = steps[first - 1]?.untilMs ?? nowMs;
   let greenFromMs = fromMs;
   let greenUntilMs = fromMs;
-  for (const { lamp, untilMs } of steps.slice(at)) {
+  for (const { lamp, untilMs } of steps.slice(index)) {
     if (lamp === 'redAmber') greenFromMs = untilMs;
     else if (!isGreen(lamp)) break;
     greenUntilMs = untilMs;
   }
-  return { lamp: step.lamp, fromMs, greenFromMs, greenUntilMs, coming: comingAfter(steps, at) };
+  return { lamp: step.lamp, fromMs, greenFromMs, greenUntilMs, nextGreen: findNextGreen(steps, index) };
 };
 
-const comingAfter = (steps: Timeline, at: number): Wanted['coming'] => {
+const findNextGreen = (steps: Timeline, index: number): TargetState['nextGreen'] => {
   const next = steps.findIndex(
-    ({ lamp }, k) => k > at && isGreen(lamp) && !isGreen(steps[k - 1]?.lamp ?? 'red'),
+    ({ lamp }, k) => k > index && isGreen(lamp) && !isGreen(steps[k - 1]?.lamp ?? 'red'),
   );
   const green = steps[next];
   return green && { lamp: green.lamp, fromMs: steps[next - 1]?.untilMs ?? 0 };
@@ -82,25 +82,25 @@ export const nextChangeMs = (timeline: Timeline | undefined, nowMs: number): num
   timeline?.find(({ untilMs }) => untilMs > nowMs)?.untilMs;
 
 /** Returns true if the timeline has no remaining steps. */
-export const isOver = (timeline: Timeline | undefined, nowMs: number): boolean =>
+export const isTimelineFinished = (timeline: Timeline | undefined, nowMs: number): boolean =>
   nextChangeMs(timeline, nowMs) === undefined;
 
 /**
  * The current time, and the maximum delay with which a green still counts as having started on
  * time.
  */
-export interface Present {
+export interface StartTiming {
   readonly nowMs: number;
-  readonly lateMsMax: number;
+  readonly startToleranceMs: number;
 }
 
 /**
  * Returns the effective start of a green that was scheduled for `fromMs` and starts now: `fromMs`
  * if the delay is within the tolerance, otherwise the current time.
  */
-export const countedFrom = (fromMs: number, { nowMs, lateMsMax }: Present): number =>
-  nowMs - fromMs <= lateMsMax ? fromMs : nowMs;
+export const computeEffectiveStartMs = (fromMs: number, { nowMs, startToleranceMs }: StartTiming): number =>
+  nowMs - fromMs <= startToleranceMs ? fromMs : nowMs;
 
 /** Returns the remaining green time for a signal group whose green starts now. */
-export const greenLeftMs = (wanted: Wanted, present: Present): number =>
-  wanted.greenUntilMs - Math.max(wanted.greenFromMs, countedFrom(wanted.fromMs, present));
+export const computeRemainingGreenMs = (target: TargetState, timing: StartTiming): number =>
+  target.greenUntilMs - Math.max(target.greenFromMs, computeEffectiveStartMs(target.fromMs, timing));

@@ -1,12 +1,12 @@
 #!/usr/bin/env node
 /** The `greenwave` executable. The build writes it to `dist/bin/greenwave.js`. */
 import module from 'node:module';
-import { installed } from '../runtime/files/installation.ts';
+import { resolvePackagePath } from '../runtime/files/installation.ts';
 
 // Node.js 22 and later can cache compiled code. The default cache directory is under /tmp, where
 // another user could plant code, so the cache is stored inside the installation.
 if ('enableCompileCache' in module && typeof module.enableCompileCache === 'function') {
-  module.enableCompileCache(installed('dist/code-cache'));
+  module.enableCompileCache(resolvePackagePath('dist/code-cache'));
 }
 
 // The import is dynamic because the compile cache applies only to modules loaded after it is

@@ -5,14 +5,14 @@
 import { existsSync, statSync } from 'node:fs';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
-import { installed } from '../runtime/files/installation.ts';
+import { resolvePackagePath } from '../runtime/files/installation.ts';
 import { MissingFileError, OperatorError } from '../runtime/files/operator-error.ts';
-import { placeFailure } from '../runtime/files/system-errors.ts';
-import { complain, endLog } from '../runtime/io/live-output.ts';
+import { formatSystemError } from '../runtime/files/system-errors.ts';
+import { printError, closeLog } from '../runtime/io/live-output.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
 import { reorderArguments } from './options/argument-order.ts';
-import { EXITS } from './options/documented-command.ts';
+import { EXIT_CODE_DESCRIPTIONS } from './options/documented-command.ts';
 
 const AFTER_HELP = `
 Examples:
@@ -22,17 +22,17 @@ Examples:
     greenwave preempt --help
 
 Exit codes:
-${Object.entries(EXITS)
+${Object.entries(EXIT_CODE_DESCRIPTIONS)
   .map(([code, meaning]) => `  ${code}  ${meaning}`)
   .join('\n')}
 
-Manual: ${installed('docs/commands.md')}`;
+Manual: ${resolvePackagePath('docs/commands.md')}`;
 
 /**
  * Builds the Commander program. Only the subcommand `calledName` is loaded; the others are stubs
  * for the help output.
  */
-export const programFor = async (calledName: string | undefined): Promise<Command> => {
+export const createProgram = async (calledName: string | undefined): Promise<Command> => {
   const program = new Command('greenwave')
     .description('Decentralised traffic signal control')
     .usage('<command> [options]')
@@ -53,7 +53,7 @@ export const programFor = async (calledName: string | undefined): Promise<Comman
           ? await loadCommand(listed)
           : new Command(name).description(description);
       // Nested subcommands do not inherit `exitOverride`.
-      for (const one of [command, ...command.commands]) one.exitOverride();
+      for (const subcommand of [command, ...command.commands]) subcommand.exitOverride();
       program.addCommand(command.helpGroup(`${group}:`));
     }
   }
@@ -64,8 +64,8 @@ export const programFor = async (calledName: string | undefined): Promise<Comman
  * True if `arg` is neither an option nor a known command. This check is needed because Commander
  * prints the general help for `help NAME` and `NAME --help` even if the command does not exist.
  */
-const isUnknown = (program: Command, word = '-') =>
-  !word.startsWith('-') && !program.commands.some((command) => command.name() === word);
+const isUnknownCommand = (program: Command, arg = '-') =>
+  !arg.startsWith('-') && !program.commands.some((command) => command.name() === arg);
 
 const isFile = (name: string) => existsSync(name) && statSync(name).isFile();
 
@@ -73,14 +73,14 @@ const isFile = (name: string) => existsSync(name) && statSync(name).isFile();
  * Returns the message for a user error, with a corrected command line if one can be inferred.
  * Returns undefined for all other errors.
  */
-const mistakeIn = (error: unknown, called: Command): string | undefined => {
+const describeUserError = (error: unknown, called: Command): string | undefined => {
   if (error instanceof MissingFileError) {
-    const meant = reorderArguments(called.args, error.file, isFile);
-    const call = meant && ['greenwave', called.name(), ...meant].join(' ');
-    return `${error.message}${call ? `. Did you mean ${call}?` : ''}`;
+    const reordered = reorderArguments(called.args, error.file, isFile);
+    const suggestion = reordered && ['greenwave', called.name(), ...reordered].join(' ');
+    return `${error.message}${suggestion ? `. Did you mean ${suggestion}?` : ''}`;
   }
   if (error instanceof OperatorError || error instanceof ConfigError) return error.message;
-  return placeFailure(error);
+  return formatSystemError(error);
 };
 
 /** Prints an error thrown by the running command, and returns the exit code. */
@@ -88,15 +88,15 @@ const reportError = (error: unknown, called: Command): number => {
   // Commander has already printed its message. It also throws for help and version, with exit code
   // 0.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-  const mistake = mistakeIn(error, called);
-  complain(`greenwave: ${mistake ?? (error instanceof Error ? error.stack : String(error))}`);
-  return mistake === undefined ? 1 : 2;
+  const userError = describeUserError(error, called);
+  printError(`greenwave: ${userError ?? (error instanceof Error ? error.stack : String(error))}`);
+  return userError === undefined ? 1 : 2;
 };
 
 /** Runs the subcommand specified by `args`, and sets the exit code of this process. */
-export const runProgram = async (words: readonly string[]): Promise<void> => {
-  const asked = words.filter((word) => word !== 'help' || words[0] !== word);
-  const program = await programFor(asked.find((word) => !word.startsWith('-')));
+export const runProgram = async (args: readonly string[]): Promise<void> => {
+  const argsWithoutHelp = args.filter((arg) => arg !== 'help' || args[0] !== arg);
+  const program = await createProgram(argsWithoutHelp.find((arg) => !arg.startsWith('-')));
 
   // Force the exit: all work is done and printed by then, but Node.js would still wait for open
   // handles. After a TLS connection is reset during a write, Node.js 20.20 spins forever at full
@@ -108,10 +108,10 @@ export const runProgram = async (words: readonly string[]): Promise<void> => {
     called = command;
   });
   try {
-    const known = isUnknown(program, asked[0]) ? asked.slice(0, 1) : words;
-    await program.parseAsync(known, { from: 'user' });
+    const argsToParse = isUnknownCommand(program, argsWithoutHelp[0]) ? argsWithoutHelp.slice(0, 1) : args;
+    await program.parseAsync(argsToParse, { from: 'user' });
   } catch (error) {
     process.exitCode = reportError(error, called);
   }
-  await endLog();
+  await closeLog();
 };

@@ -7,7 +7,7 @@ import { emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection, Link } from '../protocol/district/district.ts';
-import type { FiledPlan } from '../protocol/district/plan.ts';
+import type { ConfiguredPlan } from '../protocol/district/plan.ts';
 import type { Contract, Timing } from '../protocol/district/timing.ts';
 import { contractMachine } from './consensus/contract.ts';
 import { electionMachine } from './consensus/election.ts';
@@ -16,14 +16,14 @@ import { leaseMachine } from './consensus/lease.ts';
 import { replicaMachine } from './consensus/replica.ts';
 import { timekeeperMachine } from './consensus/timekeeper.ts';
 import { coordinationMachine } from './coordination/coordination.ts';
-import { storedPlan } from './coordination/stored-plan.ts';
+import { recoverStoredPlan } from './coordination/stored-plan.ts';
 import { detectorMachine } from './membership/detector.ts';
 import { enrolmentMachine } from './membership/enrolment.ts';
 import { genesisMachine } from './membership/genesis.ts';
 import { membershipMachine } from './membership/membership.ts';
 import { mergeMachine } from './membership/merge.ts';
 import { ordersMachine } from './orders/orders.ts';
-import { storedOrders } from './orders/stored-orders.ts';
+import { recoverOrders } from './orders/stored-orders.ts';
 import { demandMachine } from './shared-intersection/demand.ts';
 import { holderMachine } from './shared-intersection/holder.ts';
 import { scheduleMachine } from './shared-intersection/schedule.ts';
@@ -94,7 +94,7 @@ export interface NodeInput {
    */
   readonly links: readonly Link[];
   /** Signal plans from the district file. */
-  readonly filedPlans: readonly FiledPlan[];
+  readonly filedPlans: readonly ConfiguredPlan[];
   /** Maximum duration for which an operator can force a sensor or an input, in milliseconds. */
   readonly forcedMsMax?: number;
   /** State loaded from the node's store. */
@@ -105,7 +105,7 @@ export interface NodeInput {
  * Creates a placeholder for an effect actor. It throws on start, so that a missing effect is never
  * silently ignored.
  */
-const notProvided = <Input = NonReducibleUnknown>(name: string) =>
+const createMissingEffect = <Input = NonReducibleUnknown>(name: string) =>
   fromCallback<BusEvent, Input>(() => {
     throw new Error(`the effect ${name} is not provided`);
   });
@@ -119,9 +119,9 @@ const reasonOf = (event: { readonly type: string }): string => {
   return reason ?? (error instanceof Error ? (error.stack ?? error.message) : String(error));
 };
 
-const self = ({ id, store, contract }: NodeInput) => ({ id, store, timing: contract.timing });
-const place = ({ id, intersection }: NodeInput) => ({ id, intersection });
-const streets = ({ id, intersection, links }: NodeInput) => ({ id, intersection, links });
+const baseInput = ({ id, store, contract }: NodeInput) => ({ id, store, timing: contract.timing });
+const intersectionInput = ({ id, intersection }: NodeInput) => ({ id, intersection });
+const linksInput = ({ id, intersection, links }: NodeInput) => ({ id, intersection, links });
 
 /**
  * The root machine of a node. Invokes the child machines in `concerns` and the effect actors `bus`,
@@ -143,12 +143,12 @@ export const nodeMachine = setup({
   },
   actors: {
     ...concerns,
-    bus: notProvided('bus'),
-    clock: notProvided('clock'),
-    storage: notProvided('storage'),
-    wire: notProvided<NodeInput>('wire'),
-    lamps: notProvided<NodeInput>('lamps'),
-    sensors: notProvided<NodeInput>('sensors'),
+    bus: createMissingEffect('bus'),
+    clock: createMissingEffect('clock'),
+    storage: createMissingEffect('storage'),
+    wire: createMissingEffect<NodeInput>('wire'),
+    lamps: createMissingEffect<NodeInput>('lamps'),
+    sensors: createMissingEffect<NodeInput>('sensors'),
   },
 }).createMachine({
   id: 'node',
@@ -167,7 +167,7 @@ export const nodeMachine = setup({
           src: 'contract',
           systemId: 'contract',
           input: ({ context }) => ({
-            ...self(context),
+            ...baseInput(context),
             filed: context.filed,
             isObserver: context.isObserver,
             agreed: context.stored.contract?.contract ?? null,
@@ -196,7 +196,7 @@ export const nodeMachine = setup({
           src: 'genesis',
           systemId: 'genesis',
           input: ({ context }) => ({
-            ...self(context),
+            ...baseInput(context),
             district: context.district,
             expect: context.expect,
             isObserver: context.isObserver,
@@ -207,25 +207,25 @@ export const nodeMachine = setup({
         {
           src: 'merge',
           systemId: 'merge',
-          input: ({ context }) => ({ ...self(context), district: context.district }),
+          input: ({ context }) => ({ ...baseInput(context), district: context.district }),
         },
-        { src: 'detector', systemId: 'detector', input: ({ context }) => self(context) },
+        { src: 'detector', systemId: 'detector', input: ({ context }) => baseInput(context) },
         {
           src: 'election',
           systemId: 'election',
-          input: ({ context }) => ({ ...self(context), stored: context.stored.vote }),
+          input: ({ context }) => ({ ...baseInput(context), stored: context.stored.vote }),
         },
         {
           src: 'replica',
           systemId: 'replica',
-          input: ({ context }) => ({ ...self(context), stored: context.stored.log }),
+          input: ({ context }) => ({ ...baseInput(context), stored: context.stored.log }),
         },
-        { src: 'lease', systemId: 'lease', input: ({ context }) => self(context) },
+        { src: 'lease', systemId: 'lease', input: ({ context }) => baseInput(context) },
         {
           src: 'enrolment',
           systemId: 'enrolment',
           input: ({ context }) => ({
-            ...self(context),
+            ...baseInput(context),
             intersection: context.intersection,
             // Plans cover only this district, so links that cross its border are not written to the
             // log.
@@ -233,16 +233,16 @@ export const nodeMachine = setup({
             isObserver: context.isObserver,
           }),
         },
-        { src: 'electorate', systemId: 'electorate', input: ({ context }) => self(context) },
+        { src: 'electorate', systemId: 'electorate', input: ({ context }) => baseInput(context) },
         {
           src: 'timekeeper',
           systemId: 'timekeeper',
-          input: ({ context }) => ({ ...self(context), incarnation: context.incarnation }),
+          input: ({ context }) => ({ ...baseInput(context), incarnation: context.incarnation }),
         },
         {
           src: 'coordination',
           systemId: 'coordination',
-          input: ({ context }) => ({ ...self(context), filed: context.filedPlans }),
+          input: ({ context }) => ({ ...baseInput(context), filed: context.filedPlans }),
         },
         {
           src: 'orders',
@@ -250,37 +250,37 @@ export const nodeMachine = setup({
           input: ({ context }) => ({
             intersection: context.intersection,
             ...(context.forcedMsMax !== undefined && { forcedMsMax: context.forcedMsMax }),
-            stored: storedOrders(context.stored.log, context.intersection),
+            stored: recoverOrders(context.stored.log, context.intersection),
           }),
         },
         {
           src: 'demand',
           systemId: 'demand',
-          input: ({ context }) => ({ ...self(context), intersection: context.intersection }),
+          input: ({ context }) => ({ ...baseInput(context), intersection: context.intersection }),
         },
-        { src: 'schedule', systemId: 'schedule', input: ({ context }) => self(context) },
+        { src: 'schedule', systemId: 'schedule', input: ({ context }) => baseInput(context) },
         {
           src: 'holder',
           systemId: 'holder',
           input: ({ context }) => ({
-            ...self(context),
+            ...baseInput(context),
             incarnation: context.incarnation,
             filed: context.filed,
             intersection: context.intersection,
             settled: context.stored.settled?.group ?? null,
           }),
         },
-        { src: 'arrivals', systemId: 'arrivals', input: ({ context }) => streets(context) },
+        { src: 'arrivals', systemId: 'arrivals', input: ({ context }) => linksInput(context) },
         {
           src: 'phases',
           systemId: 'phases',
           input: ({ context }) => ({
-            ...self(context),
-            ...place(context),
-            plan: storedPlan(context.stored.log, context.intersection),
+            ...baseInput(context),
+            ...intersectionInput(context),
+            plan: recoverStoredPlan(context.stored.log, context.intersection),
           }),
         },
-        { src: 'witness', systemId: 'witness', input: ({ context }) => place(context) },
+        { src: 'witness', systemId: 'witness', input: ({ context }) => intersectionInput(context) },
         // The sensors start after every machine that consumes their readings.
         { src: 'sensors', systemId: 'sensors', input: ({ context }) => context },
         // The network actor (`wire`) starts last, because it begins delivering messages

@@ -2,7 +2,7 @@
 import { type Alarm, type AlarmKind, alarmTable, type DistrictAlarm } from './alarms.ts';
 
 /** Description of each alarm kind. It is printed after the name of the affected component. */
-const MEANINGS: Readonly<Record<AlarmKind, string>> = {
+const ALARM_DESCRIPTIONS: Readonly<Record<AlarmKind, string>> = {
   lampsLatched: 'is flashing red after a fault',
   lampsMismatched: 'has a lamp driver with a different district file',
   storeFailed: 'cannot use its store',
@@ -15,25 +15,25 @@ const MEANINGS: Readonly<Record<AlarmKind, string>> = {
 };
 
 /** Formats an alarm, such as `n4 has failed`. An unknown alarm kind is printed by its name. */
-export const alarmText = ({ alarm, about, nodes }: SharedAlarm): string =>
-  `${about ?? nodes.join(', ')} ${MEANINGS[alarm as AlarmKind] ?? alarm}`;
+export const formatAlarm = ({ alarm, about, nodes }: MergedAlarm): string =>
+  `${about ?? nodes.join(', ')} ${ALARM_DESCRIPTIONS[alarm as AlarmKind] ?? alarm}`;
 
 /** An alarm about one component, with all nodes that raised it. */
-export type SharedAlarm = Alarm & { readonly nodes: readonly string[] };
+export type MergedAlarm = Alarm & { readonly nodes: readonly string[] };
 
 /**
  * Merges alarms of the same kind and subject into one row, and sorts the rows: urgent alarms first,
  * then oldest first. A row counts as acknowledged if any of its alarms is acknowledged.
  */
-export const alarmRows = (alarms: readonly DistrictAlarm[]): SharedAlarm[] => {
-  const rows = new Map<string, SharedAlarm>();
+export const mergeAlarms = (alarms: readonly DistrictAlarm[]): MergedAlarm[] => {
+  const rows = new Map<string, MergedAlarm>();
   for (const { node, ...alarm } of alarms) {
     const key = JSON.stringify([alarm.alarm, alarm.about ?? node]);
     const row = rows.get(key);
-    const first = row && row.sinceMs <= alarm.sinceMs ? row : alarm;
+    const oldest = row && row.sinceMs <= alarm.sinceMs ? row : alarm;
     const by = row?.by ?? alarm.by;
     const nodes = [...(row?.nodes ?? []), node].sort();
-    rows.set(key, { ...first, ...(by !== undefined && { by }), nodes });
+    rows.set(key, { ...oldest, ...(by !== undefined && { by }), nodes });
   }
   const rank = ({ alarm }: Alarm) => (isUrgent(alarm) ? 0 : 1);
   return [...rows.values()].sort((a, b) => rank(a) - rank(b) || a.sinceMs - b.sinceMs);

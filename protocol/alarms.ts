@@ -74,32 +74,32 @@ export interface AlarmChange {
   readonly by?: string;
 }
 
-const isSame = (
-  one: Pick<DistrictAlarm, 'node' | 'alarm' | 'about'>,
+const isSameAlarm = (
+  entry: Pick<DistrictAlarm, 'node' | 'alarm' | 'about'>,
   { node, alarm, about }: Pick<DistrictAlarm, 'node' | 'alarm' | 'about'>,
-): boolean => one.alarm === alarm && one.about === about && one.node === node;
+): boolean => entry.alarm === alarm && entry.about === about && entry.node === node;
 
 /**
  * Returns the alarm list after a change at time `t`. An alarm that is raised again keeps its
  * original timestamp.
  */
-export const alarmsAfter = (
+export const applyAlarmChange = (
   alarms: readonly DistrictAlarm[],
-  { standing, node, alarm, about, reason, by }: AlarmChange,
+  { standing: transition, node, alarm, about, reason, by }: AlarmChange,
   t: number,
 ): readonly DistrictAlarm[] => {
-  const what = {
+  const fields = {
     node,
     alarm,
     ...(about !== undefined && { about }),
     ...(reason !== undefined && { reason }),
   };
-  const place = alarms.findIndex((one) => isSame(one, what));
-  const known = alarms[place];
-  if (standing === 'raised') {
-    return known ? alarms.with(place, { ...known, ...what }) : [...alarms, { ...what, sinceMs: t }];
+  const index = alarms.findIndex((entry) => isSameAlarm(entry, fields));
+  const existing = alarms[index];
+  if (transition === 'raised') {
+    return existing ? alarms.with(index, { ...existing, ...fields }) : [...alarms, { ...fields, sinceMs: t }];
   }
-  if (!known) return alarms;
-  if (standing === 'ended') return alarms.toSpliced(place, 1);
-  return by === undefined ? alarms : alarms.with(place, { ...known, by });
+  if (!existing) return alarms;
+  if (transition === 'ended') return alarms.toSpliced(index, 1);
+  return by === undefined ? alarms : alarms.with(index, { ...existing, by });
 };

@@ -35,13 +35,13 @@ export class ConfigError extends Error {
   readonly problems: readonly Problem[];
 
   constructor(problems: readonly Problem[]) {
-    super(problems.map(({ path, message }) => `${pathText(path)}: ${message}`).join('\n'));
+    super(problems.map(({ path, message }) => `${formatProblemPath(path)}: ${message}`).join('\n'));
     this.problems = problems;
   }
 }
 
 /** Formats a path in JavaScript notation: `['a', 2, 'b']` becomes `a[2].b`. */
-export const pathText = (path: readonly (string | number)[]): string =>
+export const formatProblemPath = (path: readonly (string | number)[]): string =>
   path.reduce<string>(
     (text, key) => (typeof key === 'number' ? `${text}[${key}]` : text ? `${text}.${key}` : key),
     '',

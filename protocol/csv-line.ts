@@ -7,7 +7,7 @@
  * Normalises a name by converting it to lower case and removing everything except letters and
  * digits.
  */
-export const plain = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
+export const normaliseName = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 
 /** Splits a line into fields. Quoted fields may contain the separator. */
 export const splitLine = (line: string, separator: string): string[] => {
@@ -15,7 +15,7 @@ export const splitLine = (line: string, separator: string): string[] => {
   const fields: string[] = [];
   let at = 0;
   while (at <= line.length) {
-    const [field, end] = line[at] === '"' ? quotedAt(line, at) : ['', at];
+    const [field, end] = line[at] === '"' ? parseQuotedField(line, at) : ['', at];
     const next = line.indexOf(separator, end);
     const stop = next < 0 ? line.length : next;
     fields.push(field + line.slice(end, stop));
@@ -28,7 +28,7 @@ export const splitLine = (line: string, separator: string): string[] => {
  * Parses the quoted field at `start`, and returns its text and end index. A doubled quote is an
  * escaped quote.
  */
-const quotedAt = (line: string, start: number): [string, number] => {
+const parseQuotedField = (line: string, start: number): [string, number] => {
   const [all = '"', text = ''] = /"((?:[^"]|"")*)"?/.exec(line.slice(start)) ?? [];
   return [text.replaceAll('""', '"'), start + all.length];
 };

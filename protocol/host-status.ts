@@ -12,7 +12,7 @@ import { schemaCheck } from './schema-check.ts';
 const count = Type.Integer({ minimum: 0 });
 const name = Type.String({ maxLength: 200 });
 
-export const processFiguresSchema = Type.Object(
+export const processMetricsSchema = Type.Object(
   {
     pid: Type.Integer({ description: 'Process id, in the process’s own PID namespace.' }),
     cpuS: Type.Number({ description: 'CPU time since the process started, in seconds.' }),
@@ -24,12 +24,12 @@ export const processFiguresSchema = Type.Object(
   },
   { description: 'Resource usage of a process.' },
 );
-export type ProcessFigures = Static<typeof processFiguresSchema>;
+export type ProcessMetrics = Static<typeof processMetricsSchema>;
 
 export const nodeStatusSchema = Type.Object({
   type: Type.Literal('node.status'),
   node: name,
-  process: processFiguresSchema,
+  process: processMetricsSchema,
   intersection: Type.Optional(name),
   /** The control mode of the last stage that turned green. */
   mode: Type.Optional(name),
@@ -71,13 +71,13 @@ export const nodeStatusSchema = Type.Object({
 /** The single line that a node writes to each client of its status socket. */
 export type NodeStatus = Static<typeof nodeStatusSchema>;
 
-const status = schemaCheck(nodeStatusSchema);
+const statusValidator = schemaCheck(nodeStatusSchema);
 
 /** Parses a node's status line. Returns undefined if the line is invalid, and never throws. */
-export const readNodeStatus = (text: string): NodeStatus | undefined => {
+export const parseNodeStatus = (text: string): NodeStatus | undefined => {
   try {
     const value: unknown = JSON.parse(text);
-    return status.isValid(value) ? value : undefined;
+    return statusValidator.isValid(value) ? value : undefined;
   } catch {
     return undefined;
   }

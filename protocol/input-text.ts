@@ -21,8 +21,8 @@ export class EncodingError extends Error {
  */
 const WINDOWS_1252 = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
 
-const asWindows1252 = (text: string): string =>
-  text.replace(/[\u0080-\u009f]/g, (sign) => WINDOWS_1252[sign.charCodeAt(0) - 0x80] ?? sign);
+const remapWindows1252 = (text: string): string =>
+  text.replace(/[\u0080-\u009f]/g, (character) => WINDOWS_1252[character.charCodeAt(0) - 0x80] ?? character);
 
 type Decoder = InstanceType<typeof TextDecoder>;
 
@@ -34,7 +34,7 @@ export class InputDecoder {
   /** Decodes the next chunk. Throws `EncodingError` if the bytes are invalid. */
   write(bytes: Uint8Array): string {
     if (bytes.length === 0) return '';
-    this.#decoder ??= decoderFor(bytes);
+    this.#decoder ??= createDecoder(bytes);
     return this.#decode(this.#decoder, bytes, true);
   }
 
@@ -51,29 +51,29 @@ export class InputDecoder {
     try {
       text = decoder.decode(bytes, { stream });
     } catch {
-      throw this.#errorIn(bytes, decoder.encoding);
+      throw this.#createError(bytes, decoder.encoding);
     }
-    this.#line += linesIn(text);
-    return decoder.encoding === 'windows-1252' ? asWindows1252(text) : text;
+    this.#line += countLineBreaks(text);
+    return decoder.encoding === 'windows-1252' ? remapWindows1252(text) : text;
   }
 
-  #errorIn(bytes: Uint8Array, encoding: string): EncodingError {
+  #createError(bytes: Uint8Array, encoding: string): EncodingError {
     const [before = ''] = new TextDecoder(encoding, { ignoreBOM: true })
       .decode(bytes)
       .split('\ufffd');
-    const line = this.#line + linesIn(before);
+    const line = this.#line + countLineBreaks(before);
     const byte = encoding === 'utf-8' ? bytes[new TextEncoder().encode(before).length] : undefined;
     if (byte === undefined) {
       return new EncodingError(`line ${line} is not valid ${encoding.toUpperCase()}`);
     }
-    const sign = asWindows1252(String.fromCharCode(byte));
+    const character = remapWindows1252(String.fromCharCode(byte));
     return new EncodingError(
-      `the file is not encoded in UTF-8: line ${line} contains a byte that is “${sign}” in Windows-1252. Save it as UTF-8`,
+      `the file is not encoded in UTF-8: line ${line} contains a byte that is “${character}” in Windows-1252. Save it as UTF-8`,
     );
   }
 }
 
-const linesIn = (text: string): number => text.match(/\r\n|\r|\n/g)?.length ?? 0;
+const countLineBreaks = (text: string): number => text.match(/\r\n|\r|\n/g)?.length ?? 0;
 
 /** Decodes a whole file. Throws `EncodingError` if the bytes are invalid. */
 export const decodeText = (bytes: Uint8Array): string => {
@@ -81,8 +81,8 @@ export const decodeText = (bytes: Uint8Array): string => {
   return decoder.write(bytes) + decoder.end();
 };
 
-const decoderFor = (head: Uint8Array): Decoder => {
-  const encoding = unicodeIn(head) ?? declaredIn(head) ?? 'utf-8';
+const createDecoder = (head: Uint8Array): Decoder => {
+  const encoding = detectUnicodeEncoding(head) ?? parseDeclaredEncoding(head) ?? 'utf-8';
   try {
     return new TextDecoder(encoding, { fatal: true });
   } catch {
@@ -95,10 +95,10 @@ const decoderFor = (head: Uint8Array): Decoder => {
  * Detects a Unicode encoding from the byte order mark. UTF-16 JSON and XML without a byte order
  * mark are also detected, because they start with an ASCII character, which has one zero byte.
  */
-const unicodeIn = ([a, b, c, d]: Uint8Array): string | undefined => {
+const detectUnicodeEncoding = ([a, b, c, d]: Uint8Array): string | undefined => {
   if (a === 0xef && b === 0xbb && c === 0xbf) return 'utf-8';
-  const isWide = (a === 0 && b === 0) || (c === 0 && d === 0 && (b === 0 || b === 0xfe));
-  if (isWide) return 'UTF-32';
+  const isUtf32 = (a === 0 && b === 0) || (c === 0 && d === 0 && (b === 0 || b === 0xfe));
+  if (isUtf32) return 'UTF-32';
   if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0)) return 'utf-16le';
   return (a === 0xfe && b === 0xff) || (a === 0 && b !== undefined) ? 'utf-16be' : undefined;
 };
@@ -110,7 +110,7 @@ const DECLARATION_BYTES_MAX = 200;
  * Returns the encoding in an XML declaration. A declared UTF-16 is ignored, because a declaration
  * that is readable as ASCII cannot be UTF-16.
  */
-const declaredIn = (head: Uint8Array): string | undefined => {
+const parseDeclaredEncoding = (head: Uint8Array): string | undefined => {
   const text = String.fromCharCode(...head.subarray(0, DECLARATION_BYTES_MAX));
   const [, encoding] = /^\s*<\?xml\s[^>]*?\bencoding\s*=\s*["']([^"']*)["']/.exec(text) ?? [];
   return encoding === undefined || /^utf-?16/i.test(encoding) ? undefined : encoding;

@@ -29,11 +29,11 @@ export const truncateInvalid = (value: unknown, schema: Shape, errorsMax: number
 const truncateArray = (array: unknown[], { items, maxItems }: Shape, errorsMax: number) => {
   if (items === undefined) return array;
   if (Array.isArray(items)) return array.slice(0, items.length + errorsMax);
-  const kept =
+  const retained =
     maxItems === undefined
       ? takeUntilErrors(array, errorsMax, (item) => Check(items, item))
       : array.slice(0, maxItems + errorsMax);
-  return kept.map((item) => truncateInvalid(item, items, errorsMax));
+  return retained.map((item) => truncateInvalid(item, items, errorsMax));
 };
 
 /** A record (`recordOf`) has one pattern, whose schema applies to all values. */
@@ -43,11 +43,11 @@ const truncateRecord = (
   errorsMax: number,
 ) => {
   const [valueSchema = {}] = Object.values(patternProperties);
-  const kept = takeUntilErrors(Object.entries(record), errorsMax, ([key, child]) =>
+  const retained = takeUntilErrors(Object.entries(record), errorsMax, ([key, child]) =>
     Check({ patternProperties }, { [key]: child }),
   );
   return Object.fromEntries(
-    kept.map(([key, child]) => [key, truncateInvalid(child, valueSchema, errorsMax)]),
+    retained.map(([key, child]) => [key, truncateInvalid(child, valueSchema, errorsMax)]),
   );
 };
 
@@ -58,8 +58,8 @@ const truncateObject = (object: object, schema: Shape, errorsMax: number) => {
     .filter(([key]) => Object.hasOwn(properties, key))
     .map(([key, child]) => [key, truncateInvalid(child, properties[key] ?? {}, errorsMax)]);
   const undeclared = entries.filter(([key]) => !Object.hasOwn(properties, key));
-  const kept = additionalProperties === false ? undeclared.slice(0, errorsMax) : undeclared;
-  return Object.fromEntries([...declared, ...kept]);
+  const retained = additionalProperties === false ? undeclared.slice(0, errorsMax) : undeclared;
+  return Object.fromEntries([...declared, ...retained]);
 };
 
 const takeUntilErrors = <T>(children: T[], errorsMax: number, isValid: (child: T) => boolean) => {

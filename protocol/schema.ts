@@ -20,7 +20,7 @@ export const recordOf = <V extends TSchema>(
   });
 
 /** Creates a schema with the same fields as `schema`, all of them optional. */
-export const partOf = <O extends TObject>(schema: O): TUnsafe<Partial<Static<O>>> => {
+export const partialSchema = <O extends TObject>(schema: O): TUnsafe<Partial<Static<O>>> => {
   const fields = Object.entries(schema.properties).map(([name, field]) => [
     name,
     Type.Optional(field),
@@ -34,7 +34,7 @@ export const partOf = <O extends TObject>(schema: O): TUnsafe<Partial<Static<O>>
  * Creates a schema with the fields of `base` plus `fields`. A field with the same name replaces the
  * one in `base`.
  */
-export const extended = <B extends TProperties, F extends TProperties>(
+export const extendSchema = <B extends TProperties, F extends TProperties>(
   base: TObject<B>,
   fields: F,
   options?: TObjectOptions,

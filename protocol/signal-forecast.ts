@@ -9,12 +9,12 @@
  */
 import { type Static, Type } from './schema.ts';
 
-const inMs = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
+const relativeMs = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 
 export const expectedChangeSchema = Type.Object({
-  earliestMs: inMs,
-  latestMs: Type.Optional(inMs),
-  likelyMs: Type.Optional(inMs),
+  earliestMs: relativeMs,
+  latestMs: Type.Optional(relativeMs),
+  likelyMs: Type.Optional(relativeMs),
   confidence: Type.Optional(Type.Integer({ minimum: 0, maximum: 100 })),
 });
 /**
@@ -39,14 +39,14 @@ export const groupForecastSchema = Type.Object({
 export type GroupForecast = Static<typeof groupForecastSchema>;
 
 /** A range of at most this length is displayed as an exact time. */
-const SAME_MS = 1000;
+const EXACT_RANGE_MS = 1000;
 
 /**
  * Formats a forecast change: `9 s` for an exact time, `about 9 s` for the likely time, or `after 9
  * s` if only the earliest time is available.
  */
-export const changeText = ({ earliestMs, latestMs, likelyMs }: ExpectedChange): string => {
+export const formatExpectedChange = ({ earliestMs, latestMs, likelyMs }: ExpectedChange): string => {
   const text = `${Math.round((likelyMs ?? earliestMs) / 1000)} s`;
-  if (latestMs !== undefined && latestMs - earliestMs <= SAME_MS) return text;
+  if (latestMs !== undefined && latestMs - earliestMs <= EXACT_RANGE_MS) return text;
   return likelyMs === undefined ? `after ${text}` : `about ${text}`;
 };

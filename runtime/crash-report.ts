@@ -12,30 +12,30 @@ import { join } from 'node:path';
 import type { District } from '../protocol/district/whole-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import { latchFolder } from './files/state-folder.ts';
-import { folderTrouble } from './files/system-errors.ts';
+import { checkWritableFolder } from './files/system-errors.ts';
 import { storeReport } from './io/disk.ts';
 import { REPORTS_MODE } from './io/disk-job.ts';
 import { VERSION } from './version.ts';
 
 /** The exit code after a crash. */
-const CRASHED = 4;
+const CRASH_EXIT_CODE = 4;
 
 /** Returns the default directory for a district's crash reports. */
 export const crashFolder = (district: District): string => join(latchFolder(district), 'crashes');
 
-interface CrashHandling {
+interface CrashHandlerOptions {
   /** The name of the process, used in the crash report and in the error message. */
   readonly name: string;
   readonly folder: string;
   /** Puts whatever this process controls, such as lamps, into a safe state. */
-  readonly safe?: (reason: string) => void;
+  readonly enterSafeState?: (reason: string) => void;
   /** Receives a message that describes the crash and gives the path of the crash report. */
-  readonly tell: (message: string) => void;
+  readonly report: (message: string) => void;
   /**
    * Flushes the crash message. The process exits when the promise resolves, which must also happen
    * if the output is currently blocked.
    */
-  readonly told?: () => Promise<void>;
+  readonly flush?: () => Promise<void>;
 }
 
 /**
@@ -45,45 +45,45 @@ interface CrashHandling {
 export const handleCrashes = ({
   name,
   folder,
-  safe,
-  tell,
-  told = async () => {},
-}: CrashHandling): ((line: JournalLine) => void) => {
-  const lines = new LastLines();
-  const trouble = folderTrouble(folder, REPORTS_MODE);
-  if (trouble !== undefined) tell(`crash reports cannot be saved: ${trouble}`);
+  enterSafeState,
+  report,
+  flush = async () => {},
+}: CrashHandlerOptions): ((line: JournalLine) => void) => {
+  const lines = new RecentLines();
+  const folderError = checkWritableFolder(folder, REPORTS_MODE);
+  if (folderError !== undefined) report(`crash reports cannot be saved: ${folderError}`);
   let hasCrashed = false;
-  let isEnding = false;
-  const end = () => {
-    isEnding = true;
-    process.exit(CRASHED);
+  let isExiting = false;
+  const exit = () => {
+    isExiting = true;
+    process.exit(CRASH_EXIT_CODE);
   };
   const crash = (how: Crash['how'], error: unknown) => {
     // An error during exit must not prevent the process from exiting.
-    if (isEnding) process.exit(CRASHED);
+    if (isExiting) process.exit(CRASH_EXIT_CODE);
     // The first error may cause further errors before the crash report is written.
     if (hasCrashed) return;
     hasCrashed = true;
     const reason = error instanceof Error ? error.message : String(error);
-    attempt(() => safe?.(`the process crashed: ${reason}`));
-    const crashed = { atMs: Date.now(), name, version: VERSION, how, error, lines: lines.last() };
-    void writeReport(folder, crashed)
+    ignoreErrors(() => enterSafeState?.(`the process crashed: ${reason}`));
+    const details = { atMs: Date.now(), name, version: VERSION, how, error, lines: lines.last() };
+    void writeReport(folder, details)
       .then(
         (path) => `the crash report is in ${path}`,
         () => `the crash report could not be written to ${folder}`,
       )
-      .then((where) => tell(`${name} crashed: ${reason}; ${where}`))
-      .then(told)
-      .finally(end);
+      .then((where) => report(`${name} crashed: ${reason}; ${where}`))
+      .then(flush)
+      .finally(exit);
   };
   process.on('uncaughtException', (error) => crash('uncaughtException', error));
   process.on('unhandledRejection', (error) => crash('unhandledRejection', error));
-  return (line) => lines.keep(line);
+  return (line) => lines.add(line);
 };
 
-const attempt = <T>(act: () => T): T | undefined => {
+const ignoreErrors = <T>(action: () => T): T | undefined => {
   try {
-    return act();
+    return action();
   } catch {
     return undefined;
   }
@@ -97,10 +97,10 @@ const LINES_CHARS_MAX = 1_000_000;
 const TEXT_CHARS_MAX = 20_000;
 
 /** A bounded buffer of the most recent journal lines. */
-export class LastLines {
+export class RecentLines {
   readonly #lines: JournalLine[] = [];
 
-  keep(line: JournalLine): void {
+  add(line: JournalLine): void {
     this.#lines.push(line);
     if (this.#lines.length > 2 * LINES_MAX) this.#lines.splice(0, LINES_MAX);
   }
@@ -109,11 +109,11 @@ export class LastLines {
   last(): readonly JournalLine[] {
     const lines = this.#lines.slice(-LINES_MAX);
     let chars = 0;
-    const tooMuch = lines.findLastIndex((line) => {
+    const lastDroppedIndex = lines.findLastIndex((line) => {
       chars += JSON.stringify(line).length;
       return chars > LINES_CHARS_MAX;
     });
-    return lines.slice(tooMuch + 1);
+    return lines.slice(lastDroppedIndex + 1);
   }
 }
 
@@ -140,7 +140,7 @@ export const writeReport = async (
   const report = {
     time,
     ...crash,
-    error: errorOf(error),
+    error: serialiseError(error),
     node: process.version,
     pid: process.pid,
     upS: Math.round(process.uptime()),
@@ -151,10 +151,10 @@ export const writeReport = async (
 };
 
 /** Converts a thrown value, which need not be an `Error`, to a JSON object of bounded size. */
-const errorOf = (error: unknown) => {
-  if (!(error instanceof Error)) return { name: typeof error, message: cut(String(error)) };
+const serialiseError = (error: unknown) => {
+  if (!(error instanceof Error)) return { name: typeof error, message: truncate(String(error)) };
   const { name, message, stack = '' } = error;
-  return { name, message: cut(message), stack: cut(stack) };
+  return { name, message: truncate(message), stack: truncate(stack) };
 };
 
-const cut = (text: string): string => text.slice(0, TEXT_CHARS_MAX);
+const truncate = (text: string): string => text.slice(0, TEXT_CHARS_MAX);

@@ -1,17 +1,17 @@
 /** Formats durations and computes their percentiles. */
 
 /** Returns the nearest-rank quantile of `values`. A `fraction` of 1 returns the maximum. */
-export const quantile = (values: readonly number[], share: number): number => {
+export const quantile = (values: readonly number[], fraction: number): number => {
   const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.min(sorted.length - 1, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
+  return sorted[Math.min(sorted.length - 1, Math.ceil(fraction * sorted.length) - 1)] ?? Number.NaN;
 };
 
 /** Formats a duration, for example as `4 ms` or `12.3 s`. */
-export const duration = (ms: number): string =>
+export const formatDuration = (ms: number): string =>
   ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 
 /** Returns the sample count, the median and the 99th percentile. */
-export const percentiles = (values: readonly number[]) => ({
+export const computePercentiles = (values: readonly number[]) => ({
   n: values.length,
   p50: Math.round(quantile(values, 0.5) * 10) / 10,
   p99: Math.round(quantile(values, 0.99) * 10) / 10,

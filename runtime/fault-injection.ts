@@ -36,32 +36,32 @@ interface FaultChannel {
   readonly through: (transport: Transport) => Transport;
 }
 
-const isFaults = schemaCheck(faultsSchema);
-const nothing: InjectedFaults = { ...noFaults, peers: [], driftPpm: 0 };
+const faultsCheck = schemaCheck(faultsSchema);
+const NO_INJECTED_FAULTS: InjectedFaults = { ...noFaults, peers: [], driftPpm: 0 };
 
 export const openFaultChannel = (node: string): FaultChannel => {
   const { channel } = process;
   if (!channel) return { clock: realClock, through: (transport) => transport };
   const clock = new SkewedClock();
   const options = { node, senderOf, random: Math.random, clock: realClock };
-  let now = nothing;
+  let activeFaults = NO_INJECTED_FAULTS;
   let current: FaultyTransport | undefined;
-  const inject = (word: InjectedFaults) => {
-    now = word;
-    clock.drift(word.driftPpm);
-    current?.setFaults(word);
+  const inject = (message: InjectedFaults) => {
+    activeFaults = message;
+    clock.drift(message.driftPpm);
+    current?.setFaults(message);
   };
-  process.on('message', (word) => {
-    if (isFaults.isValid(word)) inject(word);
+  process.on('message', (message) => {
+    if (faultsCheck.isValid(message)) inject(message);
   });
-  process.on('disconnect', () => inject(nothing));
+  process.on('disconnect', () => inject(NO_INJECTED_FAULTS));
   // The IPC channel must not keep the process alive.
   channel.unref();
   return {
     clock,
     through: (transport) => {
       current = new FaultyTransport(transport, options);
-      current.setFaults(now);
+      current.setFaults(activeFaults);
       return current;
     },
   };
@@ -74,13 +74,13 @@ const SENDER = /"sender_id":"((?:[^"\\]|\\.)*)"/;
  * match is always the header's field.
  */
 const senderOf = (bytes: Uint8Array): string | undefined => {
-  const found = SENDER.exec(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());
-  return found?.[1] === undefined ? undefined : (JSON.parse(`"${found[1]}"`) as string);
+  const match = SENDER.exec(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());
+  return match?.[1] === undefined ? undefined : (JSON.parse(`"${match[1]}"`) as string);
 };
 
 /** A timer handle of `SkewedClock`. The underlying timer is replaced when it is rearmed. */
 
-interface Alarm {
+interface TimerHandle {
   timer: unknown;
 }
 
@@ -89,45 +89,45 @@ interface Alarm {
  * jumps.
  */
 export class SkewedClock implements Clock {
-  readonly #true: Clock;
+  readonly #base: Clock;
   #rate = 1;
   #sinceMs: number;
-  #sinceTrueMs: number;
+  #sinceBaseMs: number;
 
-  constructor(truth: Clock = realClock) {
-    this.#true = truth;
-    this.#sinceMs = truth.now();
-    this.#sinceTrueMs = this.#sinceMs;
+  constructor(base: Clock = realClock) {
+    this.#base = base;
+    this.#sinceMs = base.now();
+    this.#sinceBaseMs = this.#sinceMs;
   }
 
-  now = (): number => this.#sinceMs + (this.#true.now() - this.#sinceTrueMs) * this.#rate;
+  now = (): number => this.#sinceMs + (this.#base.now() - this.#sinceBaseMs) * this.#rate;
 
   /** Sets the drift rate from now on, in parts per million. */
   drift(ppm: number): void {
     const now = this.now();
-    this.#sinceTrueMs = this.#true.now();
+    this.#sinceBaseMs = this.#base.now();
     this.#sinceMs = now;
     this.#rate = 1 + ppm / 1e6;
   }
 
-  setTimeout = (fire: () => void, ms: number): Alarm => {
+  setTimeout = (fire: () => void, ms: number): TimerHandle => {
     const dueMs = this.now() + ms;
-    const alarm: Alarm = { timer: undefined };
-    const arm = (leftMs: number) => {
-      alarm.timer = this.#true.setTimeout(ring, leftMs / this.#rate);
+    const handle: TimerHandle = { timer: undefined };
+    const arm = (remainingMs: number) => {
+      handle.timer = this.#base.setTimeout(onTimeout, remainingMs / this.#rate);
     };
-    const ring = () => {
+    const onTimeout = () => {
       // The clock may have slowed down since the timer was set. A remaining delay below the timer
       // resolution of 1 ms is ignored.
-      const leftMs = dueMs - this.now();
-      if (leftMs < 1) fire();
-      else arm(leftMs);
+      const remainingMs = dueMs - this.now();
+      if (remainingMs < 1) fire();
+      else arm(remainingMs);
     };
     arm(ms);
-    return alarm;
+    return handle;
   };
 
-  clearTimeout = (alarm: unknown): void => {
-    if (alarm !== undefined) this.#true.clearTimeout((alarm as Alarm).timer);
+  clearTimeout = (handle: unknown): void => {
+    if (handle !== undefined) this.#base.clearTimeout((handle as TimerHandle).timer);
   };
 }

@@ -5,38 +5,38 @@
  * the restart.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
-import { nothingStored, type Store, volatileStore } from '../actors/storage.ts';
+import { emptyStoredState, type Store, volatileStore } from '../actors/storage.ts';
 import type { AlarmKind } from '../protocol/alarms.ts';
 import { newIncarnation, newStoreId, openLevelStore } from './store/level-store.ts';
 
 /** The state that an incarnation passes on to its successor. */
-export interface Former {
+export interface PreviousIncarnation {
   readonly store: Store;
   /** The cluster that the node decided to join in place of its own. */
   readonly group?: string;
   /** A newer incarnation of this node that peers have seen. The next incarnation must exceed it. */
-  readonly known?: number;
+  readonly supersededBy?: number;
 }
 
 /** Opens the store of the next incarnation. */
-export type OpenStore = (former?: Former) => Promise<Store>;
+export type OpenStore = (previous?: PreviousIncarnation) => Promise<Store>;
 
 /**
  * Returns a function that opens the store in the directory `data`. Without a directory, each store
  * is in memory, and only the cluster to join is carried over from the previous incarnation.
  */
-export const storesIn =
-  (data: string | undefined, trouble: (message: string, alarm?: AlarmKind) => void): OpenStore =>
-  async (former) => {
-    if (data !== undefined) return openLevelStore(data, trouble, former?.known);
-    const incarnation = newIncarnation(former?.known, former?.store.incarnation);
+export const createStoreOpener =
+  (data: string | undefined, report: (message: string, alarm?: AlarmKind) => void): OpenStore =>
+  async (previous) => {
+    if (data !== undefined) return openLevelStore(data, report, previous?.supersededBy);
+    const incarnation = newIncarnation(previous?.supersededBy, previous?.store.incarnation);
     const identity = { id: newStoreId(), incarnation };
-    const group = former?.group === undefined ? null : { group: former.group, voters: [] };
-    return volatileStore(identity, { ...nothingStored, group });
+    const group = previous?.group === undefined ? null : { group: previous.group, voters: [] };
+    return volatileStore(identity, { ...emptyStoredState, group });
   };
 
 /** The node options through which an incarnation requests a restart. */
-export interface Next {
+export interface RestartOptions {
   /** Must be called when the node has left its cluster to join the cluster `group`. */
   readonly yielded: (group: string) => void;
   /** Must be called when peers have seen the newer incarnation `by` of this node. */
@@ -46,41 +46,41 @@ export interface Next {
 }
 
 /** Creates the node for one incarnation. */
-export type Create = (store: Store, next: Next) => GreenwaveNode;
+export type NodeFactory = (store: Store, next: RestartOptions) => GreenwaveNode;
 
-export interface Living {
-  readonly create: Create;
+export interface IncarnationOptions {
+  readonly create: NodeFactory;
   readonly open: OpenStore;
   /** Called if the next incarnation fails to start. */
-  readonly failed: (error: unknown) => void;
+  readonly onError: (error: unknown) => void;
 }
 
 /**
  * Starts the first incarnation. Returns a function that gracefully stops the current incarnation.
  */
-export const live = (first: Store, { create, open, failed }: Living): (() => Promise<void>) => {
-  const begin = (store: Store, outbids: number): GreenwaveNode => {
-    let isOver = false;
-    const follow = (why: Omit<Former, 'store'>, after: number) => {
+export const runIncarnations = (first: Store, { create, open, onError }: IncarnationOptions): (() => Promise<void>) => {
+  const start = (store: Store, outbids: number): GreenwaveNode => {
+    let hasEnded = false;
+    const restart = (cause: Omit<PreviousIncarnation, 'store'>, restartCount: number) => {
       // Restart only once, even if both restart conditions occur.
-      if (isOver) return;
-      isOver = true;
+      if (hasEnded) return;
+      hasEnded = true;
       node.kill();
       // The store must be closed before its directory can be reopened.
-      const next = store.close().then(async () => begin(await open({ store, ...why }), after));
+      const next = store.close().then(async () => start(await open({ store, ...cause }), restartCount));
       running = next.catch((error: unknown) => {
-        failed(error);
+        onError(error);
         return undefined;
       });
     };
     const node = create(store, {
-      yielded: (group) => follow({ group }, outbids),
-      outlived: (known) => follow({ known }, outbids + 1),
+      yielded: (group) => restart({ group }, outbids),
+      outlived: (supersededBy) => restart({ supersededBy }, outbids + 1),
       outbids,
     });
     node.start();
     return node;
   };
-  let running: Promise<GreenwaveNode | undefined> = Promise.resolve(begin(first, 0));
+  let running: Promise<GreenwaveNode | undefined> = Promise.resolve(start(first, 0));
   return async () => (await running)?.stop();
 };

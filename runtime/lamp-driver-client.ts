@@ -2,24 +2,24 @@
  * Connects a node to the lamp driver of its intersection, over the driver's socket.
  */
 import type { LampHandlers, OpenLamps } from '../actors/lamps.ts';
-import type { Door } from '../cabinet/address.ts';
+import type { SocketAddress } from '../cabinet/address.ts';
 import { connectLamps } from '../cabinet/client.ts';
 import type { LampsShowing } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../protocol/cabinet/latch-refusal.ts';
-import type { Show } from '../protocol/cluster/event.ts';
-import { isLater, type LastSequence } from '../protocol/cluster/incarnation.ts';
+import type { ShowLampsRequest } from '../protocol/cluster/event.ts';
+import { isNewerSequence, type LastSequence } from '../protocol/cluster/incarnation.ts';
 
 /**
  * Margin added to the measured clock error bound before it is reported to the node. It absorbs slow
  * responses on a busy host. An improved bound is reported only if it is better by at least this
  * margin.
  */
-const BOUND_ROOM_MS = 10;
+const BOUND_MARGIN_MS = 10;
 
 /** Options for {@link lampsAt}: the lamp driver's address and optional hooks. */
-export interface LampDoor {
+export interface LampDriverAddress {
   /** The socket address on which the lamp driver listens. */
-  readonly door: Door;
+  readonly door: SocketAddress;
   /** Called with each lamp state that the driver reports, including the driver's timestamp. */
   readonly shown?: (line: LampsShowing) => void;
   /** Returns the node's monotonic time in milliseconds. Defaults to `performance.now`. */
@@ -40,73 +40,73 @@ export interface LampDoor {
  * ```
  */
 export const lampsAt =
-  ({ door, shown, now = () => performance.now() }: LampDoor): OpenLamps =>
-  (who, handlers) => {
-    const { node, intersection, incarnation, digest } = who;
+  ({ door: address, shown, now = () => performance.now() }: LampDriverAddress): OpenLamps =>
+  (identity, handlers) => {
+    const { node, intersection, incarnation, digest } = identity;
     const readiness = new Readiness(handlers);
     let counter = 0;
     let hasLeft = false;
     /** The most recent command for which the node requested a confirmation. */
-    let asked: { readonly counter: number; readonly ticket: number } | undefined;
+    let pending: { readonly counter: number; readonly ticket: number } | undefined;
     /**
      * Returns true, and notifies the node, if the driver has accepted a newer incarnation of this
      * node.
      */
-    const isOutlived = (last: LastSequence | undefined): boolean => {
-      if (!last || hasLeft || !isLater(last, { incarnation, counter })) return false;
-      readiness.lose(
+    const checkSuperseded = (last: LastSequence | undefined): boolean => {
+      if (!last || hasLeft || !isNewerSequence(last, { incarnation, counter })) return false;
+      readiness.markLost(
         `the lamp driver has accepted a newer incarnation of ${node} (${last.incarnation})`,
       );
       handlers.outlived(last.incarnation);
       return true;
     };
     const client = connectLamps({
-      door,
+      address,
       node,
       intersection,
       incarnation,
       now,
-      heard: {
-        entered: (line) => {
-          if (isOutlived(line.last)) return;
-          if (line.digest === digest) readiness.gain(client.synced()?.boundMs ?? 0);
+      handlers: {
+        onRegistered: (line) => {
+          if (checkSuperseded(line.last)) return;
+          if (line.digest === digest) readiness.markReady(client.clockOffset()?.boundMs ?? 0);
           else
-            readiness.mismatch('the lamp driver has a different description of the intersection');
+            readiness.markMismatched('the lamp driver has a different description of the intersection');
         },
-        compared: () => readiness.compared(client.synced()?.boundMs ?? Number.POSITIVE_INFINITY),
-        answer: (line) => {
-          if (isOutlived(line.last)) return;
+        onClockSync: () => readiness.onClockSync(client.clockOffset()?.boundMs ?? Number.POSITIVE_INFINITY),
+        onReply: (line) => {
+          if (checkSuperseded(line.last)) return;
           if (line.refused !== undefined)
             handlers.refused(line.refused, parseRefusalCode(line.refused));
-          else if (asked && line.counter === asked.counter) handlers.accepted(asked.ticket);
+          else if (pending && line.counter === pending.counter) handlers.accepted(pending.ticket);
         },
-        showing: (line) => {
+        onLampChange: (line) => {
           shown?.(line);
           handlers.shown(line.lamps);
         },
-        input: ({ input, group, active }) => handlers.input({ input, group, active }),
-        refused: (reason) => handlers.refused(reason),
-        lost: (reason) => readiness.lose(reason),
+        onInput: ({ input, group, active }) => handlers.input({ input, group, active }),
+        onRejected: (reason) => handlers.refused(reason),
+        onConnectionLost: (reason) => readiness.markLost(reason),
       },
     });
     const command = (
-      { ticket, boundMs = Number.POSITIVE_INFINITY }: Pick<Show, 'ticket' | 'boundMs'>,
+      { ticket, boundMs = Number.POSITIVE_INFINITY }: Pick<ShowLampsRequest, 'ticket' | 'boundMs'>,
       send: () => boolean,
     ) => {
       counter += 1;
-      if (ticket !== undefined) asked = { counter, ticket };
-      const knownMs = client.synced()?.boundMs ?? 0;
-      if (knownMs > boundMs) {
+      if (ticket !== undefined) pending = { counter, ticket };
+      const currentBoundMs = client.clockOffset()?.boundMs ?? 0;
+      if (currentBoundMs > boundMs) {
         // The command assumes a tighter clock error bound than the current one. Report the current
         // bound instead of sending it, so that the node plans again.
-        readiness.changed(knownMs);
+        readiness.updateBound(currentBoundMs);
       } else if (!send()) handlers.refused('the lamp driver is not connected');
     };
     return {
-      show: ({ timelines, notAfterMs, ...word }) =>
-        command(word, () => client.send({ counter, timelines, notAfterMs })),
-      flash: ({ lamps, untilMs, ...word }) =>
-        command(word, () => client.flash({ counter, lamps, untilMs })),
+      show: ({ timelines, notAfterMs, ...options }) =>
+        command(options, () => client.send({ counter, timelines, notAfterMs })),
+      flash: ({ lamps, untilMs, ...options }) =>
+        command(options, () => client.flash({ counter, lamps, untilMs })),
       leave: () => {
         hasLeft = true;
         client.leave();
@@ -118,7 +118,7 @@ export const lampsAt =
 /** Notifies the node when the driver's availability or the clock error bound changes. */
 class Readiness {
   readonly #handlers: LampHandlers;
-  #told: 'nothing' | 'ready' | 'lost' | 'rejected' = 'nothing';
+  #reported: 'nothing' | 'ready' | 'lost' | 'rejected' = 'nothing';
   /** The clock error bound that was last reported to the node. */
   #boundMs = 0;
 
@@ -126,28 +126,28 @@ class Readiness {
     this.#handlers = handlers;
   }
 
-  gain(measuredMs: number): void {
-    if (this.#told === 'ready') return;
-    this.#told = 'ready';
-    this.#tell(measuredMs);
+  markReady(measuredMs: number): void {
+    if (this.#reported === 'ready') return;
+    this.#reported = 'ready';
+    this.#reportReady(measuredMs);
   }
 
   /**
    * Reports an improved clock error bound. Otherwise a node that started on a busy host would keep
    * its first, imprecise bound forever.
    */
-  compared(measuredMs: number): void {
-    const isBetter = roomy(measuredMs) + BOUND_ROOM_MS <= this.#boundMs;
-    if (isBetter) this.changed(measuredMs);
+  onClockSync(measuredMs: number): void {
+    const isBetter = addMargin(measuredMs) + BOUND_MARGIN_MS <= this.#boundMs;
+    if (isBetter) this.updateBound(measuredMs);
   }
 
-  changed(measuredMs: number): void {
-    if (this.#told === 'ready') this.#tell(measuredMs);
+  updateBound(measuredMs: number): void {
+    if (this.#reported === 'ready') this.#reportReady(measuredMs);
   }
 
-  lose(reason: string): void {
-    if (this.#told === 'lost' || this.#told === 'rejected') return;
-    this.#told = 'lost';
+  markLost(reason: string): void {
+    if (this.#reported === 'lost' || this.#reported === 'rejected') return;
+    this.#reported = 'lost';
     this.#handlers.lost(reason);
   }
 
@@ -155,16 +155,16 @@ class Readiness {
    * Reports that the driver has a different description of the intersection, even if the driver was
    * already reported as lost.
    */
-  mismatch(reason: string): void {
-    if (this.#told === 'rejected') return;
-    this.#told = 'rejected';
+  markMismatched(reason: string): void {
+    if (this.#reported === 'rejected') return;
+    this.#reported = 'rejected';
     this.#handlers.lost(reason, 'descriptionMismatch');
   }
 
-  #tell(measuredMs: number): void {
-    this.#boundMs = roomy(measuredMs);
+  #reportReady(measuredMs: number): void {
+    this.#boundMs = addMargin(measuredMs);
     this.#handlers.ready({ boundMs: this.#boundMs });
   }
 }
 
-const roomy = (measuredMs: number): number => Math.ceil(measuredMs) + BOUND_ROOM_MS;
+const addMargin = (measuredMs: number): number => Math.ceil(measuredMs) + BOUND_MARGIN_MS;

@@ -7,20 +7,20 @@ import { onStopSignal } from './io/process-io.ts';
 import type { RunningLamps } from './run-lamp-driver.ts';
 
 /** Interval at which a driver started with `--linger` checks whether it is still needed. */
-const LINGER_LOOK_MS = 250;
+const LINGER_POLL_INTERVAL_MS = 250;
 
 /** Resolves on a stop signal, or when the driver has not been needed for `lingerS` seconds. */
 export const untilStopped = (lamps: RunningLamps, lingerS: number | undefined): Promise<void> =>
   new Promise((resolve) => {
-    let neededMs = hostClock.now();
+    let lastNeededMs = hostClock.now();
     const end = () => {
-      clearInterval(lingering);
+      clearInterval(pollTimer);
       resolve();
     };
-    const look = () => {
-      if (lamps.isNeeded()) neededMs = hostClock.now();
-      else if (hostClock.now() - neededMs >= (lingerS ?? Infinity) * 1000) end();
+    const poll = () => {
+      if (lamps.isNeeded()) lastNeededMs = hostClock.now();
+      else if (hostClock.now() - lastNeededMs >= (lingerS ?? Infinity) * 1000) end();
     };
-    const lingering = lingerS === undefined ? undefined : setInterval(look, LINGER_LOOK_MS);
+    const pollTimer = lingerS === undefined ? undefined : setInterval(poll, LINGER_POLL_INTERVAL_MS);
     onStopSignal(end);
   });

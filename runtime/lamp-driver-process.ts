@@ -1,7 +1,7 @@
 /** Finds the lamp driver of a node's intersection, or starts one in a separate process. */
 import type { ChildProcess } from 'node:child_process';
-import { cabinetSocket, isAnswered } from '../cabinet/address.ts';
-import { processAt } from '../cabinet/kept-socket.ts';
+import { cabinetSocket, isListening } from '../cabinet/address.ts';
+import { queryDriverProcess } from '../cabinet/kept-socket.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import { startGreenwave } from './io/process-io.ts';
@@ -20,7 +20,7 @@ interface LampDriver {
    * True if the driver was started independently of this node. Its lamp changes then appear in no
    * journal unless this node records them.
    */
-  readonly isForeign: boolean;
+  readonly isExternal: boolean;
 }
 
 export interface LampDriverOptions {
@@ -52,11 +52,11 @@ export const findOrStartLampDriver = async ({
   onStart,
 }: LampDriverOptions): Promise<LampDriver> => {
   const path = cabinetSocket(district, intersection.id);
-  if (socket === 'own') return { path, isForeign: true };
-  if (socket !== undefined) return { path: socket, isForeign: false };
+  if (socket === 'own') return { path, isExternal: true };
+  if (socket !== undefined) return { path: socket, isExternal: false };
   // A driver that is shutting down counts as absent. The new driver waits for it to exit.
-  const isThere = (await isAnswered(path)) && !(await processAt(path))?.isEnding;
-  if (isThere) return { path, isForeign: true };
+  const isRunning = (await isListening(path)) && !(await queryDriverProcess(path))?.isEnding;
+  if (isRunning) return { path, isExternal: true };
   const json = sharesJournal ? ['--json'] : [];
   onStart();
   const child = startGreenwave(
@@ -68,5 +68,5 @@ export const findOrStartLampDriver = async ({
     },
   );
   child.unref();
-  return { path, child, isForeign: false };
+  return { path, child, isExternal: false };
 };

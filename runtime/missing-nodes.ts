@@ -10,14 +10,14 @@ import type { District } from '../protocol/district/whole-district.ts';
 import { multicastAdvice } from './multicast-advice.ts';
 
 /** Interval at which the node's peers and leader are checked. */
-const LOOK_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 /** Time without any peer after which a warning is reported. A normal start takes a few seconds. */
-const ALONE_MS = 10_000;
+const ISOLATED_WARNING_MS = 10_000;
 /**
  * Time with peers but without a leader after which a warning is reported. Elections take longer on
  * a busy host.
  */
-const LEADERLESS_MS = 30_000;
+const LEADERLESS_WARNING_MS = 30_000;
 /** Maximum number of nodes that a warning lists by name. */
 const NAMES_MAX = 10;
 
@@ -34,10 +34,10 @@ export class MissingNodes {
   readonly #options: MissingNodesOptions;
   /** All other nodes in the district file. */
   readonly #others: readonly string[];
-  readonly #heard = new Set<string>();
+  readonly #peers = new Set<string>();
   #leader: string | null = null;
   /** The last time at which the node had a leader and was not isolated. */
-  #wellMs: number;
+  #lastHealthyMs: number;
   #hasReported = false;
   #timer: unknown;
 
@@ -45,22 +45,22 @@ export class MissingNodes {
     this.#options = options;
     const { id, district, clock } = options;
     this.#others = district.intersections.flatMap(nodesOf).filter((node) => node !== id);
-    this.#wellMs = clock.now();
+    this.#lastHealthyMs = clock.now();
     this.#arm();
   }
 
   /** Resets the known peers and leader when a new incarnation of the node starts. */
-  restarted(): void {
-    this.#heard.clear();
+  reset(): void {
+    this.#peers.clear();
     this.#leader = null;
   }
 
   /** Must be called with every event of the node. */
-  see(event: Emitted): void {
+  record(event: Emitted): void {
     if (event.type === 'membership.sighted' && event.phase !== 'observer') {
-      this.#heard.add(event.peer);
-    } else if (event.type === 'membership.joined') this.#heard.add(event.peer);
-    else if (event.type === 'membership.left') this.#heard.delete(event.peer);
+      this.#peers.add(event.peer);
+    } else if (event.type === 'membership.joined') this.#peers.add(event.peer);
+    else if (event.type === 'membership.left') this.#peers.delete(event.peer);
     else if (event.type === 'election.elected') this.#leader = event.leader;
     else if (event.type === 'election.lost') this.#leader = null;
   }
@@ -70,40 +70,40 @@ export class MissingNodes {
   }
 
   #arm(): void {
-    this.#timer = this.#options.clock.setTimeout(() => this.#look(), LOOK_MS);
+    this.#timer = this.#options.clock.setTimeout(() => this.#check(), POLL_INTERVAL_MS);
   }
 
-  #look(): void {
+  #check(): void {
     this.#arm();
     const nowMs = this.#options.clock.now();
-    const isAlone = this.#heard.size === 0;
+    const isAlone = this.#peers.size === 0;
     if (this.#leader !== null && !(isAlone && this.#others.length > 0)) {
-      this.#wellMs = nowMs;
+      this.#lastHealthyMs = nowMs;
       this.#hasReported = false;
       return;
     }
-    if (this.#hasReported || nowMs - this.#wellMs < (isAlone ? ALONE_MS : LEADERLESS_MS)) return;
+    if (this.#hasReported || nowMs - this.#lastHealthyMs < (isAlone ? ISOLATED_WARNING_MS : LEADERLESS_WARNING_MS)) return;
     this.#hasReported = true;
     this.#report();
   }
 
   #report(): void {
     const { district, interface: address, report } = this.#options;
-    const missing = this.#others.filter((node) => !this.#heard.has(node));
+    const missing = this.#others.filter((node) => !this.#peers.has(node));
     const expected =
       district.expect === undefined ? '' : ` of the ${district.expect} expected nodes`;
     const state =
       this.#leader === null
-        ? `waiting for a majority${expected}: found ${listOf([...this.#heard])}`
+        ? `waiting for a majority${expected}: found ${formatNodeList([...this.#peers])}`
         : 'running alone: found no peers';
-    const absent = missing.length === 0 ? '' : `, missing ${listOf(missing)}`;
+    const absent = missing.length === 0 ? '' : `, missing ${formatNodeList(missing)}`;
     const advice =
-      this.#heard.size === 0 ? `. ${multicastAdvice(address, district.discovery)}` : '';
+      this.#peers.size === 0 ? `. ${multicastAdvice(address, district.discovery)}` : '';
     report(`${state}${absent}${advice}`);
   }
 }
 
-const listOf = (names: readonly string[]): string => {
+const formatNodeList = (names: readonly string[]): string => {
   if (names.length === 0) return 'no peers';
   const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '';
   return `${names.toSorted().slice(0, NAMES_MAX).join(', ')}${more}`;

@@ -3,13 +3,13 @@
  * that blocks multicast although `ping` works.
  */
 import type { Discovery } from '../protocol/district/timing.ts';
-import { addressList, hostAddresses } from '../transport/host-addresses.ts';
+import { formatAddresses, hostAddresses } from '../transport/host-addresses.ts';
 
 /** Explains why no peers may be reachable through the local interface `address`. */
 export const multicastAdvice = (address: string, discovery: Discovery): string => {
   if (address.startsWith('127.')) {
     const others = hostAddresses().filter(({ isLoopback }) => !isLoopback);
-    const choice = others.length === 0 ? '' : ` (${addressList(others)})`;
+    const choice = others.length === 0 ? '' : ` (${formatAddresses(others)})`;
     return (
       `${address} reaches only this host; to reach other hosts, ` +
       `pass this host's address on their network with --interface${choice}.`

@@ -4,21 +4,21 @@
  * The counters persist across incarnations within the same process.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
-import { Lateness, processFigures } from '../cabinet/process-figures.ts';
+import { TimerLag, readProcessMetrics } from '../cabinet/process-figures.ts';
 import { boundAt, type Estimate } from '../machines/consensus/clock-estimate.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../machines/consensus/timekeeper.ts';
 import type { Context as Detector } from '../machines/membership/detector.ts';
 import type { Context as Membership } from '../machines/membership/membership.ts';
 import { phiAfter } from '../machines/membership/phi-accrual.ts';
-import { arrivalsAt } from '../machines/membership/suspicion.ts';
+import { intervalStatsOf } from '../machines/membership/suspicion.ts';
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { Order } from '../protocol/cluster/orders.ts';
 import type { NodeStatus } from '../protocol/host-status.ts';
 
-export class NodeFigures {
-  readonly lateness = new Lateness();
+export class NodeStatusCollector {
+  readonly lateness = new TimerLag();
   #sentBytes = 0;
   #receivedBytes = 0;
   #elections = 0;
@@ -29,7 +29,7 @@ export class NodeFigures {
   readonly #greenEnds = new Map<string, number>();
 
   /** Must be called with every event on the node's bus. */
-  see(event: BusEvent): void {
+  record(event: BusEvent): void {
     if (event.type === 'wire.said') this.#sentBytes += event.bytes;
     else if ('bytes' in event) this.#receivedBytes += event.bytes;
     else if (event.type === 'election.elected') {
@@ -39,9 +39,9 @@ export class NodeFigures {
     } else if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'phases.changed') {
       // `endedBy` refers to the previous green, so the first event has no green end to count.
-      if (this.#mode !== undefined) count(this.#greenEnds, event.endedBy ?? 'forceOff');
+      if (this.#mode !== undefined) increment(this.#greenEnds, event.endedBy ?? 'forceOff');
       this.#mode = event.mode;
-      count(this.#greens, event.mode);
+      increment(this.#greens, event.mode);
     }
   }
 
@@ -55,7 +55,7 @@ export class NodeFigures {
     return {
       type: 'node.status',
       node: node.id,
-      process: processFigures(this.lateness.worstMs(nowMs)),
+      process: readProcessMetrics(this.lateness.maxMs(nowMs)),
       ...(intersection !== undefined && { intersection }),
       ...(this.#mode !== undefined && { mode: this.#mode }),
       ...(leader !== null && { leader }),
@@ -69,34 +69,34 @@ export class NodeFigures {
       elections: this.#elections,
       greens: Object.fromEntries(this.#greens),
       greenEnds: Object.fromEntries(this.#greenEnds),
-      rejected: rejectedBy(node),
+      rejected: countRejections(node),
       sentBytes: this.#sentBytes,
       receivedBytes: this.#receivedBytes,
       alarms: node.alarms.standing(),
       orders: this.#orders.map(({ order, of, untilMs }) => ({
         order,
-        ...(of !== undefined && { of }),
+        ...(of !== undefined && { collect: of }),
         ...(untilMs !== undefined && { untilMs }),
       })),
     };
   }
 }
 
-const count = (counts: Map<string, number>, name: string): void => {
+const increment = (counts: Map<string, number>, name: string): void => {
   counts.set(name, (counts.get(name) ?? 0) + 1);
 };
 
 const contextOf = <C>(
   node: GreenwaveNode,
-  concern: Parameters<GreenwaveNode['stateOf']>[0],
-): C | undefined => node.stateOf(concern)?.context as C | undefined;
+  machine: Parameters<GreenwaveNode['stateOf']>[0],
+): C | undefined => node.stateOf(machine)?.context as C | undefined;
 
 const phiByPeer = (detector: Detector | undefined, nowMs: number): Record<string, number> => {
   if (!detector) return {};
   const { peers, timing } = detector;
   return Object.fromEntries(
     Object.entries(peers).map(([peer, watched]) => {
-      const phi = phiAfter(nowMs - watched.lastAt, arrivalsAt(timing, watched));
+      const phi = phiAfter(nowMs - watched.lastAt, intervalStatsOf(timing, watched));
       return [peer, Math.max(0, Math.round(phi * 100) / 100)];
     }),
   );
@@ -107,8 +107,8 @@ const clockBoundMs = (timekeeper: Timekeeper | undefined, nowMs: number): number
   return timekeeper && last && boundAt(last, nowMs, timekeeper.timing);
 };
 
-const rejectedBy = (node: GreenwaveNode): Record<string, number> => {
+const countRejections = (node: GreenwaveNode): Record<string, number> => {
   const sums: Record<string, number> = {};
-  for (const { why, count } of node.rejections()) sums[why] = (sums[why] ?? 0) + count;
+  for (const { why: reason, count: rejectedCount } of node.rejections()) sums[reason] = (sums[reason] ?? 0) + rejectedCount;
   return sums;
 };

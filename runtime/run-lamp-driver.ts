@@ -3,24 +3,24 @@
  * latch persists across restarts. Used by `greenwave lamps` and by drivers with custom hardware
  * (`docs/lamp-driver.md`).
  */
-import { CabinetError, cabinetSocket, makeSocketFolder } from '../cabinet/address.ts';
+import { CabinetError, cabinetSocket, createSocketDirectory } from '../cabinet/address.ts';
 import type { DriverClock } from '../cabinet/alarm.ts';
-import type { Operators } from '../cabinet/connected-client.ts';
+import type { OperatorAuthenticator } from '../cabinet/connected-client.ts';
 import type { Driver } from '../cabinet/driver.ts';
 import { latchFile } from '../cabinet/file-latch.ts';
 import type { Hardware } from '../cabinet/hardware.ts';
-import { hostClock, hostStamp } from '../cabinet/host-clock.ts';
-import { Lateness } from '../cabinet/process-figures.ts';
+import { hostClock, hostTimestamp } from '../cabinet/host-clock.ts';
+import { TimerLag } from '../cabinet/process-figures.ts';
 import { type Cabinet, openCabinet, type Report } from '../cabinet/server.ts';
 import type { LampsShowing } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import { OperatorError } from './files/operator-error.ts';
 import { latchFolder } from './files/state-folder.ts';
-import { folderTrouble } from './files/system-errors.ts';
-import { diskIdle, diskLatch } from './io/disk.ts';
+import { checkWritableFolder } from './files/system-errors.ts';
+import { waitForDiskIdle, openDiskLatch } from './io/disk.ts';
 import { openIo } from './io/io-process.ts';
-import { followKeyFile, namedKeyring } from './keys/keyring.ts';
+import { watchKeyFile, loadOptionalKeyring } from './keys/keyring.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
 /**
@@ -104,12 +104,12 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
   // Start an I/O process for disk access. If one already handles this process's output, it is
   // reused.
   openIo('ignore');
-  const { operators, unwatch: unfollow } = operatorsOf(options);
-  const lateness = new Lateness();
-  const suspended = (byMs: number) => {
-    for (const cabinet of cabinets) cabinet.suspended(byMs);
+  const { operators, unwatch } = watchOperatorKeys(options);
+  const lateness = new TimerLag();
+  const onSuspended = (byMs: number) => {
+    for (const cabinet of cabinets) cabinet.handleSuspension(byMs);
   };
-  const suspension = watchSuspension(hostClock, hostUptimeMs, suspended, lateness);
+  const suspension = watchSuspension(hostClock, hostUptimeMs, onSuspended, lateness);
   // Check for a suspension on every clock read, so that a stale command is never executed.
   const now = () => {
     suspension.look();
@@ -118,32 +118,32 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
   const close = async () => {
     await Promise.all(cabinets.map((cabinet) => cabinet.close()));
     suspension.stop();
-    unfollow();
+    unwatch();
   };
   try {
     const clock = { ...hostClock, now, read: hostClock.now };
     await openAll(cabinets, clock, { ...options, operators, lateness });
   } catch (error) {
-    for (const driver of driversOf(cabinets)) driver.end(() => {});
+    for (const driver of driversOf(cabinets)) driver.stop(() => {});
     await close();
     throw error instanceof CabinetError ? new OperatorError(error.message) : error;
   }
   return {
     isNeeded: () =>
-      cabinets.some((cabinet) => cabinet.entered() > 0) ||
+      cabinets.some((cabinet) => cabinet.countRegisteredNodes() > 0) ||
       driversOf(cabinets).some((driver) => driver.isBusy()),
     fail: (reason) => {
-      for (const driver of driversOf(cabinets)) throwingLater(driver.fail.bind(driver))(reason);
+      for (const driver of driversOf(cabinets)) deferErrors(driver.fail.bind(driver))(reason);
       // If the process exits now, flashing lamps must not be left dark. Prepend the listener,
       // because another `exit` listener terminates the process immediately (`program.ts`).
       process.off('exit', close).prependOnceListener('exit', close);
     },
     end: async () => {
       await Promise.all(
-        driversOf(cabinets).map((driver) => new Promise<void>((ended) => driver.end(ended))),
+        driversOf(cabinets).map((driver) => new Promise<void>((ended) => driver.stop(ended))),
       );
       await close();
-      await diskIdle();
+      await waitForDiskIdle();
     },
   };
 };
@@ -152,11 +152,11 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
  * Wraps a listener so that its errors are rethrown in a microtask and cannot interrupt a lamp
  * change.
  */
-const throwingLater =
-  <T>(act: (what: T) => void) =>
-  (what: T): void => {
+const deferErrors =
+  <T>(listener: (value: T) => void) =>
+  (value: T): void => {
     try {
-      act(what);
+      listener(value);
     } catch (error) {
       queueMicrotask(() => {
         throw error;
@@ -165,16 +165,16 @@ const throwingLater =
   };
 
 /** Loads the keys that authorise clearing a latch, and reloads them when the key file changes. */
-const operatorsOf = ({ district, keyFile, report }: LampsOptions) => {
-  const operators = namedKeyring(district.name, keyFile === undefined ? {} : { keyFile });
+const watchOperatorKeys = ({ district, keyFile, report }: LampsOptions) => {
+  const operators = loadOptionalKeyring(district.name, keyFile === undefined ? {} : { keyFile });
   if (!operators || keyFile === undefined) return { operators, unwatch: () => {} };
-  const tell = (message: string) => report({ kind: 'error', message });
-  return { operators, unwatch: followKeyFile(operators, keyFile, tell) };
+  const reportError = (message: string) => report({ kind: 'error', message });
+  return { operators, unwatch: watchKeyFile(operators, keyFile, reportError) };
 };
 
-interface Opening extends LampsOptions {
-  readonly operators: Operators | undefined;
-  readonly lateness: Lateness;
+interface OpenOptions extends LampsOptions {
+  readonly operators: OperatorAuthenticator | undefined;
+  readonly lateness: TimerLag;
 }
 
 const driversOf = (cabinets: readonly Cabinet[]): Driver[] =>
@@ -183,7 +183,7 @@ const driversOf = (cabinets: readonly Cabinet[]): Driver[] =>
 const openAll = async (
   cabinets: Cabinet[],
   clock: DriverClock,
-  { district, intersections = district.intersections, socket, ...options }: Opening,
+  { district, intersections = district.intersections, socket, ...options }: OpenOptions,
 ): Promise<void> => {
   const {
     hardwareOf,
@@ -193,27 +193,27 @@ const openAll = async (
     operators,
     lateness,
   } = options;
-  const [show, tell] = [throwingLater(shown), throwingLater(report)];
-  const trouble = folderTrouble(latch);
-  for (const one of intersections) {
-    if (trouble !== undefined) {
-      const message = `the latch cannot be persisted: ${trouble}`;
-      report({ kind: 'error', intersection: one.id, message });
+  const [safeShown, safeReport] = [deferErrors(shown), deferErrors(report)];
+  const latchError = checkWritableFolder(latch);
+  for (const target of intersections) {
+    if (latchError !== undefined) {
+      const message = `the latch cannot be persisted: ${latchError}`;
+      report({ kind: 'error', intersection: target.id, message });
     }
-    const path = socket ?? cabinetSocket(district, one.id);
-    if (socket === undefined) makeSocketFolder(path);
+    const path = socket ?? cabinetSocket(district, target.id);
+    if (socket === undefined) createSocketDirectory(path);
     const cabinet = await openCabinet(
       { path },
       {
-        intersections: [one],
+        intersections: [target],
         clock,
         operators,
         lateness,
-        stamp: hostStamp,
-        latchOf: (id) => diskLatch(latchFile(latch, id)),
+        timestamp: hostTimestamp,
+        latchOf: (id) => openDiskLatch(latchFile(latch, id)),
         ...(hardwareOf && { hardwareOf }),
-        show: (intersection, line) => show({ intersection, ...line }),
-        report: (what) => tell({ intersection: one.id, ...what }),
+        show: (intersection, line) => safeShown({ intersection, ...line }),
+        report: (value) => safeReport({ intersection: target.id, ...value }),
       },
     );
     cabinets.push(cabinet);

@@ -16,22 +16,22 @@ import { ConfigError } from '../protocol/assert.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
-import { addressFault } from '../transport/host-addresses.ts';
+import { validateUnicastAddress } from '../transport/host-addresses.ts';
 import type { Keyring } from '../transport/keyring.ts';
 import type { Transport } from '../transport/transport.ts';
 import { udpTcp } from '../transport/udp-tcp.ts';
 import { createNode } from './create-node.ts';
 import { OperatorError } from './files/operator-error.ts';
-import { type Create, live, storesIn } from './incarnations.ts';
+import { type NodeFactory, runIncarnations, createStoreOpener } from './incarnations.ts';
 import { InspectorStream } from './inspector-client.ts';
-import { followKeyFile, INSECURE, isInsecure, type KeyOptions, keyringOf } from './keys/keyring.ts';
+import { watchKeyFile, INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from './keys/keyring.ts';
 import { lampsAt } from './lamp-driver-client.ts';
 import { MissingNodes } from './missing-nodes.ts';
-import { NodeFigures } from './node-status.ts';
+import { NodeStatusCollector } from './node-status.ts';
 import { sensorsAt } from './sensor-socket.ts';
 import { serveStatus } from './status-socket.ts';
 import { hasStore, StoreInUseError } from './store/level-store.ts';
-import { noteOperators } from './store/operator-key-pin.ts';
+import { pinOperatorKey } from './store/operator-key-pin.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
 /** Options for {@link runNode}. The defaults match those of `greenwave node`. */
@@ -77,7 +77,7 @@ export interface RunNodeOptions extends KeyOptions {
    * Called when the node exits without a call to `stop`. Its lamps end at red. You must still call
    * `stop` to release the node's resources.
    */
-  readonly ended: (end: End) => void;
+  readonly ended: (end: ExitReason) => void;
   /** The node's clock. Defaults to the host's clock. */
   readonly clock?: Clock;
   /** Wraps the transport of each incarnation. */
@@ -89,7 +89,7 @@ export interface RunNodeOptions extends KeyOptions {
 }
 
 /** Describes why a node exited without being stopped. */
-export interface End {
+export interface ExitReason {
   /**
    * - `failed`: the node failed.
    * - `duplicate`: another node is using the same id.
@@ -142,67 +142,67 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     const message = `${id} is not a node of any intersection in ${district.name}`;
     throw new ConfigError([{ path: ['id'], message }]);
   }
-  const fault = addressFault(address);
+  const fault = validateUnicastAddress(address);
   if (fault !== undefined) throw new OperatorError(`interface ${address}: ${fault}`);
   let current: GreenwaveNode | undefined;
-  const trouble = (message: string, alarm?: AlarmKind) => {
+  const report = (message: string, alarm?: AlarmKind) => {
     journal({ t: Date.now(), node: id, kind: 'error', message });
     if (alarm !== undefined) current?.alarms.raise(alarm, message);
   };
-  const keyring = keyringOf(district.name, address, options);
-  const open = storesIn(options.data, trouble);
+  const keyring = loadKeyring(district.name, address, options);
+  const open = createStoreOpener(options.data, report);
   const store = await open();
   // Pin the operator key only if a store exists. Otherwise the failure has already been reported,
   // and there is nothing to recover.
   if (options.data !== undefined && hasStore(options.data)) {
-    noteOperators(options.data, keyring, trouble);
+    pinOperatorKey(options.data, keyring, report);
   }
-  if (isInsecure(address, options)) trouble(INSECURE);
-  const unfollow = followKeys(keyring, options, trouble);
+  if (isInsecure(address, options)) report(INSECURE_WARNING);
+  const unwatchKeys = watchKeys(keyring, options, report);
   const { clock = realClock, through = (transport) => transport, inspect: url, began } = options;
   const name = `${district.name}/${id}`;
-  const stream = url === undefined ? undefined : new InspectorStream({ url, name, trouble });
-  const missing = new MissingNodes({ id, district, interface: address, clock, report: trouble });
-  const figures = new NodeFigures();
-  const create: Create = (opened, next) => {
+  const stream = url === undefined ? undefined : new InspectorStream({ url, name, report });
+  const missing = new MissingNodes({ id, district, interface: address, clock, report });
+  const statusCollector = new NodeStatusCollector();
+  const create: NodeFactory = (openedStore, next) => {
     const inspector =
-      stream && new InspectorFeed({ district: district.name, node: id, outlet: stream });
+      stream && new InspectorFeed({ district: district.name, node: id, output: stream });
     const node = createNode({
       id,
       district,
-      store: opened,
+      store: openedStore,
       clock,
-      transport: through(transportOf(options, keyring)),
+      transport: through(createTransport(options, keyring)),
       seal: keyring,
       lamps:
         options.lamps ??
         lampsAt({ door: { path: cabinetSocket(district, intersection.id) }, now: clock.now }),
-      sensors: options.sensors ?? sensorsAt(sensorSocket(district, intersection.id), trouble),
+      sensors: options.sensors ?? sensorsAt(sensorSocket(district, intersection.id), report),
       journal,
       hasContents: options.hasContents === true,
-      suspension: (jumped) => watchSuspension(realClock, hostUptimeMs, jumped, figures.lateness),
+      suspension: (onSuspended) => watchSuspension(realClock, hostUptimeMs, onSuspended, statusCollector.lateness),
       failed: (reason) => ended({ why: 'failed', reason: `${id} failed: ${reason}` }),
       ...next,
-      ...(inspector && { inspect: inspector.step }),
+      ...(inspector && { inspect: inspector.inspect }),
     });
     if (inspector) {
       node.watch(inspector.observe);
-      stream?.show(inspector);
+      stream?.attach(inspector);
     }
-    missing.restarted();
+    missing.reset();
     node.watch((event) => {
-      missing.see(event);
-      figures.see(event);
+      missing.record(event);
+      statusCollector.record(event);
       if (event.type === 'membership.duplicate') ended({ why: 'duplicate', reason: event.reason });
     });
-    began?.(node, opened);
+    began?.(node, openedStore);
     current = node;
-    if (options.data !== undefined && opened.isVolatile) {
+    if (options.data !== undefined && openedStore.isVolatile) {
       node.alarms.raise('storeFailed', `cannot persist its state in ${options.data}`);
     }
     return node;
   };
-  const failed = (error: unknown) => {
+  const onRestartError = (error: unknown) => {
     const cause = error instanceof Error ? error.message : String(error);
     const reason = `${id} cannot start its next incarnation: ${cause}`;
     // The store was closed for the restart. A process that has opened it since is a duplicate of
@@ -210,19 +210,19 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     if (error instanceof StoreInUseError) return ended({ why: 'duplicate', reason });
     ended({ why: error instanceof OperatorError ? 'refused' : 'failed', reason });
   };
-  const stop = live(store, { create, open, failed });
+  const stop = runIncarnations(store, { create, open, onError: onRestartError });
   const now = () => current as GreenwaveNode;
   const status = serveStatus({
     path: statusSocket(district, id),
     node: id,
-    status: () => figures.of(now(), intersection.id, clock.now()),
-    report: trouble,
+    status: () => statusCollector.of(now(), intersection.id, clock.now()),
+    report,
   });
   return {
     now,
     stop: async () => {
       status.close();
-      unfollow();
+      unwatchKeys();
       missing.close();
       await stop();
       await stream?.close();
@@ -231,14 +231,14 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
 };
 
 /** Reloads the key file when it changes while the node is running, and reports the result. */
-const followKeys = (
+const watchKeys = (
   keyring: Keyring | undefined,
   { keyFile }: KeyOptions,
-  trouble: (message: string) => void,
+  report: (message: string) => void,
 ): (() => void) =>
-  keyring && keyFile !== undefined ? followKeyFile(keyring, keyFile, trouble) : () => {};
+  keyring && keyFile !== undefined ? watchKeyFile(keyring, keyFile, report) : () => {};
 
-const transportOf = (options: RunNodeOptions, keys: Keyring | undefined) =>
+const createTransport = (options: RunNodeOptions, keys: Keyring | undefined) =>
   udpTcp({
     discovery: options.district.discovery,
     keys,

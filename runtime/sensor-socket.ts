@@ -11,52 +11,52 @@
  */
 import { connect, createServer, type Socket } from 'node:net';
 import type { OpenSensors } from '../actors/sensors.ts';
-import { CabinetError, makeSocketFolder, sensorSocket } from '../cabinet/address.ts';
-import { KeptSocket } from '../cabinet/kept-socket.ts';
-import { hearLines } from '../cabinet/lines.ts';
-import { type Read, readSchema } from '../protocol/cabinet/sensor-readings.ts';
+import { CabinetError, createSocketDirectory, sensorSocket } from '../cabinet/address.ts';
+import { MonitoredSocket } from '../cabinet/kept-socket.ts';
+import { readSocketLines } from '../cabinet/lines.ts';
+import { type SensorFrame, sensorFrameSchema } from '../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../protocol/district/whole-district.ts';
 import { schemaCheck } from '../protocol/schema-check.ts';
 import { OperatorError } from './files/operator-error.ts';
 
 /** Delay between connection attempts. */
-const AGAIN_MS = 2000;
+const RETRY_DELAY_MS = 2000;
 /** Maximum length of a line, which holds the readings of one intersection for one step. */
 const LINE_BYTES_MAX = 1_000_000;
 
-const isRead = schemaCheck(readSchema);
+const frameCheck = schemaCheck(sensorFrameSchema);
 
 /**
  * Connects a node to the sensors at the socket `path`. `report` is called at most once per
  * connection, on the first malformed reading.
  */
 export const sensorsAt =
-  (path: string, refused: (reason: string) => void): OpenSensors =>
-  (_, hear) => {
+  (path: string, report: (reason: string) => void): OpenSensors =>
+  (_, onFrame) => {
     let isClosed = false;
     let socket: Socket | undefined;
     let timer: NodeJS.Timeout | undefined;
-    const look = () => {
+    const openConnection = () => {
       socket = connect({ path });
-      let hasRefused = false;
-      hearLines(
+      let hasReported = false;
+      readSocketLines(
         socket,
         (line) => {
-          const read = readIn(line);
-          if (read && !isClosed) hear(read);
-          else if (!read && !hasRefused) {
-            hasRefused = true;
-            refused('malformed sensor reading');
+          const frame = parseFrame(line);
+          if (frame && !isClosed) onFrame(frame);
+          else if (!frame && !hasReported) {
+            hasReported = true;
+            report('malformed sensor reading');
           }
         },
         LINE_BYTES_MAX,
       );
       socket.on('error', () => {});
       socket.on('close', () => {
-        if (!isClosed) timer = setTimeout(look, AGAIN_MS).unref();
+        if (!isClosed) timer = setTimeout(openConnection, RETRY_DELAY_MS).unref();
       });
     };
-    look();
+    openConnection();
     return {
       close: () => {
         isClosed = true;
@@ -66,23 +66,23 @@ export const sensorsAt =
     };
   };
 
-const readIn = (line: string) => {
+const parseFrame = (line: string) => {
   try {
     const value: unknown = JSON.parse(line);
-    return isRead.isValid(value) ? value : undefined;
+    return frameCheck.isValid(value) ? value : undefined;
   } catch {
     return undefined;
   }
 };
 
 /** Maximum number of bytes buffered for a slow node. Further readings for that node are dropped. */
-const WAITING_BYTES_MAX = 1_000_000;
+const BUFFERED_BYTES_MAX = 1_000_000;
 
 export class SensorSockets {
   readonly #district: District;
   readonly #report: (message: string) => void;
   readonly #nodes = new Map<string, Set<Socket>>();
-  readonly #closes: (() => void)[] = [];
+  readonly #cleanups: (() => void)[] = [];
 
   /** `report` receives warnings for the operator. */
   constructor(district: District, report: (message: string) => void) {
@@ -111,16 +111,16 @@ export class SensorSockets {
         socket.resume();
       });
       const path = sensorSocket(this.#district, id);
-      makeSocketFolder(path);
+      createSocketDirectory(path);
       const served = `the sensors of ${id}`;
-      const socket = await KeptSocket.open({
+      const socket = await MonitoredSocket.open({
         server,
-        door: { path },
+        address: { path },
         served,
         report: this.#report,
       });
       this.#nodes.set(id, nodes);
-      this.#closes.push(() => {
+      this.#cleanups.push(() => {
         void socket.close();
         for (const socket of nodes) socket.destroy();
       });
@@ -128,16 +128,16 @@ export class SensorSockets {
   }
 
   /** Sends the readings of one step to all nodes of an intersection. */
-  tell = (intersection: string, read: Read): void => {
+  publish = (intersection: string, frame: SensorFrame): void => {
     const nodes = this.#nodes.get(intersection);
     if (!nodes?.size) return;
-    const line = `${JSON.stringify(read)}\n`;
+    const line = `${JSON.stringify(frame)}\n`;
     for (const socket of nodes) {
-      if (socket.writableLength <= WAITING_BYTES_MAX) socket.write(line);
+      if (socket.writableLength <= BUFFERED_BYTES_MAX) socket.write(line);
     }
   };
 
   close(): void {
-    for (const close of this.#closes) close();
+    for (const close of this.#cleanups) close();
   }
 }

@@ -7,16 +7,16 @@
  * read in time is disconnected.
  */
 import { createServer, type Socket } from 'node:net';
-import { isAnswered, makeSocketFolder } from '../cabinet/address.ts';
-import { KeptSocket } from '../cabinet/kept-socket.ts';
+import { isListening, createSocketDirectory } from '../cabinet/address.ts';
+import { MonitoredSocket } from '../cabinet/kept-socket.ts';
 import type { NodeStatus } from '../protocol/host-status.ts';
 
 /** Maximum number of concurrent clients. Each can hold one status line in memory. */
 const READERS_MAX = 8;
 /** Timeout for a client to read the status. */
-const READ_MS_MAX = 2_000;
+const READ_TIMEOUT_MS = 2_000;
 /** Interval at which the node checks that its socket file still exists. */
-const LOOK_MS = 60_000;
+const POLL_INTERVAL_MS = 60_000;
 
 export interface StatusSocketOptions {
   readonly path: string;
@@ -38,27 +38,27 @@ export const serveStatus = (options: StatusSocketOptions): { close(): void } => 
     socket.on('close', () => readers.delete(socket));
     // Errors need no handling, because `close` follows.
     socket.on('error', () => {});
-    socket.setTimeout(READ_MS_MAX, () => socket.destroy());
+    socket.setTimeout(READ_TIMEOUT_MS, () => socket.destroy());
     socket.resume();
     socket.end(`${JSON.stringify(status())}\n`);
   });
   server.maxConnections = READERS_MAX;
   const served = `the status of ${node}`;
-  let socket: KeptSocket | undefined;
+  let socket: MonitoredSocket | undefined;
   let isClosed = false;
   let hasReported = false;
   let timer: NodeJS.Timeout | undefined;
   const open = async () => {
     try {
-      makeSocketFolder(path);
-      const isTaken = await isAnswered(path);
-      if (isTaken) throw new Error(`another process is listening at ${path}`);
-      socket = await KeptSocket.open({ server, door: { path }, served, report, lookMs: LOOK_MS });
+      createSocketDirectory(path);
+      const isInUse = await isListening(path);
+      if (isInUse) throw new Error(`another process is listening at ${path}`);
+      socket = await MonitoredSocket.open({ server, address: { path }, served, report, pollIntervalMs: POLL_INTERVAL_MS });
       if (isClosed) void socket.close();
     } catch (error) {
       if (isClosed) return;
       // Retry, because the node's previous process may still be shutting down.
-      timer = setTimeout(() => void open(), LOOK_MS).unref();
+      timer = setTimeout(() => void open(), POLL_INTERVAL_MS).unref();
       if (!hasReported) report(`cannot serve ${served}: ${(error as Error).message}`);
       hasReported = true;
     }

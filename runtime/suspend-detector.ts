@@ -10,16 +10,16 @@
  */
 import { uptime } from 'node:os';
 import type { DriverClock } from '../cabinet/alarm.ts';
-import type { Lateness } from '../cabinet/process-figures.ts';
+import type { TimerLag } from '../cabinet/process-figures.ts';
 
 /**
  * The threshold for reporting a clock jump. Smaller jumps accumulate until their sum exceeds it.
  */
 export const JUMP_MS_MIN = 20;
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /** The possible resolutions of the uptime: hundredths of a second, or whole seconds. */
-const GRAIN_MS = 10;
-const GRAIN_MS_MAX = 1000;
+const FINE_RESOLUTION_MS = 10;
+const COARSE_RESOLUTION_MS = 1000;
 
 export interface Suspension {
   /** Checks for a suspension immediately. Call it before acting on the clock's time. */
@@ -39,56 +39,56 @@ export const watchSuspension = (
   clock: DriverClock,
   uptimeMs: () => number,
   report: (byMs: number) => void,
-  lateness?: Lateness,
+  lateness?: TimerLag,
 ): Suspension => {
-  let known = differenceOf(clock, uptimeMs);
-  const look = () => {
-    const now = differenceOf(clock, uptimeMs);
-    const byMs = jumpOf(known, now);
-    if (byMs === 0) known = narrowed(known, now);
+  let baseline = measureDifference(clock, uptimeMs);
+  const check = () => {
+    const now = measureDifference(clock, uptimeMs);
+    const byMs = computeJump(baseline, now);
+    if (byMs === 0) baseline = intersect(baseline, now);
     if (Math.abs(byMs) <= JUMP_MS_MIN) return;
     // Update the baseline before reporting, because the callback reads the clock and triggers
     // another check.
-    known = now;
+    baseline = now;
     report(byMs);
   };
   let timer: unknown;
   const arm = () => {
-    const dueMs = clock.now() + LOOK_MS;
+    const dueMs = clock.now() + POLL_INTERVAL_MS;
     timer = clock.setTimeout(() => {
-      lateness?.fired(dueMs, clock.now());
+      lateness?.record(dueMs, clock.now());
       arm();
-      look();
-    }, LOOK_MS);
+      check();
+    }, POLL_INTERVAL_MS);
   };
   arm();
-  return { look, stop: () => clock.clearTimeout(timer) };
+  return { look: check, stop: () => clock.clearTimeout(timer) };
 };
 
 /** Lower and upper bounds for the uptime minus the monotonic clock. */
 interface Difference {
-  readonly leastMs: number;
-  readonly mostMs: number;
+  readonly minMs: number;
+  readonly maxMs: number;
 }
 
-const differenceOf = (clock: DriverClock, uptimeMs: () => number): Difference => {
+const measureDifference = (clock: DriverClock, uptimeMs: () => number): Difference => {
   const beforeMs = clock.now();
   const upMs = uptimeMs();
   const afterMs = clock.now();
-  const grainMs = upMs % GRAIN_MS_MAX === 0 ? GRAIN_MS_MAX : GRAIN_MS;
-  return { leastMs: upMs - afterMs, mostMs: upMs + grainMs - beforeMs };
+  const resolutionMs = upMs % COARSE_RESOLUTION_MS === 0 ? COARSE_RESOLUTION_MS : FINE_RESOLUTION_MS;
+  return { minMs: upMs - afterMs, maxMs: upMs + resolutionMs - beforeMs };
 };
 
 /**
  * Returns the smallest change of the difference that is consistent with both measurements, or 0 if
  * they overlap.
  */
-const jumpOf = (before: Difference, now: Difference): number => {
-  if (now.leastMs > before.mostMs) return now.leastMs - before.mostMs;
-  return Math.min(0, now.mostMs - before.leastMs);
+const computeJump = (before: Difference, now: Difference): number => {
+  if (now.minMs > before.maxMs) return now.minMs - before.maxMs;
+  return Math.min(0, now.maxMs - before.minMs);
 };
 
-const narrowed = (a: Difference, b: Difference): Difference => ({
-  leastMs: Math.max(a.leastMs, b.leastMs),
-  mostMs: Math.min(a.mostMs, b.mostMs),
+const intersect = (a: Difference, b: Difference): Difference => ({
+  minMs: Math.max(a.minMs, b.minMs),
+  maxMs: Math.min(a.maxMs, b.maxMs),
 });

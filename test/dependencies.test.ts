@@ -13,11 +13,11 @@ test('CONTRIBUTING.md lists exactly the dependencies of package.json, each with 
   >;
   const [, table = ''] = read('CONTRIBUTING.md').split('## Dependencies');
   const rows = [...table.matchAll(/^\| ([^|]+) \| ([^|]+) \|$/gm)];
-  const reasoned = rows
+  const documented = rows
     .filter(([, , reason = '']) => reason.trim().length > 5)
     .flatMap(([, names = '']) => names.split(',').map((name) => name.trim()));
   const known = [...Object.keys(dependencies), ...Object.keys(devDependencies)];
   // An `@types` package needs no separate justification.
-  const wanted = known.filter((name) => !name.startsWith('@types/'));
-  expect([...reasoned].sort()).toEqual([...wanted].sort());
+  const expected = known.filter((name) => !name.startsWith('@types/'));
+  expect([...documented].sort()).toEqual([...expected].sort());
 });

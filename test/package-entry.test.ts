@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import * as library from '../index.ts';
 import { concerns } from '../machines/node.ts';
 import { createNode } from '../runtime/create-node.ts';
-import { createCity } from '../simulation/district/city.ts';
+import { createSimulation } from '../simulation/district/city.ts';
 import { ROOT } from './source-text.ts';
 
 const source = readFileSync(join(ROOT, 'index.ts'), 'utf8');
@@ -25,10 +25,10 @@ const exported = [...source.matchAll(/export (?:type )?\{([^}]+)\} from '([^']+)
 describe('the package', () => {
   test('exports the node factory, the simulation and the machines that are used internally', () => {
     expect(library.createNode).toBe(createNode);
-    expect(library.createCity).toBe(createCity);
-    const given = new Map<string, unknown>(Object.entries(library));
+    expect(library.createCity).toBe(createSimulation);
+    const exportsByName = new Map<string, unknown>(Object.entries(library));
     for (const [name, machine] of Object.entries(concerns)) {
-      expect(given.get(`${name}Machine`), name).toBe(machine);
+      expect(exportsByName.get(`${name}Machine`), name).toBe(machine);
     }
   });
 
@@ -38,7 +38,7 @@ describe('the package', () => {
     const declared = new RegExp(`(\\*/\\n)?export (?:abstract )?${kinds} ${name}\\b`).exec(text);
     expect(declared, `${name} is declared in ${file}`).not.toBeNull();
     // Each machine has its own file and is documented by the file header.
-    const isSaid = declared?.[1] !== undefined || name.endsWith('Machine');
-    expect(isSaid, `${name} in ${file} has a doc comment`).toBe(true);
+    const isDocumented = declared?.[1] !== undefined || name.endsWith('Machine');
+    expect(isDocumented, `${name} in ${file} has a doc comment`).toBe(true);
   });
 });

@@ -14,7 +14,7 @@ import { ROOT } from './source-text.ts';
 const ROW = /^\| (\d+) \| `(test\/[^`]+\.test\.ts)` \| "([^"]+)" \|$/gm;
 
 const page = readFileSync(join(ROOT, 'docs', 'safety.md'), 'utf8');
-const named = [...page.matchAll(ROW)].map(([, step = '', file = '', name = '']) => ({
+const listedTests = [...page.matchAll(ROW)].map(([, step = '', file = '', name = '']) => ({
   step: Number(step),
   file,
   name,
@@ -23,11 +23,11 @@ const named = [...page.matchAll(ROW)].map(([, step = '', file = '', name = '']) 
 test('every step of the safety argument lists its tests', () => {
   const steps = [...page.matchAll(/^(\d+)\. /gm)].map(([, step]) => Number(step));
   expect(steps).toEqual(Array.from({ length: 37 }, (_, index) => index + 1));
-  expect([...new Set(named.map(({ step }) => step))]).toEqual(steps);
-  expect(named.length).toBeGreaterThanOrEqual(159);
+  expect([...new Set(listedTests.map(({ step }) => step))]).toEqual(steps);
+  expect(listedTests.length).toBeGreaterThanOrEqual(159);
 });
 
-test.each(named)('$file has the test "$name"', ({ file, name }) => {
+test.each(listedTests)('$file has the test "$name"', ({ file, name }) => {
   const path = join(ROOT, file);
   expect(existsSync(path)).toBe(true);
   // Search for the test name as a string literal with any kind of quotes.
@@ -37,5 +37,5 @@ test.each(named)('$file has the test "$name"', ({ file, name }) => {
 
 test('every test file mentioned in docs/safety.md has a row in the test table', () => {
   const mentioned = [...page.matchAll(/`(test\/[^`]+)`/g)].map(([, file]) => file);
-  expect(mentioned.filter((file) => !named.some((one) => one.file === file))).toEqual([]);
+  expect(mentioned.filter((file) => !listedTests.some((one) => one.file === file))).toEqual([]);
 });

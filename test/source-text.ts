@@ -40,7 +40,7 @@ export const importsOf = ({ path, code }: Source): Import[] => {
   ];
   return found.map(([, , type, to = '']) => {
     const isLocal = to.startsWith('.');
-    const place = isLocal ? normalize(join(dirname(path), to)) : to;
-    return { from: path, to: place, isLocal, isType: type !== undefined && type !== '' };
+    const target = isLocal ? normalize(join(dirname(path), to)) : to;
+    return { from: path, to: target, isLocal, isType: type !== undefined && type !== '' };
   });
 };

@@ -17,7 +17,7 @@ import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
  * Local events that no machine or effect actor handles, each with its consumer in the journal or on
  * the event bus.
  */
-const FOR_THE_JOURNAL: Record<string, string> = {
+const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'wire.refused': 'operators: the sender of a rejected message and the reason',
   'wire.said': 'web UI: the start of a message arrow',
   'wire.repeated': 'web UI: a duplicate message',
@@ -41,7 +41,7 @@ const FOR_THE_JOURNAL: Record<string, string> = {
   'node.acknowledge': 'the alarm list of each node',
 };
 /** Events that the `wire` actors of two nodes exchange directly. They never reach the event bus. */
-const OF_WIRES = ['wire.challenge', 'wire.proof'];
+const WIRE_ONLY_EVENTS = ['wire.challenge', 'wire.proof'];
 const REQUESTS = [
   'wire.send',
   'storage.write',
@@ -121,7 +121,7 @@ describe('the layers', () => {
     expect(imports.filter(({ to, isLocal }) => isLocal && !/\.(tsx?|json|css)$/.test(to))).toEqual(
       [],
     );
-    expect(ring()).toEqual([]);
+    expect(findImportCycle()).toEqual([]);
   });
 
   test('do not import the entry points of integrations, which are for users of the package', () => {
@@ -137,7 +137,7 @@ describe('the layers', () => {
       const [here, there] = [dirname(from), dirname(to)];
       if (isLocal && here !== there) links.set(here, (links.get(here) ?? new Set()).add(there));
     }
-    const reached = (start: string): Set<string> => {
+    const reachableFrom = (start: string): Set<string> => {
       const found = new Set<string>();
       const open = [start];
       for (let folder = open.pop(); folder !== undefined; folder = open.pop()) {
@@ -148,7 +148,7 @@ describe('the layers', () => {
       return found;
     };
     expect(links.size).toBeGreaterThan(30);
-    expect([...links.keys()].filter((folder) => reached(folder).has(folder))).toEqual([]);
+    expect([...links.keys()].filter((folder) => reachableFrom(folder).has(folder))).toEqual([]);
   });
 
   test('do not import one machine from another, except in machines/node.ts', () => {
@@ -160,11 +160,11 @@ describe('the layers', () => {
         .map(({ path }) => path),
     );
     expect(files.size).toBe(Object.keys(concerns).length);
-    const meddling = imports.filter(
+    const forbidden = imports.filter(
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && from !== 'machines/node.ts',
     );
-    expect(meddling.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+    expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 });
 
@@ -172,7 +172,7 @@ describe('the layers', () => {
  * Returns the files of an import cycle, or an empty array if there is none. Type imports are
  * ignored because they are erased at compile time.
  */
-const ring = (): string[] => {
+const findImportCycle = (): string[] => {
   const state = new Map<string, 'open' | 'done'>();
   const visit = (path: string, trail: readonly string[]): string[] => {
     if (state.get(path) === 'done') return [];
@@ -206,9 +206,9 @@ describe('pure code', () => {
     'queueMicrotask\\b',
   ];
 
-  test.each(IMPURE)('in protocol and machines does not use %s', (word) => {
+  test.each(IMPURE)('in protocol and machines does not use %s', (pattern) => {
     const found = within('protocol', 'machines').filter(({ bare }) =>
-      new RegExp(`(?<![\\w.])${word}`).test(bare),
+      new RegExp(`(?<![\\w.])${pattern}`).test(bare),
     );
     expect(found.map(({ path }) => path)).toEqual([]);
   });
@@ -222,13 +222,13 @@ describe('pure code', () => {
     'fromPromise',
     'async',
     'await',
-  ])('in machines does not use %s', (word) => {
-    const found = within('machines').filter(({ code }) => new RegExp(`\\b${word}\\b`).test(code));
+  ])('in machines does not use %s', (pattern) => {
+    const found = within('machines').filter(({ code }) => new RegExp(`\\b${pattern}\\b`).test(code));
     expect(found.map(({ path }) => path)).toEqual([]);
   });
 
-  test.each(['invoke', 'fromCallback'])('in machines uses %s only in the supervisor', (word) => {
-    const found = within('machines').filter(({ code }) => new RegExp(`\\b${word}\\b`).test(code));
+  test.each(['invoke', 'fromCallback'])('in machines uses %s only in the supervisor', (pattern) => {
+    const found = within('machines').filter(({ code }) => new RegExp(`\\b${pattern}\\b`).test(code));
     expect(found.map(({ path }) => path)).toEqual(['machines/node.ts']);
   });
 
@@ -249,8 +249,8 @@ describe('every file', () => {
   const pathsOf = (found: readonly Source[]) => found.map(({ path }) => path);
 
   test('starts with a doc comment', () => {
-    const silent = all.filter(({ text }) => !/^(#!.*\n)?\/\*\*/.test(text));
-    expect(pathsOf(silent)).toEqual([]);
+    const undocumented = all.filter(({ text }) => !/^(#!.*\n)?\/\*\*/.test(text));
+    expect(pathsOf(undocumented)).toEqual([]);
   });
 
   test('has named exports only, no type `any`, and no suppressed warnings', () => {
@@ -286,38 +286,38 @@ describe('every file', () => {
 });
 
 describe('every event', () => {
-  const heardBy = new Map<string, string[]>();
-  const hears = (who: string, types: readonly string[]) => {
+  const receiversByType = new Map<string, string[]>();
+  const addReceiver = (receiver: string, types: readonly string[]) => {
     for (const type of types) {
       // Ignore XState's internal events, such as delayed transitions, which are not sent over the
       // event bus.
-      if (!type.startsWith('xstate.')) heardBy.set(type, [...(heardBy.get(type) ?? []), who]);
+      if (!type.startsWith('xstate.')) receiversByType.set(type, [...(receiversByType.get(type) ?? []), receiver]);
     }
   };
-  for (const [name, machine] of Object.entries(concerns)) hears(name, machine.events);
-  hears('wire', [...wireEvents, ...OF_WIRES]);
-  hears('lamps', lampsEvents);
-  hears('clock', ['clock.wake', 'clock.ask']);
-  hears('storage', storageEvents);
+  for (const [name, machine] of Object.entries(concerns)) addReceiver(name, machine.events);
+  addReceiver('wire', [...wireEvents, ...WIRE_ONLY_EVENTS]);
+  addReceiver('lamps', lampsEvents);
+  addReceiver('clock', ['clock.wake', 'clock.ask']);
+  addReceiver('storage', storageEvents);
   const known = [...Object.keys(messages), ...Object.keys(facts), ...REQUESTS];
-  const said = new Set(
+  const sentTypes = new Set(
     within('machines', 'actors').flatMap(({ code }) =>
       [...code.matchAll(/type: '([a-z]+\.[a-zA-Z]+)'/g)].map(([, type]) => type),
     ),
   );
 
   test('that is declared is either handled by a machine or effect actor, or listed as journal-only', () => {
-    const unheard = known.filter(
-      (type) => !heardBy.has(type) && FOR_THE_JOURNAL[type] === undefined,
+    const unhandled = known.filter(
+      (type) => !receiversByType.has(type) && JOURNAL_ONLY_EVENTS[type] === undefined,
     );
-    expect(unheard).toEqual([]);
-    const heardAfterAll = Object.keys(FOR_THE_JOURNAL).filter((type) => heardBy.has(type));
-    expect(heardAfterAll).toEqual([]);
+    expect(unhandled).toEqual([]);
+    const wronglyListed = Object.keys(JOURNAL_ONLY_EVENTS).filter((type) => receiversByType.has(type));
+    expect(wronglyListed).toEqual([]);
   });
 
   test('that is handled is declared, and is sent by a machine or effect actor', () => {
-    expect([...heardBy.keys()].filter((type) => !known.includes(type))).toEqual([]);
-    expect(known.filter((type) => !said.has(type))).toEqual([]);
+    expect([...receiversByType.keys()].filter((type) => !known.includes(type))).toEqual([]);
+    expect(known.filter((type) => !sentTypes.has(type))).toEqual([]);
   });
 
   test('is handled only by machines other than the one that emits it', () => {

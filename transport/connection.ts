@@ -8,14 +8,14 @@
  * many minutes, and its retransmission backoff delays recovery after the cable is reconnected.
  */
 import { connect, isIP, type Socket } from 'node:net';
-import { framed } from './frames.ts';
+import { encodeFrame } from './frames.ts';
 import type { SharedKeys } from './keyring.ts';
 import {
-  ANSWER_MS_MAX,
-  CONNECT_MS_MAX,
+  ACK_TIMEOUT_MS,
+  CONNECT_TIMEOUT_MS,
   KEEP_ALIVE_MS,
   QUEUE_BYTES_MAX,
-  QUEUE_SPARE_BYTES_MAX,
+  DROPPABLE_QUEUE_BYTES_MAX,
 } from './limits.ts';
 import { wrapInTls } from './tls.ts';
 import type { Address, Loss } from './transport.ts';
@@ -33,7 +33,7 @@ export interface ConnectionOptions {
    * Called once when the connection fails or closes, possibly during `send`. Frames sent afterwards
    * are not delivered.
    */
-  ended(why: Loss, wasAnswered: boolean): void;
+  onClose(reason: Loss, wasAcknowledged: boolean): void;
 }
 
 export class Connection {
@@ -45,16 +45,16 @@ export class Connection {
   readonly #raw: Socket;
   /** True until the handshake is complete. */
   #isConnecting = true;
-  readonly #ended: (why: Loss, wasAnswered: boolean) => void;
+  readonly #onClose: (reason: Loss, wasAcknowledged: boolean) => void;
   /** Number of frames that have been sent but not yet acknowledged. */
-  #unanswered = 0;
+  #unacknowledged = 0;
   #timeout: NodeJS.Timeout | undefined;
-  #wasAnswered = false;
+  #wasAcknowledged = false;
   #isCorked = false;
-  #hasEnded = false;
+  #isClosed = false;
 
-  constructor({ to, from, keys, ended }: ConnectionOptions) {
-    this.#ended = ended;
+  constructor({ to, from, keys, onClose }: ConnectionOptions) {
+    this.#onClose = onClose;
     this.#raw = connect({
       ...to,
       localAddress: from,
@@ -62,29 +62,29 @@ export class Connection {
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_MS,
     });
-    this.#raw.on('error', ({ code }: NodeJS.ErrnoException) => this.#end(lossOf(code)));
+    this.#raw.on('error', ({ code }: NodeJS.ErrnoException) => this.#fail(classifySocketError(code)));
     this.#socket = keys === undefined ? this.#raw : wrapInTls(this.#raw, keys);
     this.#socket
       .on(keys === undefined ? 'connect' : 'secureConnect', () => {
         this.#isConnecting = false;
-        this.#wait(ANSWER_MS_MAX);
+        this.#restartTimeout(ACK_TIMEOUT_MS);
       })
-      .on('data', (answers) => this.#answered(answers.length))
-      .on('error', ({ code }: NodeJS.ErrnoException) => this.#end(lossOf(code)))
-      .on('end', () => this.#end('reset'))
-      .on('close', () => this.#end('reset'));
-    this.#wait(CONNECT_MS_MAX);
+      .on('data', (acks) => this.#handleAcks(acks.length))
+      .on('error', ({ code }: NodeJS.ErrnoException) => this.#fail(classifySocketError(code)))
+      .on('end', () => this.#fail('reset'))
+      .on('close', () => this.#fail('reset'));
+    this.#restartTimeout(CONNECT_TIMEOUT_MS);
   }
 
   /** Queues a frame for sending. The socket's write buffer serves as the queue. */
-  send(bytes: Uint8Array, isSpare = false) {
+  send(bytes: Uint8Array, isDroppable = false) {
     const socket = this.#socket;
-    if (isSpare && socket.writableLength + bytes.length >= QUEUE_SPARE_BYTES_MAX) return;
-    if (socket.writableLength + bytes.length >= QUEUE_BYTES_MAX) return this.#end('overflow');
+    if (isDroppable && socket.writableLength + bytes.length >= DROPPABLE_QUEUE_BYTES_MAX) return;
+    if (socket.writableLength + bytes.length >= QUEUE_BYTES_MAX) return this.#fail('overflow');
     this.#cork();
-    socket.write(framed(bytes));
-    if (this.#unanswered === 0 && !this.#isConnecting) this.#wait(ANSWER_MS_MAX);
-    this.#unanswered += 1;
+    socket.write(encodeFrame(bytes));
+    if (this.#unacknowledged === 0 && !this.#isConnecting) this.#restartTimeout(ACK_TIMEOUT_MS);
+    this.#unacknowledged += 1;
   }
 
   /**
@@ -92,7 +92,7 @@ export class Connection {
    * them.
    */
   async finish(): Promise<void> {
-    if (this.#hasEnded) return;
+    if (this.#isClosed) return;
     await new Promise<void>((resolve) => {
       this.#socket.once('close', () => resolve());
       this.#socket.end();
@@ -100,8 +100,8 @@ export class Connection {
   }
 
   /** Aborts the connection and discards the queued frames. */
-  drop() {
-    this.#hasEnded = true;
+  abort() {
+    this.#isClosed = true;
     clearTimeout(this.#timeout);
     // Send a TCP reset instead of closing gracefully. Otherwise the kernel would keep trying to
     // deliver the old data in parallel with a newer connection.
@@ -123,10 +123,10 @@ export class Connection {
     });
   }
 
-  #answered(count: number) {
-    this.#wasAnswered = true;
-    this.#unanswered = Math.max(0, this.#unanswered - count);
-    if (this.#unanswered > 0) this.#wait(ANSWER_MS_MAX);
+  #handleAcks(count: number) {
+    this.#wasAcknowledged = true;
+    this.#unacknowledged = Math.max(0, this.#unacknowledged - count);
+    if (this.#unacknowledged > 0) this.#restartTimeout(ACK_TIMEOUT_MS);
     else clearTimeout(this.#timeout);
   }
 
@@ -135,20 +135,20 @@ export class Connection {
    * processed before the timeout takes effect, because the delay may have been a pause of this
    * process.
    */
-  #wait(ms: number) {
+  #restartTimeout(ms: number) {
     clearTimeout(this.#timeout);
-    const patience = setTimeout(() => {
+    const timer = setTimeout(() => {
       setImmediate(() => {
-        if (this.#timeout === patience && this.#unanswered > 0) this.#end('unreachable');
+        if (this.#timeout === timer && this.#unacknowledged > 0) this.#fail('unreachable');
       });
     }, ms);
-    this.#timeout = patience;
+    this.#timeout = timer;
   }
 
-  #end(why: Loss) {
-    if (this.#hasEnded) return;
-    this.drop();
-    this.#ended(why, this.#wasAnswered);
+  #fail(reason: Loss) {
+    if (this.#isClosed) return;
+    this.abort();
+    this.#onClose(reason, this.#wasAcknowledged);
   }
 }
 
@@ -159,7 +159,7 @@ export class Connection {
 export const canConnectTo = ({ host, port }: Address): boolean =>
   isIP(host) !== 0 && Number.isInteger(port) && port > 0 && port <= 65_535;
 
-const lossOf = (code: string | undefined): Loss => {
+const classifySocketError = (code: string | undefined): Loss => {
   if (code === 'ECONNREFUSED') return 'refused';
   return code === 'ECONNRESET' || code === 'EPIPE' ? 'reset' : 'unreachable';
 };

@@ -3,14 +3,14 @@
  * they are due; on a cut link, until the link is restored or a timeout expires. Used by
  * `faulty.ts`.
  */
-import { QUEUE_BYTES_MAX, QUEUE_SPARE_BYTES_MAX } from './limits.ts';
+import { QUEUE_BYTES_MAX, DROPPABLE_QUEUE_BYTES_MAX } from './limits.ts';
 import type { Loss } from './transport.ts';
 
 /**
  * How long messages are held on a cut link before the peer is reported as unreachable. It matches
  * the timeout of real connections.
  */
-const UNREACHABLE_MS = 3000;
+const UNREACHABLE_TIMEOUT_MS = 3000;
 
 /** The clock and timers used to delay messages. */
 export interface Timers {
@@ -22,12 +22,12 @@ export interface Timers {
 interface DelayQueueOptions {
   readonly clock: Timers;
   readonly isCut: boolean;
-  readonly pass: (bytes: Uint8Array) => void;
+  readonly deliver: (bytes: Uint8Array) => void;
   /**
    * Called when the queue has become empty. If `reason` is set, the remaining messages were dropped
    * and the caller must report the loss.
    */
-  readonly ended: (why?: Loss) => void;
+  readonly onEnd: (reason?: Loss) => void;
 }
 
 /** A queue of delayed messages to one peer. */
@@ -40,7 +40,7 @@ export class DelayQueue {
    * The reason why the connection was lost. It is not reported while the link is cut, because the
    * sender could not detect the loss yet.
    */
-  #lost: Loss | undefined;
+  #lossReason: Loss | undefined;
   #timer: unknown;
   #cutTimeout: unknown;
 
@@ -49,17 +49,17 @@ export class DelayQueue {
     this.#isCut = options.isCut;
   }
 
-  send(bytes: Uint8Array, lateMs: number, isSpare: boolean) {
-    if (isSpare && this.#waitingBytes + bytes.length >= QUEUE_SPARE_BYTES_MAX) return;
+  send(bytes: Uint8Array, delayMs: number, isDroppable: boolean) {
+    if (isDroppable && this.#waitingBytes + bytes.length >= DROPPABLE_QUEUE_BYTES_MAX) return;
     if (this.#waitingBytes + bytes.length >= QUEUE_BYTES_MAX) return this.#end('overflow');
-    const dueMs = Math.max(this.#options.clock.now() + lateMs, this.#waiting.at(-1)?.dueMs ?? 0);
+    const dueMs = Math.max(this.#options.clock.now() + delayMs, this.#waiting.at(-1)?.dueMs ?? 0);
     this.#waiting.push({ bytes, dueMs });
     this.#waitingBytes += bytes.length;
     this.#deliverDue();
   }
 
-  lose(why: Loss): void {
-    this.#lost ??= why;
+  recordLoss(reason: Loss): void {
+    this.#lossReason ??= reason;
     this.#deliverDue();
   }
 
@@ -71,28 +71,28 @@ export class DelayQueue {
 
   close(): void {
     this.#stop();
-    if (!this.#isCut && !this.#lost)
-      for (const { bytes } of this.#waiting) this.#options.pass(bytes);
+    if (!this.#isCut && !this.#lossReason)
+      for (const { bytes } of this.#waiting) this.#options.deliver(bytes);
   }
 
   #deliverDue = (): void => {
-    const { clock, pass } = this.#options;
+    const { clock, deliver } = this.#options;
     clock.clearTimeout(this.#timer);
     if (this.#isCut) {
-      this.#cutTimeout ??= clock.setTimeout(() => this.#end('unreachable'), UNREACHABLE_MS);
+      this.#cutTimeout ??= clock.setTimeout(() => this.#end('unreachable'), UNREACHABLE_TIMEOUT_MS);
       return;
     }
     clock.clearTimeout(this.#cutTimeout);
     this.#cutTimeout = undefined;
-    if (this.#lost) {
-      this.#end(this.#lost);
+    if (this.#lossReason) {
+      this.#end(this.#lossReason);
       return;
     }
     const nowMs = clock.now();
     for (let [first] = this.#waiting; first && first.dueMs <= nowMs; [first] = this.#waiting) {
       this.#waiting.shift();
       this.#waitingBytes -= first.bytes.length;
-      pass(first.bytes);
+      deliver(first.bytes);
     }
     const [next] = this.#waiting;
     if (next) this.#timer = clock.setTimeout(this.#deliverDue, Math.max(1, next.dueMs - nowMs));
@@ -105,9 +105,9 @@ export class DelayQueue {
     clock.clearTimeout(this.#cutTimeout);
   }
 
-  #end(why?: Loss): void {
+  #end(reason?: Loss): void {
     this.#stop();
     this.#waiting = [];
-    this.#options.ended(why);
+    this.#options.onEnd(reason);
   }
 }

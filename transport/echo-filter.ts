@@ -9,36 +9,36 @@ import type { Transport } from './transport.ts';
  * Maximum number of sent datagrams that are remembered for echo detection. Echoes of older
  * datagrams are passed on to the node.
  */
-const AWAITED_MAX = 16;
+const PENDING_ECHOES_MAX = 16;
 
 export const withoutEchoes = (transport: Transport): Transport => ({
   open: async (handlers) => {
-    const awaited: Uint8Array[] = [];
+    const pendingEchoes: Uint8Array[] = [];
     /**
      * Returns true if `bytes` is the echo of a sent datagram. Echoes arrive in order, so the echoes
      * of earlier datagrams are considered lost.
      */
-    const takeEcho = (bytes: Uint8Array): boolean => {
-      const place = awaited.findIndex(
+    const consumeEcho = (bytes: Uint8Array): boolean => {
+      const index = pendingEchoes.findIndex(
         (sent) => sent.length === bytes.length && Buffer.compare(sent, bytes) === 0,
       );
-      if (place >= 0) awaited.splice(0, place + 1);
-      return place >= 0;
+      if (index >= 0) pendingEchoes.splice(0, index + 1);
+      return index >= 0;
     };
     const port = await transport.open({
       heard: (bytes, origin) => {
-        if (origin.via !== 'all' || !takeEcho(bytes)) handlers.heard(bytes, origin);
+        if (origin.via !== 'all' || !consumeEcho(bytes)) handlers.heard(bytes, origin);
       },
-      lost: (to, why) => handlers.lost(to, why),
+      lost: (to, reason) => handlers.lost(to, reason),
       troubled: (message) => handlers.troubled(message),
     });
     return {
       address: port.address,
-      sendAll: (bytes, isSpare) => {
-        if (awaited.push(bytes) > AWAITED_MAX) awaited.shift();
-        port.sendAll(bytes, isSpare);
+      sendAll: (bytes, isDroppable) => {
+        if (pendingEchoes.push(bytes) > PENDING_ECHOES_MAX) pendingEchoes.shift();
+        port.sendAll(bytes, isDroppable);
       },
-      sendOne: (to, bytes, isSpare) => port.sendOne(to, bytes, isSpare),
+      sendOne: (to, bytes, isDroppable) => port.sendOne(to, bytes, isDroppable),
       close: () => port.close(),
     };
   },

@@ -55,15 +55,15 @@ export interface FaultyOptions {
 }
 
 /** Simulated delay of a TCP retransmission. */
-const RETRANSMIT_MS = 200;
+const RETRANSMIT_DELAY_MS = 200;
 /** Maximum number of delayed datagrams held at once. Further datagrams are dropped. */
-const UNDER_WAY_MAX = 10_000;
+const DELAYED_DATAGRAMS_MAX = 10_000;
 
 export class FaultyTransport implements Transport {
   readonly #inner: Transport;
   readonly #options: FaultyOptions;
   readonly #ports = new Set<FaultyPort>();
-  #hurt = noFaults;
+  #faults = noFaults;
 
   constructor(inner: Transport, options: FaultyOptions) {
     this.#inner = inner;
@@ -71,19 +71,19 @@ export class FaultyTransport implements Transport {
   }
 
   /** Replaces the injected faults. Messages that are already delayed keep their delay. */
-  setFaults(hurt: LinkFaults): void {
-    this.#hurt = hurt;
-    for (const port of this.#ports) port.changed(hurt);
+  setFaults(faults: LinkFaults): void {
+    this.#faults = faults;
+    for (const port of this.#ports) port.setFaults(faults);
   }
 
   async open(handlers: Handlers): Promise<Port> {
     const port = new FaultyPort(handlers, this.#options);
-    port.changed(this.#hurt);
+    port.setFaults(this.#faults);
     port.inner = await this.#inner.open(port.innerHandlers);
     this.#ports.add(port);
     // The faults may have changed while the sockets were being opened.
-    port.changed(this.#hurt);
-    port.closed = () => this.#ports.delete(port);
+    port.setFaults(this.#faults);
+    port.onClose = () => this.#ports.delete(port);
     return port;
   }
 }
@@ -92,14 +92,14 @@ const keyOf = ({ host, port }: Address): string => `${host}:${port}`;
 
 class FaultyPort implements Port {
   inner: Port | undefined;
-  closed: () => void = () => {};
+  onClose: () => void = () => {};
   /** The handlers passed to the wrapped port. */
   readonly innerHandlers: Handlers;
   readonly #handlers: Handlers;
   readonly #options: FaultyOptions;
   readonly #queues = new Map<string, DelayQueue>();
   readonly #timers = new Set<unknown>();
-  #hurt = noFaults;
+  #faults = noFaults;
   #byNode: ReadonlyMap<string, PeerFaults> = new Map();
   #byAddress: ReadonlyMap<string, PeerFaults> = new Map();
 
@@ -108,7 +108,7 @@ class FaultyPort implements Port {
     this.#options = options;
     this.innerHandlers = {
       heard: (bytes, origin) => this.#receive(bytes, origin),
-      lost: (to, why) => this.#lose(to, why),
+      lost: (to, reason) => this.#handleLoss(to, reason),
       troubled: (message) => handlers.troubled(message),
     };
   }
@@ -117,30 +117,30 @@ class FaultyPort implements Port {
     return this.#port.address;
   }
 
-  changed(hurt: LinkFaults): void {
-    this.#hurt = hurt;
-    this.#byNode = new Map(hurt.peers.map((peer) => [peer.node, peer]));
+  setFaults(faults: LinkFaults): void {
+    this.#faults = faults;
+    this.#byNode = new Map(faults.peers.map((peer) => [peer.node, peer]));
     this.#byAddress = new Map(
-      hurt.peers.flatMap((peer) => (peer.address ? [[keyOf(peer.address), peer]] : [])),
+      faults.peers.flatMap((peer) => (peer.address ? [[keyOf(peer.address), peer]] : [])),
     );
-    for (const [key, way] of this.#queues) way.setCut(this.#isCut(key));
+    for (const [key, queue] of this.#queues) queue.setCut(this.#isCut(key));
   }
 
-  sendAll(bytes: Uint8Array, isSpare = false): void {
-    this.#port.sendAll(bytes, isSpare);
+  sendAll(bytes: Uint8Array, isDroppable = false): void {
+    this.#port.sendAll(bytes, isDroppable);
   }
 
-  sendOne(to: Address, bytes: Uint8Array, isSpare = false): void {
+  sendOne(to: Address, bytes: Uint8Array, isDroppable = false): void {
     if (this.#isFaultless && this.#queues.size === 0) {
-      this.#port.sendOne(to, bytes, isSpare);
+      this.#port.sendOne(to, bytes, isDroppable);
       return;
     }
     assertFrame(bytes);
     const key = keyOf(to);
-    const lateMs = key === keyOf(this.address) ? 0 : this.#delayMs(this.#byAddress.get(key), true);
-    const way = this.#queues.get(key);
-    if (!way && lateMs === 0 && !this.#isCut(key)) this.#port.sendOne(to, bytes, isSpare);
-    else (way ?? this.#queueTo(key, to)).send(bytes, lateMs, isSpare);
+    const delayMs = key === keyOf(this.address) ? 0 : this.#delayMs(this.#byAddress.get(key), true);
+    const queue = this.#queues.get(key);
+    if (!queue && delayMs === 0 && !this.#isCut(key)) this.#port.sendOne(to, bytes, isDroppable);
+    else (queue ?? this.#createQueue(key, to)).send(bytes, delayMs, isDroppable);
   }
 
   /**
@@ -150,9 +150,9 @@ class FaultyPort implements Port {
   async close(): Promise<void> {
     for (const timer of this.#timers) this.#options.clock.clearTimeout(timer);
     this.#timers.clear();
-    for (const way of this.#queues.values()) way.close();
+    for (const queue of this.#queues.values()) queue.close();
     this.#queues.clear();
-    this.closed();
+    this.onClose();
     await this.#port.close();
   }
 
@@ -163,7 +163,7 @@ class FaultyPort implements Port {
 
   /** True if no faults are being injected. */
   get #isFaultless(): boolean {
-    const { peers, lossRatio, latencyMsMax } = this.#hurt;
+    const { peers, lossRatio, latencyMsMax } = this.#faults;
     return peers.length === 0 && lossRatio === 0 && latencyMsMax === 0;
   }
 
@@ -172,37 +172,37 @@ class FaultyPort implements Port {
   }
 
   /** Returns the delay that the injected faults add to a message. */
-  #delayMs(peer: PeerFaults | undefined, isSentAgain: boolean): number {
+  #delayMs(peer: PeerFaults | undefined, canRetransmit: boolean): number {
     const { random } = this.#options;
-    const { lossRatio, latencyMsMax } = this.#hurt;
-    const againMs = isSentAgain && lossRatio > 0 && random() < lossRatio ? RETRANSMIT_MS : 0;
-    return (peer?.slowMs ?? 0) + (latencyMsMax > 0 ? random() * latencyMsMax : 0) + againMs;
+    const { lossRatio, latencyMsMax } = this.#faults;
+    const retransmitMs = canRetransmit && lossRatio > 0 && random() < lossRatio ? RETRANSMIT_DELAY_MS : 0;
+    return (peer?.slowMs ?? 0) + (latencyMsMax > 0 ? random() * latencyMsMax : 0) + retransmitMs;
   }
 
-  #queueTo(key: string, to: Address): DelayQueue {
-    const way = new DelayQueue({
+  #createQueue(key: string, to: Address): DelayQueue {
+    const queue = new DelayQueue({
       clock: this.#options.clock,
       isCut: this.#isCut(key),
-      pass: (bytes) => this.#port.sendOne(to, bytes),
-      ended: (why) => {
+      deliver: (bytes) => this.#port.sendOne(to, bytes),
+      onEnd: (reason) => {
         this.#queues.delete(key);
-        if (why) queueMicrotask(() => this.#handlers.lost(to, why));
+        if (reason) queueMicrotask(() => this.#handlers.lost(to, reason));
       },
     });
-    this.#queues.set(key, way);
-    return way;
+    this.#queues.set(key, queue);
+    return queue;
   }
 
   #receive(bytes: Uint8Array, origin: Origin): void {
-    const lateMs = origin.via === 'one' ? 0 : this.#datagramDelayMs(bytes);
-    if (lateMs === 0) this.#handlers.heard(bytes, origin);
-    else if (lateMs !== undefined && this.#timers.size < UNDER_WAY_MAX) {
+    const delayMs = origin.via === 'one' ? 0 : this.#datagramDelayMs(bytes);
+    if (delayMs === 0) this.#handlers.heard(bytes, origin);
+    else if (delayMs !== undefined && this.#timers.size < DELAYED_DATAGRAMS_MAX) {
       // Copy the bytes, because a receiver must not retain the buffer that it is given.
-      const kept = bytes.slice();
+      const copy = bytes.slice();
       const timer = this.#options.clock.setTimeout(() => {
         this.#timers.delete(timer);
-        this.#handlers.heard(kept, origin);
-      }, lateMs);
+        this.#handlers.heard(copy, origin);
+      }, delayMs);
       this.#timers.add(timer);
     }
   }
@@ -214,7 +214,7 @@ class FaultyPort implements Port {
     const sender = senderOf(bytes);
     if (sender === node) return 0;
     const peer = sender === undefined ? undefined : this.#byNode.get(sender);
-    if (peer?.isCut || random() < this.#hurt.lossRatio) return undefined;
+    if (peer?.isCut || random() < this.#faults.lossRatio) return undefined;
     return this.#delayMs(peer, false);
   }
 
@@ -222,11 +222,11 @@ class FaultyPort implements Port {
    * Handles a lost connection. A TCP reset cannot cross a cut link, so in that case the sender only
    * observes a timeout.
    */
-  #lose(to: Address, why: Loss): void {
+  #handleLoss(to: Address, reason: Loss): void {
     const key = keyOf(to);
-    const way = this.#queues.get(key);
-    if (way) way.lose(why);
-    else if (this.#isCut(key)) this.#queueTo(key, to).lose(why);
-    else this.#handlers.lost(to, why);
+    const queue = this.#queues.get(key);
+    if (queue) queue.recordLoss(reason);
+    else if (this.#isCut(key)) this.#createQueue(key, to).recordLoss(reason);
+    else this.#handlers.lost(to, reason);
   }
 }

@@ -21,7 +21,7 @@ export const assertFrame = (bytes: Uint8Array): void => {
 };
 
 /** Returns a copy of the frame with the newline delimiter appended. */
-export const framed = (bytes: Uint8Array): Uint8Array => {
+export const encodeFrame = (bytes: Uint8Array): Uint8Array => {
   const line = Buffer.allocUnsafe(bytes.length + 1); // Uninitialised, but fully overwritten below.
   line.set(bytes);
   line[bytes.length] = NEWLINE;
@@ -38,11 +38,11 @@ export class FrameReader {
    * Calls `onFrame` for every frame that `chunk` completes. Returns false if a frame exceeds
    * `FRAME_BYTES_MAX`, after which the stream is unusable.
    */
-  read(chunk: Uint8Array, heard: (frame: Uint8Array) => void): boolean {
+  read(chunk: Uint8Array, onFrame: (frame: Uint8Array) => void): boolean {
     let start = 0;
     for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
       if (this.#partsBytes + end - start > FRAME_BYTES_MAX) return false;
-      heard(this.#joined(chunk.subarray(start, end)));
+      onFrame(this.#assemble(chunk.subarray(start, end)));
       start = end + 1;
     }
     if (start < chunk.length) {
@@ -52,15 +52,15 @@ export class FrameReader {
     return this.#partsBytes <= FRAME_BYTES_MAX;
   }
 
-  #joined(last: Uint8Array): Uint8Array {
+  #assemble(last: Uint8Array): Uint8Array {
     if (this.#partsBytes === 0) return last;
     const frame = new Uint8Array(this.#partsBytes + last.length);
-    let place = 0;
+    let offset = 0;
     for (const part of this.#parts) {
-      frame.set(part, place);
-      place += part.length;
+      frame.set(part, offset);
+      offset += part.length;
     }
-    frame.set(last, place);
+    frame.set(last, offset);
     this.#parts = [];
     this.#partsBytes = 0;
     return frame;

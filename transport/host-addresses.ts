@@ -21,7 +21,7 @@ export const hostAddresses = (): HostAddress[] =>
   );
 
 /** Formats addresses for messages, for example `10.0.0.1 (eth0), 127.0.0.1 (lo)`. */
-export const addressList = (addresses: readonly HostAddress[] = hostAddresses()): string =>
+export const formatAddresses = (addresses: readonly HostAddress[] = hostAddresses()): string =>
   [...addresses]
     .sort((a, b) => Number(a.isLoopback) - Number(b.isLoopback))
     .map(({ address, name }) => `${address} (${name})`)
@@ -31,22 +31,22 @@ export const addressList = (addresses: readonly HostAddress[] = hostAddresses())
  * Returns an error message if the address is not a unicast address, such as a wildcard or multicast
  * address. Peers must be able to connect to the address that a node announces.
  */
-export const addressFault = (address: string): string | undefined => {
+export const validateUnicastAddress = (address: string): string | undefined => {
   const first = Number(address.split('.')[0]);
-  const isOfOne = first > 0 && first < 224;
-  return isOfOne
+  const isUnicast = first > 0 && first < 224;
+  return isUnicast
     ? undefined
-    : `Other nodes connect to this address, so it must be an address of this host: ${addressList()}.`;
+    : `Other nodes connect to this address, so it must be an address of this host: ${formatAddresses()}.`;
 };
 
 /** Returns an error message if no interface of this host currently has the address. */
-export const absence = (address: string): string | undefined => {
-  const here = hostAddresses();
-  const isHere = isLoopbackAddress(address) || here.some((one) => one.address === address);
-  return isHere
+export const validateLocalAddress = (address: string): string | undefined => {
+  const localAddresses = hostAddresses();
+  const isLocal = isLoopbackAddress(address) || localAddresses.some((entry) => entry.address === address);
+  return isLocal
     ? undefined
     : `no interface of this host has the address ${address}; ` +
-        `available addresses: ${addressList(here)}; select one with --interface`;
+        `available addresses: ${formatAddresses(localAddresses)}; select one with --interface`;
 };
 
 const isLoopbackAddress = (address: string) => address.startsWith('127.');
@@ -62,31 +62,31 @@ const isLoopbackAddress = (address: string) => address.startsWith('127.');
  * away, so all of them are accepted, unless the node runs on loopback.
  */
 export class SenderFilter {
-  readonly #own: string;
-  readonly #list: () => readonly HostAddress[];
+  readonly #ownAddress: string;
+  readonly #listAddresses: () => readonly HostAddress[];
   #isLoopback = false;
   /** Maps each address of this host to true if it belongs to the node's interface. */
-  #ours: ReadonlyMap<string, boolean> = new Map();
+  #isOwnByAddress: ReadonlyMap<string, boolean> = new Map();
 
-  constructor(own: string, list: () => readonly HostAddress[] = hostAddresses) {
-    this.#own = own;
-    this.#list = list;
+  constructor(own: string, listAddresses: () => readonly HostAddress[] = hostAddresses) {
+    this.#ownAddress = own;
+    this.#listAddresses = listAddresses;
     this.refresh();
   }
 
   /** Reloads the addresses of this host, which takes less than a millisecond. */
   refresh(): void {
-    const all = this.#list();
-    const own = all.find(({ address }) => address === this.#own);
-    this.#isLoopback = own?.isLoopback ?? isLoopbackAddress(this.#own);
-    const isOurs = ({ name, isLoopback }: HostAddress) =>
+    const all = this.#listAddresses();
+    const own = all.find(({ address }) => address === this.#ownAddress);
+    this.#isLoopback = own?.isLoopback ?? isLoopbackAddress(this.#ownAddress);
+    const isOnOwnInterface = ({ name, isLoopback }: HostAddress) =>
       own ? name === own.name : isLoopback && this.#isLoopback;
-    this.#ours = new Map(all.map((one) => [one.address, isOurs(one)]));
+    this.#isOwnByAddress = new Map(all.map((entry) => [entry.address, isOnOwnInterface(entry)]));
   }
 
   accepts(sender: string): boolean {
-    if (sender === this.#own) return true;
+    if (sender === this.#ownAddress) return true;
     if (isLoopbackAddress(sender)) return this.#isLoopback;
-    return this.#ours.get(sender) ?? !this.#isLoopback;
+    return this.#isOwnByAddress.get(sender) ?? !this.#isLoopback;
   }
 }

@@ -23,21 +23,21 @@ import {
 import type { Command } from '../protocol/cluster/log-commands.ts';
 import {
   type Author,
-  isSealed,
+  hasMacField,
   KEY_ID_CHARS,
-  type Opened,
-  SEAL_CHARS,
-  SEAL_CLOSING,
-  SEAL_OPENING,
-  type Seal,
+  type AuthenticationResult,
+  MAC_FIELD_CHARS,
+  MAC_SUFFIX,
+  MAC_PREFIX,
+  type MessageAuthenticator,
   TAG_CHARS,
 } from '../protocol/cluster/message-authentication.ts';
 import {
-  limitAgainst,
-  limitAgainstAcknowledging,
+  findLimitViolation,
+  findAcknowledgeViolation,
   type OperatorLimits,
 } from '../protocol/cluster/operator-limits.ts';
-import { grantAtEnd, grantField, readGrant } from './operator-grant.ts';
+import { extractGrant, formatGrantField, readGrant } from './operator-grant.ts';
 
 /** Length of a district secret in bytes. */
 export const SECRET_BYTES = 32;
@@ -83,50 +83,50 @@ interface Key {
   readonly psk: Uint8Array;
 }
 
-const derived = (secret: Uint8Array, info: string, bytes: number): Buffer =>
+const deriveKey = (secret: Uint8Array, info: string, bytes: number): Buffer =>
   Buffer.from(hkdfSync('sha256', secret, Buffer.alloc(0), `greenwave 1 ${info}`, bytes));
 
 /** Derives the public id of a secret. The id reveals nothing about the secret. */
-export const keyIdOf = (secret: Uint8Array): string =>
-  derived(secret, 'id', KEY_ID_CHARS / 2).toString('hex');
+export const deriveKeyId = (secret: Uint8Array): string =>
+  deriveKey(secret, 'id', KEY_ID_CHARS / 2).toString('hex');
 
-const tagChars = (bytes: number) => Math.ceil((bytes * 4) / 3);
-const SIGN_OPENING = ',"sign":"';
-const SIGN_CHARS = SIGN_OPENING.length + tagChars(64) + 1;
-const signOpening = Buffer.from(SIGN_OPENING);
+const base64Length = (bytes: number) => Math.ceil((bytes * 4) / 3);
+const SIGNATURE_PREFIX = ',"sign":"';
+const SIGNATURE_FIELD_CHARS = SIGNATURE_PREFIX.length + base64Length(64) + 1;
+const signaturePrefixBytes = Buffer.from(SIGNATURE_PREFIX);
 
-export class Keyring implements Seal, SharedKeys {
+export class Keyring implements MessageAuthenticator, SharedKeys {
   readonly #district: string;
-  #sealing: Key;
+  #activeKey: Key;
   #keys: ReadonlyMap<string, Key>;
-  #set: KeySet;
+  #keySet: KeySet;
 
   /** Throws unless exactly one secret is marked for outgoing messages. */
-  constructor(district: string, set: KeySet) {
+  constructor(district: string, keySet: KeySet) {
     this.#district = district;
-    this.#set = set;
-    [this.#sealing, this.#keys] = this.#derive(set);
+    this.#keySet = keySet;
+    [this.#activeKey, this.#keys] = this.#derive(keySet);
   }
 
   /** Replaces all keys at runtime. */
-  replace(set: KeySet): void {
-    [this.#sealing, this.#keys] = this.#derive(set);
-    this.#set = set;
+  replace(keySet: KeySet): void {
+    [this.#activeKey, this.#keys] = this.#derive(keySet);
+    this.#keySet = keySet;
   }
 
   get hasOperators(): boolean {
-    return this.#set.operatorPublic !== undefined;
+    return this.#keySet.operatorPublic !== undefined;
   }
 
   get isOperator(): boolean {
-    return this.#set.operatorPrivate !== undefined;
+    return this.#keySet.operatorPrivate !== undefined;
   }
 
   /**
    * The limits on the commands that a delegated key may sign. Undefined if there is no valid grant.
    */
   get limits(): OperatorLimits | undefined {
-    const { grant, operatorPublic } = this.#set;
+    const { grant, operatorPublic } = this.#keySet;
     if (grant === undefined || !operatorPublic) return undefined;
     return readGrant(grant, operatorPublic)?.limits;
   }
@@ -136,12 +136,12 @@ export class Keyring implements Seal, SharedKeys {
    * key.
    */
   get operators(): string | undefined {
-    const { operatorPublic } = this.#set;
+    const { operatorPublic } = this.#keySet;
     return operatorPublic?.export({ format: 'jwk' }).x;
   }
 
   get current(): { identity: string; psk: Uint8Array } {
-    return { identity: this.#sealing.id, psk: this.#sealing.psk };
+    return { identity: this.#activeKey.id, psk: this.#activeKey.psk };
   }
 
   of(identity: string): Uint8Array | undefined {
@@ -154,54 +154,54 @@ export class Keyring implements Seal, SharedKeys {
 
   seal(bytes: Uint8Array, as: Author): Uint8Array {
     const isSigned = as === 'operator' && this.hasOperators;
-    const body = bytes.length - 1;
-    const { grant } = this.#set;
-    const granted = isSigned && grant !== undefined ? grantField(grant) : '';
-    const signChars = isSigned ? SIGN_CHARS : 0;
-    const sealed = Buffer.allocUnsafe(body + granted.length + signChars + SEAL_CHARS);
-    sealed.set(bytes.subarray(0, body));
-    let end = body + sealed.write(granted, body, 'latin1');
+    const bodyLength = bytes.length - 1;
+    const { grant } = this.#keySet;
+    const granted = isSigned && grant !== undefined ? formatGrantField(grant) : '';
+    const signatureChars = isSigned ? SIGNATURE_FIELD_CHARS : 0;
+    const sealed = Buffer.allocUnsafe(bodyLength + granted.length + signatureChars + MAC_FIELD_CHARS);
+    sealed.set(bytes.subarray(0, bodyLength));
+    let end = bodyLength + sealed.write(granted, bodyLength, 'latin1');
     if (isSigned) {
-      end += sealed.write(`${SIGN_OPENING}${this.#signature(sealed.subarray(0, end))}"`, end);
+      end += sealed.write(`${SIGNATURE_PREFIX}${this.#sign(sealed.subarray(0, end))}"`, end);
     }
-    sealed.write(sealOf(this.#sealing, sealed.subarray(0, end)), end, 'latin1');
+    sealed.write(buildMacField(this.#activeKey, sealed.subarray(0, end)), end, 'latin1');
     return sealed;
   }
 
   objection(limits: OperatorLimits, command?: Command): string | undefined {
-    return command ? limitAgainst(limits, command) : limitAgainstAcknowledging(limits);
+    return command ? findLimitViolation(limits, command) : findAcknowledgeViolation(limits);
   }
 
-  open(bytes: Uint8Array): Opened {
-    if (!isSealed(bytes)) return { fault: 'unsealed' };
-    const body = bytes.length - SEAL_CHARS;
-    const whole = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    const idAt = body + SEAL_OPENING.length;
-    const key = this.#keys.get(whole.toString('latin1', idAt, idAt + KEY_ID_CHARS));
+  open(bytes: Uint8Array): AuthenticationResult {
+    if (!hasMacField(bytes)) return { fault: 'unsealed' };
+    const bodyLength = bytes.length - MAC_FIELD_CHARS;
+    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const keyIdOffset = bodyLength + MAC_PREFIX.length;
+    const key = this.#keys.get(buffer.toString('latin1', keyIdOffset, keyIdOffset + KEY_ID_CHARS));
     if (!key) return { fault: 'unknown key' };
-    const text = whole.subarray(0, body);
-    const expected = Buffer.from(sealOf(key, text), 'latin1');
-    if (!timingSafeEqual(whole.subarray(body), expected)) return { fault: 'forged' };
-    return this.#author(text);
+    const text = buffer.subarray(0, bodyLength);
+    const expected = Buffer.from(buildMacField(key, text), 'latin1');
+    if (!timingSafeEqual(buffer.subarray(bodyLength), expected)) return { fault: 'forged' };
+    return this.#verifyAuthor(text);
   }
 
   /**
    * Determines whether a node or an operator wrote a message. The MAC must already have been
    * verified.
    */
-  #author(text: Buffer): Opened {
-    const operator = this.#set.operatorPublic;
-    const body = text.length - SIGN_CHARS;
-    if (!operator || body < 1) return { by: 'node' };
-    if (text.compare(signOpening, 0, signOpening.length, body, body + signOpening.length) !== 0) {
+  #verifyAuthor(text: Buffer): AuthenticationResult {
+    const operator = this.#keySet.operatorPublic;
+    const bodyLength = text.length - SIGNATURE_FIELD_CHARS;
+    if (!operator || bodyLength < 1) return { by: 'node' };
+    if (text.compare(signaturePrefixBytes, 0, signaturePrefixBytes.length, bodyLength, bodyLength + signaturePrefixBytes.length) !== 0) {
       return { by: 'node' };
     }
     // A signature has several valid base64 encodings. This is harmless, because the MAC covers the
     // exact text.
-    const given = text.toString('latin1', body + signOpening.length, text.length - 1);
-    const signature = Buffer.from(given, 'base64url');
-    const signed = text.subarray(0, body);
-    const granted = grantAtEnd(signed);
+    const encodedSignature = text.toString('latin1', bodyLength + signaturePrefixBytes.length, text.length - 1);
+    const signature = Buffer.from(encodedSignature, 'base64url');
+    const signed = text.subarray(0, bodyLength);
+    const granted = extractGrant(signed);
     if (granted === undefined) {
       return verify(null, signed, operator, signature) ? { by: 'operator' } : { fault: 'forged' };
     }
@@ -212,47 +212,47 @@ export class Keyring implements Seal, SharedKeys {
 
   /** The grant of this key, which verifiers need in order to check its text signatures. */
   get grant(): string | undefined {
-    return this.#set.grant;
+    return this.#keySet.grant;
   }
 
   /**
    * Signs a text, other than a protocol message, as an operator. Throws if there is no private key.
    */
-  signed(word: string): string {
-    return this.#signature(this.#wordBytes(word));
+  signText(text: string): string {
+    return this.#sign(this.#encodeText(text));
   }
 
   /** Returns true if `proof` is this district's operator signature of the text. */
-  hasSigned(word: string, proof: string): boolean {
-    const { operatorPublic } = this.#set;
+  hasSigned(text: string, proof: string): boolean {
+    const { operatorPublic } = this.#keySet;
     const signature = Buffer.from(proof, 'base64url');
-    return !!operatorPublic && verify(null, this.#wordBytes(word), operatorPublic, signature);
+    return !!operatorPublic && verify(null, this.#encodeText(text), operatorPublic, signature);
   }
 
   /**
    * Verifies the signature of a text. Returns an empty object for the operator key, the limits for
    * a delegated key with a valid `grant`, or undefined if verification fails.
    */
-  signerOf(word: string, proof: string, grant?: string): { limits?: OperatorLimits } | undefined {
-    if (grant === undefined) return this.hasSigned(word, proof) ? {} : undefined;
-    const { operatorPublic } = this.#set;
+  verifySigner(text: string, proof: string, grant?: string): { limits?: OperatorLimits } | undefined {
+    if (grant === undefined) return this.hasSigned(text, proof) ? {} : undefined;
+    const { operatorPublic } = this.#keySet;
     const granted = operatorPublic && readGrant(grant, operatorPublic);
     const signature = Buffer.from(proof, 'base64url');
-    if (!granted || !verify(null, this.#wordBytes(word), granted.key, signature)) return undefined;
+    if (!granted || !verify(null, this.#encodeText(text), granted.key, signature)) return undefined;
     return { limits: granted.limits };
   }
 
   /** Computes a MAC with the district key over a text other than a protocol message. */
-  vouched(word: string): string {
-    return sealOf(this.#sealing, this.#wordBytes(word));
+  computeTextMac(text: string): string {
+    return buildMacField(this.#activeKey, this.#encodeText(text));
   }
 
   /** Returns true if `proof` is a valid MAC of the text under one of the district's keys. */
-  hasVouched(word: string, proof: string): boolean {
-    const expected = [...this.#keys.values()].map((key) => sealOf(key, this.#wordBytes(word)));
-    const given = Buffer.from(proof);
+  verifyTextMac(text: string, proof: string): boolean {
+    const expected = [...this.#keys.values()].map((key) => buildMacField(key, this.#encodeText(text)));
+    const actual = Buffer.from(proof);
     return expected.some(
-      (one) => one.length === given.length && timingSafeEqual(Buffer.from(one), given),
+      (candidate) => candidate.length === actual.length && timingSafeEqual(Buffer.from(candidate), actual),
     );
   }
 
@@ -260,33 +260,33 @@ export class Keyring implements Seal, SharedKeys {
    * Adds a domain separation prefix that no protocol message starts with, so that a text signature
    * is never valid as a message signature.
    */
-  #wordBytes(word: string): Buffer {
-    return Buffer.from(`greenwave word of ${this.#district}\n${word}`);
+  #encodeText(text: string): Buffer {
+    return Buffer.from(`greenwave word of ${this.#district}\n${text}`);
   }
 
-  #signature(text: Buffer): string {
-    const { operatorPrivate } = this.#set;
+  #sign(text: Buffer): string {
+    const { operatorPrivate } = this.#keySet;
     if (!operatorPrivate) throw new Error('cannot sign: the operator private key is missing');
     return sign(null, text, operatorPrivate).toString('base64url');
   }
 
   #derive({ district }: KeySet): [Key, ReadonlyMap<string, Key>] {
     const keys = district.map(({ secret }) => ({
-      id: keyIdOf(secret),
-      mac: createSecretKey(derived(secret, `mac ${this.#district}`, SECRET_BYTES)),
-      psk: derived(secret, `psk ${this.#district}`, SECRET_BYTES),
+      id: deriveKeyId(secret),
+      mac: createSecretKey(deriveKey(secret, `mac ${this.#district}`, SECRET_BYTES)),
+      psk: deriveKey(secret, `psk ${this.#district}`, SECRET_BYTES),
     }));
-    const [sealing, ...others] = keys.filter((_, place) => district[place]?.isSealing);
-    if (!sealing || others.length > 0)
+    const [activeKey, ...others] = keys.filter((_, index) => district[index]?.isSealing);
+    if (!activeKey || others.length > 0)
       throw new Error(
         'exactly one district key must be marked for authenticating outgoing messages',
       );
-    return [sealing, new Map(keys.map((key) => [key.id, key]))];
+    return [activeKey, new Map(keys.map((key) => [key.id, key]))];
   }
 }
 
 /** Builds the MAC field that replaces the closing brace of `text`. */
-const sealOf = ({ id, mac }: Key, text: Uint8Array): string => {
+const buildMacField = ({ id, mac }: Key, text: Uint8Array): string => {
   const tag = createHmac('sha256', mac).update(text).digest('base64url').slice(0, TAG_CHARS);
-  return `${SEAL_OPENING}${id}.${tag}${SEAL_CLOSING}`;
+  return `${MAC_PREFIX}${id}.${tag}${MAC_SUFFIX}`;
 };

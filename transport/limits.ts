@@ -13,15 +13,15 @@ export const QUEUE_BYTES_MAX = 8 * 1024 * 1024;
  * The part of the send queue that droppable messages may use. The rest is reserved for messages
  * that peers are waiting for.
  */
-export const QUEUE_SPARE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
+export const DROPPABLE_QUEUE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
 
 /**
  * Maximum number of datagrams passed to the kernel but not yet sent: one limit for droppable
  * datagrams and one for all. If they are too low, bursts are truncated; if they are too high, a
  * stalled network card wastes memory.
  */
-export const SENDING_SPARE_MAX = 2_048;
-export const SENDING_MAX = 8_192;
+export const PENDING_DROPPABLE_DATAGRAMS_MAX = 2_048;
+export const PENDING_DATAGRAMS_MAX = 8_192;
 
 /**
  * Maximum number of incoming connections, and separately of outgoing connections. A district with
@@ -33,31 +33,31 @@ export const CONNECTIONS_MAX = 1024;
  * Maximum number of incoming connections from one host. If it is too low, many nodes on one machine
  * cannot all connect; if it is too high, a single attacker can exhaust all connections.
  */
-export const CONNECTIONS_OF_HOST_MAX = 256;
+export const CONNECTIONS_PER_HOST_MAX = 256;
 
 /** Timeout for a connection attempt. It allows for one retransmission of the first packet. */
-export const CONNECT_MS_MAX = 1500;
+export const CONNECT_TIMEOUT_MS = 1500;
 
 /** Timeout for the TLS handshake, in which a peer proves that it has the key. */
-export const HANDSHAKE_MS_MAX = 3000;
+export const HANDSHAKE_TIMEOUT_MS = 3000;
 
 /**
  * Acknowledgement timeout for a frame, after which its connection is closed. If it is too low, a
  * busy peer loses connections; if it is too high, TCP retransmission backoff delays recovery after
  * a partition heals.
  */
-export const ANSWER_MS_MAX = 3000;
+export const ACK_TIMEOUT_MS = 3000;
 
 /**
  * Timeout for the first frame on a new connection. Nodes connect only when they have something to
  * send.
  */
-export const FIRST_FRAME_MS_MAX = 10_000;
+export const FIRST_FRAME_TIMEOUT_MS = 10_000;
 
 /**
  * Maximum number of acknowledgement bytes queued for a peer that sends frames but does not read.
  */
-export const ANSWERS_BYTES_MAX = 65_536;
+export const ACK_QUEUE_BYTES_MAX = 65_536;
 
 /**
  * Idle time before the kernel sends TCP keep-alive probes. Without them, connections from hosts
@@ -69,16 +69,16 @@ export const KEEP_ALIVE_MS = 30_000;
  * Maximum time that `close` waits for queued messages to be sent. A longer wait would delay the
  * restart after a clean shutdown.
  */
-export const FLUSH_MS_MAX = 300;
+export const FLUSH_TIMEOUT_MS = 300;
 
 /** Interval at which the multicast group membership is renewed. */
-export const REJOIN_MS = 1000;
+export const REJOIN_INTERVAL_MS = 1000;
 
 /**
  * Minimum interval between two log messages of the same kind, for errors that untrusted peers can
  * trigger at will.
  */
-export const TROUBLE_MS_MIN = 10_000;
+export const LOG_THROTTLE_INTERVAL_MS = 10_000;
 
 /** Maximum number of consecutive TCP ports that the listener tries to bind. */
 export const PORT_TRIES_MAX = 1000;

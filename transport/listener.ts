@@ -6,27 +6,27 @@
  */
 import type { Server, Socket } from 'node:net';
 import { FrameReader } from './frames.ts';
-import { absence } from './host-addresses.ts';
+import { validateLocalAddress } from './host-addresses.ts';
 import type { SharedKeys } from './keyring.ts';
 import {
-  ANSWERS_BYTES_MAX,
+  ACK_QUEUE_BYTES_MAX,
   CONNECTIONS_MAX,
-  CONNECTIONS_OF_HOST_MAX,
-  FIRST_FRAME_MS_MAX,
+  CONNECTIONS_PER_HOST_MAX,
+  FIRST_FRAME_TIMEOUT_MS,
   KEEP_ALIVE_MS,
   PORT_TRIES_MAX,
 } from './limits.ts';
-import type { ReportTrouble } from './log-throttle.ts';
+import type { ThrottledLog } from './log-throttle.ts';
 import { createTcpServer } from './tls.ts';
 import { type Address, FRAME_BYTES_MAX } from './transport.ts';
 
 export interface ListenerOptions {
   /** The host to listen on, and the first port to try. */
-  readonly first: Address;
+  readonly firstAddress: Address;
   /** Pre-shared keys for TLS. If set, only peers that have one of the keys are accepted. */
   readonly keys: SharedKeys | undefined;
-  heard(frame: Uint8Array, host: string): void;
-  readonly troubled: ReportTrouble;
+  onFrame(frame: Uint8Array, host: string): void;
+  readonly onError: ThrottledLog;
 }
 
 export class Listener {
@@ -34,20 +34,20 @@ export class Listener {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   /** Number of open connections per remote host. */
-  readonly #hosts = new Map<string, number>();
+  readonly #connectionsByHost = new Map<string, number>();
   readonly #options: ListenerOptions;
 
   /** Listens on the first free port. Rejects if no port can be bound. */
   static async open(options: ListenerOptions): Promise<Listener> {
-    const sockets = {
+    const socketOptions = {
       noDelay: true,
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_MS,
     };
     let read = (socket: Socket): void => void socket.destroy();
-    const server = createTcpServer(sockets, options.keys, (socket) => read(socket));
+    const server = createTcpServer(socketOptions, options.keys, (socket) => read(socket));
     server.maxConnections = CONNECTIONS_MAX;
-    const address = await listen(server, options.first);
+    const address = await listen(server, options.firstAddress);
     const listener = new Listener(server, address, options);
     read = (socket) => listener.#read(socket);
     return listener;
@@ -57,26 +57,26 @@ export class Listener {
     this.#server = server;
     this.address = address;
     this.#options = options;
-    const { troubled } = options;
+    const { onError } = options;
     server
       .on('connection', (socket) => this.#admit(socket))
       .on('tlsClientError', (error: Error, socket: Socket) => {
         const host = socket.remoteAddress ?? 'an unknown peer';
         // After a handshake timeout the server only reports the error and leaves the socket open.
         socket.destroy();
-        troubled(
+        onError(
           'keyless',
-          `disconnected ${host}: TLS handshake with the district key failed (${codeOf(error)})`,
+          `disconnected ${host}: TLS handshake with the district key failed (${errorCodeOf(error)})`,
         );
       })
       .on('drop', () =>
-        troubled(
+        onError(
           'full',
           `refused a connection: the limit of ${CONNECTIONS_MAX} connections has been reached`,
         ),
       )
       .on('error', (error) =>
-        troubled('listener', `error while accepting connections: ${error.message}`),
+        onError('listener', `error while accepting connections: ${error.message}`),
       );
   }
 
@@ -91,44 +91,44 @@ export class Listener {
   #admit(socket: Socket) {
     const host = socket.remoteAddress;
     if (host === undefined) return void socket.destroy(); // Already closed.
-    const count = this.#hosts.get(host) ?? 0;
-    if (count >= CONNECTIONS_OF_HOST_MAX) {
+    const count = this.#connectionsByHost.get(host) ?? 0;
+    if (count >= CONNECTIONS_PER_HOST_MAX) {
       socket.destroy();
-      const limit = `more than ${CONNECTIONS_OF_HOST_MAX} connections from this address`;
-      return this.#options.troubled('many', `disconnected ${host}: ${limit}`);
+      const limit = `more than ${CONNECTIONS_PER_HOST_MAX} connections from this address`;
+      return this.#options.onError('many', `disconnected ${host}: ${limit}`);
     }
-    this.#hosts.set(host, count + 1);
+    this.#connectionsByHost.set(host, count + 1);
     this.#sockets.add(socket);
     socket.on('close', () => {
       this.#sockets.delete(socket);
-      const left = (this.#hosts.get(host) ?? 1) - 1;
-      if (left === 0) this.#hosts.delete(host);
-      else this.#hosts.set(host, left);
+      const remaining = (this.#connectionsByHost.get(host) ?? 1) - 1;
+      if (remaining === 0) this.#connectionsByHost.delete(host);
+      else this.#connectionsByHost.set(host, remaining);
     });
   }
 
   #read(socket: Socket) {
     const host = socket.remoteAddress;
     if (host === undefined) return void socket.destroy(); // Already closed.
-    const refuse = (fault: string) => {
+    const disconnect = (reason: string) => {
       socket.destroy();
-      this.#options.troubled('peer', `disconnected ${host}: ${fault}`);
+      this.#options.onError('peer', `disconnected ${host}: ${reason}`);
     };
     const reader = new FrameReader();
-    const hear = (frame: Uint8Array) => this.#options.heard(frame, host);
-    socket.setTimeout(FIRST_FRAME_MS_MAX, () => refuse('timed out waiting for the first frame'));
+    const deliver = (frame: Uint8Array) => this.#options.onFrame(frame, host);
+    socket.setTimeout(FIRST_FRAME_TIMEOUT_MS, () => disconnect('timed out waiting for the first frame'));
     socket
       .on('data', (chunk) => {
         let frames = 0;
         const isReadable = reader.read(chunk, (frame) => {
           frames += 1;
-          hear(frame);
+          deliver(frame);
         });
-        if (!isReadable) return refuse(`frame exceeds ${FRAME_BYTES_MAX} bytes`);
+        if (!isReadable) return disconnect(`frame exceeds ${FRAME_BYTES_MAX} bytes`);
         if (frames === 0) return;
         socket.setTimeout(0);
-        if (socket.writableLength > ANSWERS_BYTES_MAX)
-          return refuse('the peer is not reading acknowledgements');
+        if (socket.writableLength > ACK_QUEUE_BYTES_MAX)
+          return disconnect('the peer is not reading acknowledgements');
         if (socket.writable) socket.write('\n'.repeat(frames));
       })
       .on('error', () => {}); // Ignored: the sending side detects and reports the loss.
@@ -138,14 +138,14 @@ export class Listener {
 /**
  * Tries consecutive ports, because another node on this machine may already be using the first one.
  */
-const listen = async (server: Server, { host, port: first }: Address): Promise<Address> => {
-  const last = Math.min(first + PORT_TRIES_MAX - 1, 65_535);
-  for (let port = first; port <= last; port += 1) {
+const listen = async (server: Server, { host, port: firstPort }: Address): Promise<Address> => {
+  const lastPort = Math.min(firstPort + PORT_TRIES_MAX - 1, 65_535);
+  for (let port = firstPort; port <= lastPort; port += 1) {
     const error = await listenOn(server, { host, port });
     if (!error) return { host, port };
-    if (error.code !== 'EADDRINUSE') throw new Error(explained(error, { host, port }));
+    if (error.code !== 'EADDRINUSE') throw new Error(describeListenError(error, { host, port }));
   }
-  throw new Error(`all TCP ports from ${first} to ${last} on ${host} are in use`);
+  throw new Error(`all TCP ports from ${firstPort} to ${lastPort} on ${host} are in use`);
 };
 
 const listenOn = (server: Server, address: Address) =>
@@ -158,9 +158,9 @@ const listenOn = (server: Server, address: Address) =>
     server.listen({ ...address, exclusive: true });
   });
 
-const explained = (error: NodeJS.ErrnoException, { host, port }: Address): string => {
+const describeListenError = (error: NodeJS.ErrnoException, { host, port }: Address): string => {
   const cause = `cannot listen on ${host}:${port}: ${error.message}`;
-  return error.code === 'EADDRNOTAVAIL' ? (absence(host) ?? cause) : cause;
+  return error.code === 'EADDRNOTAVAIL' ? (validateLocalAddress(host) ?? cause) : cause;
 };
 
-const codeOf = (error: NodeJS.ErrnoException): string => error.code ?? error.message;
+const errorCodeOf = (error: NodeJS.ErrnoException): string => error.code ?? error.message;

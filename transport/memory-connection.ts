@@ -6,12 +6,12 @@
  * Ordering needs no clock: each frame has a timer, and whichever timer fires delivers the frame at
  * the head of the queue.
  */
-import { QUEUE_BYTES_MAX, QUEUE_SPARE_BYTES_MAX } from './limits.ts';
-import type { Host, Links, Receiver } from './memory-links.ts';
+import { QUEUE_BYTES_MAX, DROPPABLE_QUEUE_BYTES_MAX } from './limits.ts';
+import type { Host, MemoryLinks, Receiver } from './memory-links.ts';
 import type { Address, Loss } from './transport.ts';
 
 export interface MemoryConnectionOptions {
-  readonly links: Links;
+  readonly links: MemoryLinks;
   readonly from: Host;
   readonly to: Address;
   /** The destination host, or undefined if no host has the address `to`. */
@@ -20,7 +20,7 @@ export interface MemoryConnectionOptions {
    * Called once when the connection fails or closes, possibly during `send`. Frames sent afterwards
    * are not delivered.
    */
-  ended(why: Loss): void;
+  onClose(reason: Loss): void;
 }
 
 export class MemoryConnection {
@@ -28,7 +28,7 @@ export class MemoryConnection {
   readonly #frames: Uint8Array[] = [];
   #framesBytes = 0;
   /** The number of frames whose latency has passed. */
-  #due = 0;
+  #dueCount = 0;
   /**
    * The receiver of the port that accepted the connection. A port opened later on the same host
    * receives nothing from this connection.
@@ -39,7 +39,7 @@ export class MemoryConnection {
    * The reason why due frames are blocked: a lost packet is being retransmitted, or the link is
    * cut.
    */
-  #heldBy: 'loss' | 'cut' | undefined;
+  #blockedBy: 'loss' | 'cut' | undefined;
   /**
    * Number of network repairs so far. A timeout that started before the latest repair is ignored.
    */
@@ -49,11 +49,11 @@ export class MemoryConnection {
   constructor(options: MemoryConnectionOptions) {
     this.#options = options;
     const { links } = options;
-    links.later(this.#shakeHands, links.latencyMs() + links.latencyMs());
+    links.later(this.#handshake, links.latencyMs() + links.latencyMs());
   }
 
-  send(bytes: Uint8Array, isSpare = false) {
-    if (isSpare && this.#framesBytes + bytes.length >= QUEUE_SPARE_BYTES_MAX) return;
+  send(bytes: Uint8Array, isDroppable = false) {
+    if (isDroppable && this.#framesBytes + bytes.length >= DROPPABLE_QUEUE_BYTES_MAX) return;
     if (this.#framesBytes + bytes.length >= QUEUE_BYTES_MAX) return this.#end('overflow');
     this.#frames.push(bytes);
     this.#framesBytes += bytes.length;
@@ -64,38 +64,38 @@ export class MemoryConnection {
    * Handles a crash of the sending process. Frames that its kernel has already sent are still
    * delivered.
    */
-  senderCrashed() {
+  handleSenderCrash() {
     if (this.#state === 'connecting') this.#end('reset');
   }
 
   /**
    * Handles the closing of the peer's port. The peer's host sends a reset if the link allows it.
    */
-  peerClosed() {
+  handlePeerClose() {
     if (this.#state !== 'established') return; // A pending connection is refused during its handshake.
     const { links } = this.#options;
-    const hear = () => {
-      if (this.#canAnswer()) this.#end('reset');
+    const receiveReset = () => {
+      if (this.#canPeerReply()) this.#end('reset');
     };
-    links.later(hear, links.latencyMs());
+    links.later(receiveReset, links.latencyMs());
   }
 
   /**
    * Handles the repair of any link in the network. If this link works again, the blocked frames are
    * retransmitted.
    */
-  linkRepaired() {
-    if (!this.#isReached() || !this.#canAnswer()) return;
+  handleLinkRepair() {
+    if (!this.#canReachPeer() || !this.#canPeerReply()) return;
     this.#repairs += 1;
     this.#hasTimeout = false;
-    if (this.#heldBy !== 'cut') return;
+    if (this.#blockedBy !== 'cut') return;
     const { links } = this.#options;
     links.later(this.#resume, links.faults.retransmitMs);
   }
 
-  readonly #shakeHands = () => {
+  readonly #handshake = () => {
     if (this.#state !== 'connecting') return;
-    if (!this.#isReached() || !this.#canAnswer()) return this.#hold();
+    if (!this.#canReachPeer() || !this.#canPeerReply()) return this.#block();
     const { peer, to } = this.#options;
     this.#receiver = peer?.address.port === to.port ? peer.receiver : undefined;
     if (!this.#receiver) return this.#end('refused');
@@ -109,40 +109,40 @@ export class MemoryConnection {
   }
 
   readonly #arrive = () => {
-    this.#due += 1;
-    if (this.#heldBy) return;
+    this.#dueCount += 1;
+    if (this.#blockedBy) return;
     const { links } = this.#options;
-    if (!links.happens(links.faults.lossRatio)) return this.#deliver();
-    this.#heldBy = 'loss';
+    if (!links.chance(links.faults.lossRatio)) return this.#deliver();
+    this.#blockedBy = 'loss';
     links.later(this.#resume, links.faults.retransmitMs);
   };
 
   readonly #resume = () => {
-    this.#heldBy = undefined;
-    if (this.#state === 'connecting') this.#shakeHands();
+    this.#blockedBy = undefined;
+    if (this.#state === 'connecting') this.#handshake();
     else this.#deliver();
   };
 
   #deliver() {
     const { from, peer } = this.#options;
-    while (this.#due > 0 && this.#state === 'established') {
-      if (!this.#isReached()) return this.#hold();
+    while (this.#dueCount > 0 && this.#state === 'established') {
+      if (!this.#canReachPeer()) return this.#block();
       if (peer?.receiver !== this.#receiver) {
-        if (this.#canAnswer()) this.#end('reset');
+        if (this.#canPeerReply()) this.#end('reset');
         else this.#startTimeout();
         return;
       }
-      this.#due -= 1;
+      this.#dueCount -= 1;
       const frame = this.#frames.shift()!;
       this.#framesBytes -= frame.length;
-      this.#receiver?.heard(frame, from.toOne);
+      this.#receiver?.heard(frame, from.unicastOrigin);
       // The frame was delivered, but the return link is cut, so its acknowledgement is lost.
-      if (!this.#canAnswer()) this.#startTimeout();
+      if (!this.#canPeerReply()) this.#startTimeout();
     }
   }
 
-  #hold() {
-    this.#heldBy = 'cut';
+  #block() {
+    this.#blockedBy = 'cut';
     this.#startTimeout();
   }
 
@@ -154,28 +154,28 @@ export class MemoryConnection {
     if (this.#hasTimeout) return;
     this.#hasTimeout = true;
     const { links } = this.#options;
-    const mends = this.#repairs;
-    const giveUp = () => {
-      if (mends === this.#repairs) this.#end('unreachable');
+    const repairsAtStart = this.#repairs;
+    const onTimeout = () => {
+      if (repairsAtStart === this.#repairs) this.#end('unreachable');
     };
-    links.later(giveUp, links.faults.unreachableMs);
+    links.later(onTimeout, links.faults.unreachableMs);
   }
 
-  #isReached(): boolean {
+  #canReachPeer(): boolean {
     const { links, from, peer } = this.#options;
     return peer !== undefined && links.reaches(from, peer);
   }
 
-  #canAnswer(): boolean {
+  #canPeerReply(): boolean {
     const { links, from, peer } = this.#options;
     return peer !== undefined && links.reaches(peer, from);
   }
 
-  #end(why: Loss) {
+  #end(reason: Loss) {
     if (this.#state === 'ended') return;
     this.#state = 'ended';
     this.#frames.length = 0;
     this.#framesBytes = 0;
-    this.#options.ended(why);
+    this.#options.onClose(reason);
   }
 }

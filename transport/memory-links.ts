@@ -61,11 +61,11 @@ export type Receiver = Pick<Handlers, 'heard'>;
 /** A host on the simulated network. It can open several ports over time, but only one at a time. */
 export interface Host {
   /** The host's index in creation order. It is used to break all ties. */
-  readonly place: number;
+  readonly index: number;
   readonly address: Address;
   /** Preallocated `Origin` objects for the multicast and unicast messages that this host sends. */
-  readonly toAll: Origin;
-  readonly toOne: Origin;
+  readonly multicastOrigin: Origin;
+  readonly unicastOrigin: Origin;
   /**
    * The partition that the host is in. Two hosts can communicate only if they are on the same side.
    */
@@ -79,7 +79,7 @@ export const HOSTS_MAX = 65_536;
 /** Latencies are quantised to this many values, so that messages can share timers. */
 const LATENCY_STEPS = 8;
 
-export class Links {
+export class MemoryLinks {
   readonly faults: Faults;
   readonly later: MemoryOptions['later'];
   readonly #random: () => number;
@@ -95,19 +95,19 @@ export class Links {
   }
 
   cut(from: Host, to: Host) {
-    this.#cuts.add(direction(from, to));
+    this.#cuts.add(linkKey(from, to));
   }
 
   delay(from: Host, to: Host, ms: number) {
-    if (ms > 0) this.#delays.set(direction(from, to), ms);
-    else this.#delays.delete(direction(from, to));
+    if (ms > 0) this.#delays.set(linkKey(from, to), ms);
+    else this.#delays.delete(linkKey(from, to));
   }
 
-  mend(from: Host, to: Host) {
-    this.#cuts.delete(direction(from, to));
+  restore(from: Host, to: Host) {
+    this.#cuts.delete(linkKey(from, to));
   }
 
-  mendAll() {
+  restoreAll() {
     this.#cuts.clear();
     this.#delays.clear();
   }
@@ -118,22 +118,22 @@ export class Links {
   reaches(from: Host, to: Host): boolean {
     if (from === to) return true;
     if (from.side !== to.side) return false;
-    return this.#cuts.size === 0 || !this.#cuts.has(direction(from, to));
+    return this.#cuts.size === 0 || !this.#cuts.has(linkKey(from, to));
   }
 
   /** Returns true with probability `ratio`. */
-  happens(ratio: number): boolean {
+  chance(ratio: number): boolean {
     return ratio > 0 && this.#random() < ratio;
   }
 
   /** Samples the latency of one unicast packet. */
   latencyMs(): number {
-    return this.#latencyMsOf(this.#latencyStep());
+    return this.#latencyMsOf(this.#sampleLatencyStep());
   }
 
   /** Returns the additional latency of the link from `from` to `to`. */
   delayMs(from: Host, to: Host | undefined): number {
-    return (to && this.#delays.get(direction(from, to))) ?? 0;
+    return (to && this.#delays.get(linkKey(from, to))) ?? 0;
   }
 
   /**
@@ -141,13 +141,13 @@ export class Links {
    * that are open on arrival. Deliveries are batched by latency, so a message to 500 hosts needs
    * only a few timers.
    */
-  carry(bytes: Uint8Array, from: Host, hosts: readonly Host[]) {
+  multicast(bytes: Uint8Array, from: Host, hosts: readonly Host[]) {
     const { lossRatio, duplicationRatio } = this.faults;
     const batches: (Host[] | undefined)[] = [];
     for (const host of hosts) {
-      if (!this.reaches(from, host) || this.happens(lossRatio)) continue;
-      this.#put(host, batches);
-      if (this.happens(duplicationRatio)) this.#put(host, batches);
+      if (!this.reaches(from, host) || this.chance(lossRatio)) continue;
+      this.#addToBatch(host, batches);
+      if (this.chance(duplicationRatio)) this.#addToBatch(host, batches);
     }
     batches.forEach((batch, step) => {
       if (batch) this.#deliver(bytes, from, { batch, afterMs: this.#latencyMsOf(step) });
@@ -159,39 +159,39 @@ export class Links {
     from: Host,
     { batch, afterMs }: { batch: readonly Host[]; afterMs: number },
   ) {
-    const hear = (host: Host) => host.receiver?.heard(bytes, from.toAll);
+    const deliverTo = (host: Host) => host.receiver?.heard(bytes, from.multicastOrigin);
     const slow = this.#delays.size === 0 ? [] : batch.filter((to) => this.delayMs(from, to) > 0);
-    for (const host of slow) this.later(() => hear(host), afterMs + this.delayMs(from, host));
+    for (const host of slow) this.later(() => deliverTo(host), afterMs + this.delayMs(from, host));
     const rest = slow.length === 0 ? batch : batch.filter((host) => !slow.includes(host));
-    if (rest.length > 0) this.later(() => rest.forEach(hear), afterMs);
+    if (rest.length > 0) this.later(() => rest.forEach(deliverTo), afterMs);
   }
 
   /**
    * Adds a host to the batch for a random latency step. Steps of `LATENCY_STEPS` and above hold
    * reordered datagrams.
    */
-  #put(host: Host, batches: (Host[] | undefined)[]) {
-    const isReordered = this.happens(this.faults.reorderRatio);
-    const step = this.#latencyStep() + (isReordered ? LATENCY_STEPS : 0);
+  #addToBatch(host: Host, batches: (Host[] | undefined)[]) {
+    const isReordered = this.chance(this.faults.reorderRatio);
+    const step = this.#sampleLatencyStep() + (isReordered ? LATENCY_STEPS : 0);
     const batch = batches[step];
     if (batch) batch.push(host);
     else batches[step] = [host];
   }
 
-  #latencyStep(): number {
+  #sampleLatencyStep(): number {
     const { latencyMsMin, latencyMsMax } = this.faults;
     return latencyMsMax > latencyMsMin ? Math.floor(this.#random() * LATENCY_STEPS) : 0;
   }
 
   #latencyMsOf(step: number): number {
     const { latencyMsMin, latencyMsMax, reorderMs } = this.faults;
-    const share = (step % LATENCY_STEPS) / (LATENCY_STEPS - 1);
-    const lateMs = step < LATENCY_STEPS ? 0 : reorderMs;
-    return latencyMsMin + (latencyMsMax - latencyMsMin) * share + lateMs;
+    const fraction = (step % LATENCY_STEPS) / (LATENCY_STEPS - 1);
+    const reorderDelayMs = step < LATENCY_STEPS ? 0 : reorderMs;
+    return latencyMsMin + (latencyMsMax - latencyMsMin) * fraction + reorderDelayMs;
   }
 }
 
 /**
  * Encodes a directed link as a number, because a set of numbers is faster than a set of strings.
  */
-const direction = (from: Host, to: Host): number => from.place * HOSTS_MAX + to.place;
+const linkKey = (from: Host, to: Host): number => from.index * HOSTS_MAX + to.index;

@@ -5,18 +5,18 @@
 import { assertDatagram, assertFrame } from './frames.ts';
 import { CONNECTIONS_MAX } from './limits.ts';
 import { MemoryConnection } from './memory-connection.ts';
-import type { Host, Links } from './memory-links.ts';
+import type { Host, MemoryLinks } from './memory-links.ts';
 import type { Address, Handlers, Loss, Port } from './transport.ts';
 
 export interface MemoryPortOptions {
-  readonly links: Links;
+  readonly links: MemoryLinks;
   readonly host: Host;
   /** All hosts of the network, including this one. The list grows as hosts are added. */
   readonly hosts: readonly Host[];
   readonly handlers: Handlers;
   hostAt(address: Address): Host | undefined;
   /** Called once, when the port closes or crashes. */
-  closed(): void;
+  onClose(): void;
 }
 
 export class MemoryPort implements Port {
@@ -35,57 +35,57 @@ export class MemoryPort implements Port {
   sendAll(bytes: Uint8Array) {
     assertDatagram(bytes);
     const { links, host, hosts } = this.#options;
-    if (this.#isOpen) links.carry(bytes, host, hosts);
+    if (this.#isOpen) links.multicast(bytes, host, hosts);
   }
 
-  sendOne(to: Address, bytes: Uint8Array, isSpare = false) {
+  sendOne(to: Address, bytes: Uint8Array, isDroppable = false) {
     assertFrame(bytes);
     if (!this.#isOpen) return;
     const key = keyOf(to);
     const connection = this.#connections.get(key) ?? this.#connect(key, to);
-    connection?.send(bytes, isSpare);
+    connection?.send(bytes, isDroppable);
   }
 
   /** Closes the port. Messages that are already in flight are still delivered. */
   async close(): Promise<void> {
-    this.#shut();
+    this.#markClosed();
   }
 
   /** Closes the port as if its process had been killed. */
   crash() {
     const connections = [...this.#connections.values()];
-    this.#shut();
-    for (const connection of connections) connection.senderCrashed();
+    this.#markClosed();
+    for (const connection of connections) connection.handleSenderCrash();
   }
 
   /** Notifies the connection to `address` that the remote port has closed. */
-  peerClosed(address: Address) {
-    this.#connections.get(keyOf(address))?.peerClosed();
+  handlePeerClose(address: Address) {
+    this.#connections.get(keyOf(address))?.handlePeerClose();
   }
 
   /** Notifies all connections that a link in the network has been repaired. */
-  linkRepaired() {
-    for (const connection of this.#connections.values()) connection.linkRepaired();
+  handleLinkRepair() {
+    for (const connection of this.#connections.values()) connection.handleLinkRepair();
   }
 
-  #shut() {
+  #markClosed() {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#options.host.receiver = undefined;
-    this.#options.closed();
+    this.#options.onClose();
   }
 
   #connect(key: string, to: Address): MemoryConnection | undefined {
-    if (this.#connections.size >= CONNECTIONS_MAX) return this.#lose(to, 'overflow');
+    if (this.#connections.size >= CONNECTIONS_MAX) return this.#reportLoss(to, 'overflow');
     const { links, host, hostAt } = this.#options;
     const connection = new MemoryConnection({
       links,
       from: host,
       to,
       peer: hostAt(to),
-      ended: (why) => {
+      onClose: (reason) => {
         this.#connections.delete(key);
-        this.#lose(to, why);
+        this.#reportLoss(to, reason);
       },
     });
     this.#connections.set(key, connection);
@@ -93,10 +93,10 @@ export class MemoryPort implements Port {
   }
 
   /** Reports a lost connection asynchronously, so that the handler never runs during a send. */
-  #lose(to: Address, why: Loss): undefined {
+  #reportLoss(to: Address, reason: Loss): undefined {
     const { links, handlers } = this.#options;
     links.later(() => {
-      if (this.#isOpen) handlers.lost(to, why);
+      if (this.#isOpen) handlers.lost(to, reason);
     }, 0);
   }
 }

@@ -8,7 +8,7 @@
  */
 import { assert } from '../protocol/assert.ts';
 import { discoveryDefault } from '../protocol/district/timing.ts';
-import { type Faults, HOSTS_MAX, type Host, Links, type MemoryOptions } from './memory-links.ts';
+import { type Faults, HOSTS_MAX, type Host, MemoryLinks, type MemoryOptions } from './memory-links.ts';
 import { MemoryPort } from './memory-port.ts';
 import type { Handlers, Port, Transport } from './transport.ts';
 
@@ -20,14 +20,14 @@ export class MemoryNetwork {
    * flight.
    */
   readonly faults: Faults;
-  readonly #links: Links;
+  readonly #links: MemoryLinks;
   readonly #hosts: Host[] = [];
   readonly #hostsByName = new Map<string, Host>();
   readonly #hostsByAddress = new Map<string, Host>();
   readonly #ports = new Map<Host, MemoryPort>();
 
   constructor(options: MemoryOptions) {
-    this.#links = new Links(options);
+    this.#links = new MemoryLinks(options);
     this.faults = this.#links.faults;
   }
 
@@ -36,7 +36,7 @@ export class MemoryNetwork {
    * closes, a new one can be opened at the same address, as after a restart.
    */
   transport(name: string): Transport {
-    const host = this.#host(name);
+    const host = this.#getOrCreateHost(name);
     return { open: async (handlers) => this.#open(host, handlers) };
   }
 
@@ -46,7 +46,7 @@ export class MemoryNetwork {
    * time out instead.
    */
   crash(name: string): void {
-    this.#ports.get(this.#host(name))?.crash();
+    this.#ports.get(this.#getOrCreateHost(name))?.crash();
   }
 
   /**
@@ -54,7 +54,7 @@ export class MemoryNetwork {
    * affected.
    */
   cut(from: string, to: string): void {
-    this.#links.cut(this.#host(from), this.#host(to));
+    this.#links.cut(this.#getOrCreateHost(from), this.#getOrCreateHost(to));
   }
 
   /**
@@ -62,19 +62,19 @@ export class MemoryNetwork {
    * latency skews clock offset estimates.
    */
   delay(from: string, to: string, ms: number): void {
-    this.#links.delay(this.#host(from), this.#host(to), ms);
+    this.#links.delay(this.#getOrCreateHost(from), this.#getOrCreateHost(to), ms);
   }
 
   /** Restores a link that `cut` has cut. Any additional latency remains. */
   mend(from: string, to: string): void {
-    this.#links.mend(this.#host(from), this.#host(to));
-    this.#reportRepair();
+    this.#links.restore(this.#getOrCreateHost(from), this.#getOrCreateHost(to));
+    this.#notifyRepair();
   }
 
   /** Disconnects the host `name` from all other hosts, including hosts that are added later. */
   isolate(name: string): void {
-    const host = this.#host(name);
-    host.side = -1 - host.place;
+    const host = this.#getOrCreateHost(name);
+    host.side = -1 - host.index;
   }
 
   /**
@@ -85,16 +85,16 @@ export class MemoryNetwork {
   partition(groups: readonly (readonly string[])[]): void {
     for (const host of this.#hosts) host.side = 0;
     for (const [index, names] of groups.entries()) {
-      for (const name of names) this.#host(name).side = index + 1;
+      for (const name of names) this.#getOrCreateHost(name).side = index + 1;
     }
-    this.#reportRepair();
+    this.#notifyRepair();
   }
 
   /** Removes every cut, delay, isolation and partition. */
   heal(): void {
-    this.#links.mendAll();
+    this.#links.restoreAll();
     for (const host of this.#hosts) host.side = 0;
-    this.#reportRepair();
+    this.#notifyRepair();
   }
 
   #open(host: Host, handlers: Handlers): Port {
@@ -105,36 +105,36 @@ export class MemoryNetwork {
       hosts: this.#hosts,
       handlers,
       hostAt: ({ host: address }) => this.#hostsByAddress.get(address),
-      closed: () => {
+      onClose: () => {
         this.#ports.delete(host);
-        for (const other of this.#ports.values()) other.peerClosed(host.address);
+        for (const other of this.#ports.values()) other.handlePeerClose(host.address);
       },
     });
     this.#ports.set(host, port);
     return port;
   }
 
-  #reportRepair() {
-    for (const port of this.#ports.values()) port.linkRepaired();
+  #notifyRepair() {
+    for (const port of this.#ports.values()) port.handleLinkRepair();
   }
 
-  #host(name: string): Host {
+  #getOrCreateHost(name: string): Host {
     return this.#hostsByName.get(name) ?? this.#addHost(name);
   }
 
   #addHost(name: string): Host {
-    const place = this.#hosts.length;
-    assert(place < HOSTS_MAX, 'too many hosts');
+    const index = this.#hosts.length;
+    assert(index < HOSTS_MAX, 'too many hosts');
     // Each host runs one node, so the first configured TCP port is always free.
     const address = {
-      host: `10.0.${place >> 8}.${place & 255}`,
+      host: `10.0.${index >> 8}.${index & 255}`,
       port: discoveryDefault.tcpPort,
     };
     const host: Host = {
-      place,
+      index,
       address,
-      toAll: { via: 'all', host: address.host },
-      toOne: { via: 'one', host: address.host },
+      multicastOrigin: { via: 'all', host: address.host },
+      unicastOrigin: { via: 'one', host: address.host },
       side: 0,
       receiver: undefined,
     };

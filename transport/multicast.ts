@@ -7,18 +7,18 @@
  * is missing.
  */
 import { createSocket, type Socket } from 'node:dgram';
-import { addressList, hostAddresses, SenderFilter } from './host-addresses.ts';
+import { formatAddresses, hostAddresses, SenderFilter } from './host-addresses.ts';
 import {
-  FLUSH_MS_MAX,
+  FLUSH_TIMEOUT_MS,
   RECEIVE_BUFFER_BYTES,
-  REJOIN_MS,
-  SENDING_MAX,
-  SENDING_SPARE_MAX,
+  REJOIN_INTERVAL_MS,
+  PENDING_DATAGRAMS_MAX,
+  PENDING_DROPPABLE_DATAGRAMS_MAX,
 } from './limits.ts';
 import type { Address } from './transport.ts';
 
 /** Number of membership checks between reloads of the host's addresses. */
-const LOOKS_PER_REFRESH = 10;
+const POLLS_PER_REFRESH = 10;
 
 export interface MulticastOptions {
   /** The address and port of the multicast group. */
@@ -27,24 +27,24 @@ export interface MulticastOptions {
   readonly interface: string;
   /** The time to live (hop limit) of outgoing datagrams. */
   readonly ttl: number;
-  heard(bytes: Uint8Array, host: string): void;
+  onMessage(bytes: Uint8Array, host: string): void;
   /** Called once when multicast fails and once when it recovers, never during `open` or `send`. */
-  troubled(message: string): void;
+  onStatusChange(message: string): void;
 }
 
 export class Multicast {
   readonly #options: MulticastOptions;
   readonly #senders: SenderFilter;
-  #looks = 0;
+  #pollCount = 0;
   #socket: Socket | undefined;
   /**
    * In the `rejoined` state, recovery has not been reported yet. A send must succeed first, because
    * a faulty interface would otherwise log a message every second.
    */
   #state: 'joined' | 'lost' | 'rejoined' | 'closed' = 'joined';
-  #watching: NodeJS.Timeout | undefined;
-  #sending = 0;
-  #idle = () => {};
+  #pollTimer: NodeJS.Timeout | undefined;
+  #pendingSends = 0;
+  #onIdle = () => {};
 
   /**
    * Binds the socket and joins the group. Rejects if the port cannot be bound. A missing interface
@@ -53,11 +53,11 @@ export class Multicast {
   static async open(options: MulticastOptions): Promise<Multicast> {
     const multicast = new Multicast(options);
     await multicast.#bind();
-    multicast.#watching = setTimeout(() => multicast.#watch(), REJOIN_MS);
+    multicast.#pollTimer = setTimeout(() => multicast.#pollMembership(), REJOIN_INTERVAL_MS);
     try {
       multicast.#join();
     } catch (error) {
-      setImmediate(() => multicast.#lose(error));
+      setImmediate(() => multicast.#handleFailure(error));
     }
     return multicast;
   }
@@ -71,21 +71,21 @@ export class Multicast {
    * Sends a datagram on a best-effort basis. Under backpressure, droppable messages are discarded
    * first.
    */
-  send(bytes: Uint8Array, isSpare = false) {
+  send(bytes: Uint8Array, isDroppable = false) {
     const { group } = this.#options;
-    if (!this.#socket || this.#sending >= (isSpare ? SENDING_SPARE_MAX : SENDING_MAX)) return;
-    this.#sending += 1;
-    this.#socket.send(bytes, group.port, group.host, this.#sent);
+    if (!this.#socket || this.#pendingSends >= (isDroppable ? PENDING_DROPPABLE_DATAGRAMS_MAX : PENDING_DATAGRAMS_MAX)) return;
+    this.#pendingSends += 1;
+    this.#socket.send(bytes, group.port, group.host, this.#onSent);
   }
 
   /** Waits briefly for pending sends, then leaves the group. */
   async close(): Promise<void> {
     this.#state = 'closed';
-    clearTimeout(this.#watching);
-    if (this.#sending > 0) {
+    clearTimeout(this.#pollTimer);
+    if (this.#pendingSends > 0) {
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, FLUSH_MS_MAX);
-        this.#idle = () => {
+        const timer = setTimeout(resolve, FLUSH_TIMEOUT_MS);
+        this.#onIdle = () => {
           clearTimeout(timer);
           resolve();
         };
@@ -95,26 +95,26 @@ export class Multicast {
   }
 
   /** A completion callback shared by all sends, to avoid allocating a closure per send. */
-  readonly #sent = (error: NodeJS.ErrnoException | null) => {
-    this.#sending -= 1;
-    if (this.#sending === 0) this.#idle();
-    if (error && error.code !== 'ENOBUFS') return this.#lose(error);
+  readonly #onSent = (error: NodeJS.ErrnoException | null) => {
+    this.#pendingSends -= 1;
+    if (this.#pendingSends === 0) this.#onIdle();
+    if (error && error.code !== 'ENOBUFS') return this.#handleFailure(error);
     if (this.#state !== 'rejoined') return;
     this.#state = 'joined';
     this.#report('has recovered');
   };
 
-  async #watch() {
-    this.#looks += 1;
-    if (this.#looks % LOOKS_PER_REFRESH === 0) this.#senders.refresh();
+  async #pollMembership() {
+    this.#pollCount += 1;
+    if (this.#pollCount % POLLS_PER_REFRESH === 0) this.#senders.refresh();
     try {
       if (this.#state === 'lost') await this.#rejoin();
       else this.#join();
     } catch (error) {
-      this.#lose(error);
+      this.#handleFailure(error);
     }
     if (this.#state === 'closed') return this.#unbind();
-    this.#watching = setTimeout(() => this.#watch(), REJOIN_MS);
+    this.#pollTimer = setTimeout(() => this.#pollMembership(), REJOIN_INTERVAL_MS);
   }
 
   async #rejoin() {
@@ -125,38 +125,38 @@ export class Multicast {
     if (this.#state === 'lost') this.#state = 'rejoined';
   }
 
-  #lose(error: unknown) {
-    const was = this.#state;
-    if (was === 'closed') return;
+  #handleFailure(error: unknown) {
+    const previousState = this.#state;
+    if (previousState === 'closed') return;
     this.#state = 'lost';
-    if (was !== 'joined') return;
-    this.#report(`failed (${this.#causeOf(error)}); retrying every ${REJOIN_MS} ms`);
+    if (previousState !== 'joined') return;
+    this.#report(`failed (${this.#describeFailure(error)}); retrying every ${REJOIN_INTERVAL_MS} ms`);
   }
 
-  #causeOf(error: unknown): string {
+  #describeFailure(error: unknown): string {
     const reason = error instanceof Error ? error.message : String(error);
-    const here = hostAddresses();
-    const { interface: own } = this.#options;
-    if (here.some(({ address }) => address === own) || own.startsWith('127.')) return reason;
+    const localAddresses = hostAddresses();
+    const { interface: ownAddress } = this.#options;
+    if (localAddresses.some(({ address }) => address === ownAddress) || ownAddress.startsWith('127.')) return reason;
     return (
-      `${reason}; no active interface has the address ${own} (this host has ${addressList(here)}): ` +
+      `${reason}; no active interface has the address ${ownAddress} (this host has ${formatAddresses(localAddresses)}): ` +
       'check the cable, or restart with --interface if the address has changed'
     );
   }
 
-  #report(what: string) {
-    const { group, interface: from, troubled } = this.#options;
-    troubled(`multicast to ${group.host}:${group.port} from ${from} ${what}`);
+  #report(status: string) {
+    const { group, interface: from, onStatusChange } = this.#options;
+    onStatusChange(`multicast to ${group.host}:${group.port} from ${from} ${status}`);
   }
 
   async #bind() {
-    const { group, heard } = this.#options;
+    const { group, onMessage } = this.#options;
     // Skip the DNS lookup, which an IP address does not need, so that `send` reaches the kernel
     // synchronously.
     const socket = createSocket({
       type: 'udp4',
       reuseAddr: true,
-      lookup: (host, _options, found) => found(null, host, 4),
+      lookup: (host, _options, callback) => callback(null, host, 4),
     });
     await new Promise<void>((resolve, reject) => {
       socket.once('error', reject);
@@ -166,9 +166,9 @@ export class Multicast {
       throw new Error(`cannot bind UDP port ${group.port}: ${error.message}`);
     });
     socket.removeAllListeners('error');
-    socket.on('error', (error) => this.#lose(error));
+    socket.on('error', (error) => this.#handleFailure(error));
     socket.on('message', (bytes, { address }) => {
-      if (this.#senders.accepts(address)) heard(bytes, address);
+      if (this.#senders.accepts(address)) onMessage(bytes, address);
     });
     this.#socket = socket;
   }

@@ -28,15 +28,15 @@ export interface Grant {
  * Adds a domain separation prefix that no message or signed operator text starts with, so that a
  * grant signature is not valid for anything else.
  */
-const bytesOf = (content: string): Buffer => Buffer.from(`greenwave grant\n${content}`);
+const encodeForSigning = (content: string): Buffer => Buffer.from(`greenwave grant\n${content}`);
 
 /**
  * Creates a signed grant that lets a delegated key issue commands within `limits`. `key` is the
  * public key, encoded as in key files.
  */
-export const newGrant = (operatorPrivate: KeyObject, grant: Static<typeof grantSchema>): string => {
+export const createGrant = (operatorPrivate: KeyObject, grant: Static<typeof grantSchema>): string => {
   const content = Buffer.from(JSON.stringify(grant)).toString('base64url');
-  return `${content}.${sign(null, bytesOf(content), operatorPrivate).toString('base64url')}`;
+  return `${content}.${sign(null, encodeForSigning(content), operatorPrivate).toString('base64url')}`;
 };
 
 /**
@@ -45,7 +45,7 @@ export const newGrant = (operatorPrivate: KeyObject, grant: Static<typeof grantS
  */
 export const readGrant = (text: string, operatorPublic: KeyObject): Grant | undefined => {
   const [content = '', signature = ''] = text.split('.');
-  if (!verify(null, bytesOf(content), operatorPublic, Buffer.from(signature, 'base64url'))) {
+  if (!verify(null, encodeForSigning(content), operatorPublic, Buffer.from(signature, 'base64url'))) {
     return undefined;
   }
   const grant: unknown = JSON.parse(Buffer.from(content, 'base64url').toString());
@@ -55,21 +55,21 @@ export const readGrant = (text: string, operatorPublic: KeyObject): Grant | unde
   return { key: createPublicKey({ key: jwk, format: 'jwk' }), limits };
 };
 
-const OPENING = ',"grant":"';
+const GRANT_PREFIX = ',"grant":"';
 
 /**
  * Formats the grant as a JSON field, to be appended to a message whose closing brace has been
  * removed.
  */
-export const grantField = (text: string): string => `${OPENING}${text}"`;
+export const formatGrantField = (text: string): string => `${GRANT_PREFIX}${text}"`;
 
 /**
  * Extracts the trailing grant field of a message, if it has one. The grant is not verified and may
  * be forged.
  */
-export const grantAtEnd = (message: Buffer): string | undefined => {
+export const extractGrant = (message: Buffer): string | undefined => {
   // A message without a grant ends with the closing brace of its payload instead of a quote.
   if (message.at(-1) !== 0x22) return undefined;
-  const at = message.lastIndexOf(OPENING);
-  return at < 0 ? undefined : message.toString('latin1', at + OPENING.length, message.length - 1);
+  const offset = message.lastIndexOf(GRANT_PREFIX);
+  return offset < 0 ? undefined : message.toString('latin1', offset + GRANT_PREFIX.length, message.length - 1);
 };

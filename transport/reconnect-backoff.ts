@@ -7,11 +7,11 @@
 import { CONNECTIONS_MAX } from './limits.ts';
 
 /** Number of consecutive connection failures that are reported without delay. */
-const REPORTED_AT_ONCE = 3;
-const DELAY_MS_MIN = 50;
-const DELAY_MS_MAX = 1_000;
+const IMMEDIATE_REPORTS = 3;
+const MIN_DELAY_MS = 50;
+const MAX_DELAY_MS = 1_000;
 /** Failures that are further apart than this do not count as consecutive. */
-const STREAK_MS = 10_000;
+const STREAK_WINDOW_MS = 10_000;
 
 interface LossStreak {
   count: number;
@@ -24,15 +24,15 @@ export class ReconnectBackoff {
   /**
    * Returns how long to wait after a connection closes before reporting its loss, in milliseconds.
    */
-  reportDelayMs(key: string, wasAnswered: boolean, nowMs: number): number {
-    const row = this.#streaks.get(key);
+  reportDelayMs(key: string, wasAcknowledged: boolean, nowMs: number): number {
+    const streak = this.#streaks.get(key);
     this.#streaks.delete(key);
-    if (wasAnswered) return 0;
-    const count = row && nowMs - row.lastMs < STREAK_MS ? row.count + 1 : 1;
+    if (wasAcknowledged) return 0;
+    const count = streak && nowMs - streak.lastMs < STREAK_WINDOW_MS ? streak.count + 1 : 1;
     const [oldest] = this.#streaks.keys();
     if (this.#streaks.size >= CONNECTIONS_MAX && oldest !== undefined) this.#streaks.delete(oldest);
     this.#streaks.set(key, { count, lastMs: nowMs });
-    if (count <= REPORTED_AT_ONCE) return 0;
-    return Math.min(DELAY_MS_MAX, DELAY_MS_MIN * 2 ** (count - REPORTED_AT_ONCE - 1));
+    if (count <= IMMEDIATE_REPORTS) return 0;
+    return Math.min(MAX_DELAY_MS, MIN_DELAY_MS * 2 ** (count - IMMEDIATE_REPORTS - 1));
   }
 }

@@ -10,7 +10,7 @@
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { connect, createServer as createTlsServer, type TLSSocket } from 'node:tls';
 import type { SharedKeys } from './keyring.ts';
-import { HANDSHAKE_MS_MAX } from './limits.ts';
+import { HANDSHAKE_TIMEOUT_MS } from './limits.ts';
 
 const suite = {
   minVersion: 'TLSv1.3',
@@ -44,16 +44,16 @@ export interface ServerOptions {
 export const createTcpServer = (
   options: ServerOptions,
   keys: SharedKeys | undefined,
-  joined: (socket: Socket) => void,
+  onConnection: (socket: Socket) => void,
 ): Server =>
   keys === undefined
-    ? createPlainServer(options, joined)
+    ? createPlainServer(options, onConnection)
     : createTlsServer(
         {
           ...suite,
           ...options,
-          handshakeTimeout: HANDSHAKE_MS_MAX,
+          handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
           pskCallback: (_, identity) => keys.of(identity) ?? null,
         },
-        joined,
+        onConnection,
       );

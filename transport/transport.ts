@@ -51,7 +51,7 @@ export interface Handlers {
    * @param to - The peer's address.
    * @param reason - The cause of the failure.
    */
-  lost(to: Address, why: Loss): void;
+  lost(to: Address, reason: Loss): void;
   /**
    * Called with a diagnostic message for the operator, for example when a socket has failed and is
    * being reopened.
@@ -90,7 +90,7 @@ export interface Port {
    * @param isDroppable - If true, the message is among the first to be dropped under congestion.
    * Such drops are not reported.
    */
-  sendAll(bytes: Uint8Array, isSpare?: boolean): void;
+  sendAll(bytes: Uint8Array, isDroppable?: boolean): void;
   /**
    * Sends a message to one node, connecting first if necessary. Delivery failures are reported
    * through `lost`.
@@ -101,7 +101,7 @@ export interface Port {
    * @param isDroppable - If true, the message may be dropped without notice to leave room for other
    * messages.
    */
-  sendOne(to: Address, bytes: Uint8Array, isSpare?: boolean): void;
+  sendOne(to: Address, bytes: Uint8Array, isDroppable?: boolean): void;
   /** Flushes the queued messages, subject to a short timeout, and then closes all sockets. */
   close(): Promise<void>;
 }

@@ -7,7 +7,7 @@ import type { Discovery } from '../protocol/district/timing.ts';
 import { Connection, canConnectTo } from './connection.ts';
 import { assertDatagram, assertFrame } from './frames.ts';
 import type { SharedKeys } from './keyring.ts';
-import { CONNECTIONS_MAX, FLUSH_MS_MAX } from './limits.ts';
+import { CONNECTIONS_MAX, FLUSH_TIMEOUT_MS } from './limits.ts';
 import { Listener } from './listener.ts';
 import { throttleLog } from './log-throttle.ts';
 import { Multicast } from './multicast.ts';
@@ -51,9 +51,9 @@ export const udpTcp = (options: UdpTcpOptions): Transport => ({
 });
 
 /** The reason why a connection closed, and whether the peer acknowledged any frame on it. */
-interface End {
-  readonly why: Loss;
-  readonly wasAnswered: boolean;
+interface CloseInfo {
+  readonly reason: Loss;
+  readonly wasAcknowledged: boolean;
 }
 
 interface Sockets {
@@ -83,15 +83,15 @@ class UdpTcpPort implements Port {
       group: { host: discovery.address, port: discovery.port },
       interface: host,
       ttl,
-      heard: (bytes, from) => gated.heard(bytes, { via: 'all', host: from }),
-      troubled: (message) => gated.troubled(message),
+      onMessage: (bytes, from) => gated.heard(bytes, { via: 'all', host: from }),
+      onStatusChange: (message) => gated.troubled(message),
     });
     try {
       const listener = await Listener.open({
-        first: { host, port: options.tcpPort ?? discovery.tcpPort },
+        firstAddress: { host, port: options.tcpPort ?? discovery.tcpPort },
         keys: options.keys,
-        heard: (frame, from) => gated.heard(frame, { via: 'one', host: from }),
-        troubled: throttleLog((message) => gated.troubled(message)),
+        onFrame: (frame, from) => gated.heard(frame, { via: 'one', host: from }),
+        onError: throttleLog((message) => gated.troubled(message)),
       });
       gated.isOpen = true;
       return new UdpTcpPort({ multicast, listener, keys: options.keys }, gated);
@@ -109,18 +109,18 @@ class UdpTcpPort implements Port {
     this.address = listener.address;
   }
 
-  sendAll(bytes: Uint8Array, isSpare = false) {
+  sendAll(bytes: Uint8Array, isDroppable = false) {
     assertDatagram(bytes);
-    if (this.#handlers.isOpen) this.#multicast.send(bytes, isSpare);
+    if (this.#handlers.isOpen) this.#multicast.send(bytes, isDroppable);
   }
 
-  sendOne(to: Address, bytes: Uint8Array, isSpare = false) {
+  sendOne(to: Address, bytes: Uint8Array, isDroppable = false) {
     assertFrame(bytes);
     if (!this.#handlers.isOpen) return;
     const key = `${to.host}:${to.port}`;
     if (this.#paused.has(key)) return;
     const connection = this.#connections.get(key) ?? this.#connect(key, to);
-    connection?.send(bytes, isSpare);
+    connection?.send(bytes, isDroppable);
   }
 
   async close(): Promise<void> {
@@ -133,44 +133,44 @@ class UdpTcpPort implements Port {
       this.#listener.close(),
       ...connections.map((connection) => connection.finish()),
     ]);
-    await Promise.race([flushed, elapsed(FLUSH_MS_MAX)]);
-    for (const connection of connections) connection.drop();
+    await Promise.race([flushed, delay(FLUSH_TIMEOUT_MS)]);
+    for (const connection of connections) connection.abort();
     // Wait with a timeout: Node.js 20 may never emit `close` for a TLS connection that is reset
     // during a write.
-    await Promise.race([flushed, elapsed(FLUSH_MS_MAX)]);
+    await Promise.race([flushed, delay(FLUSH_TIMEOUT_MS)]);
   }
 
   #connect(key: string, to: Address): Connection | undefined {
-    if (!canConnectTo(to)) return this.#lose(to, 'unreachable');
-    if (this.#connections.size >= CONNECTIONS_MAX) return this.#lose(to, 'overflow');
+    if (!canConnectTo(to)) return this.#reportLoss(to, 'unreachable');
+    if (this.#connections.size >= CONNECTIONS_MAX) return this.#reportLoss(to, 'overflow');
     const connection = new Connection({
       to,
       from: this.address.host,
       keys: this.#keys,
-      ended: (why, wasAnswered) => this.#ended(key, to, { why, wasAnswered }),
+      onClose: (reason, wasAcknowledged) => this.#handleClose(key, to, { reason, wasAcknowledged }),
     });
     this.#connections.set(key, connection);
     return connection;
   }
 
-  #ended(key: string, to: Address, { why, wasAnswered }: End): void {
+  #handleClose(key: string, to: Address, { reason, wasAcknowledged }: CloseInfo): void {
     this.#connections.delete(key);
-    const restMs = this.#backoff.reportDelayMs(key, wasAnswered, performance.now());
-    if (restMs === 0) {
-      this.#lose(to, why);
+    const backoffMs = this.#backoff.reportDelayMs(key, wasAcknowledged, performance.now());
+    if (backoffMs === 0) {
+      this.#reportLoss(to, reason);
       return;
     }
     // Messages sent to this peer during the backoff are also dropped.
-    const told = () => {
+    const endBackoff = () => {
       this.#paused.delete(key);
-      this.#lose(to, why);
+      this.#reportLoss(to, reason);
     };
-    this.#paused.set(key, setTimeout(told, restMs));
+    this.#paused.set(key, setTimeout(endBackoff, backoffMs));
   }
 
   /** Reports a lost connection asynchronously, so that the handler never runs during a send. */
-  #lose(to: Address, why: Loss): undefined {
-    queueMicrotask(() => this.#handlers.lost(to, why));
+  #reportLoss(to: Address, reason: Loss): undefined {
+    queueMicrotask(() => this.#handlers.lost(to, reason));
   }
 }
 
@@ -189,8 +189,8 @@ class GatedHandlers implements Handlers {
     if (this.isOpen) this.#handlers.heard(bytes, origin);
   }
 
-  lost(to: Address, why: Loss) {
-    if (this.isOpen) this.#handlers.lost(to, why);
+  lost(to: Address, reason: Loss) {
+    if (this.isOpen) this.#handlers.lost(to, reason);
   }
 
   troubled(message: string) {
@@ -198,4 +198,4 @@ class GatedHandlers implements Handlers {
   }
 }
 
-const elapsed = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms).unref());
+const delay = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms).unref());

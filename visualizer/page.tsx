@@ -10,26 +10,26 @@ import { render } from 'preact';
 import { Shell } from './shell/shell.tsx';
 import { applyTheme } from './shell/theme.ts';
 import type { Source } from './sources/source.ts';
-import { type SourceAddress, sourceAddressOf, sourceAt } from './sources/source-address.ts';
+import { type SourceAddress, resolveSourceAddress, createSource } from './sources/source-address.ts';
 import { ViewModel } from './view-model/view-model.ts';
 
 const model = signal<ViewModel | undefined>(undefined);
 
 /** Closes the current source and opens a new one. */
-const open = (source: Source, stillMs?: number): void => {
+const openSource = (source: Source, pausedAtMs?: number): void => {
   model.value?.close();
-  model.value = new ViewModel(source, { stillMs });
+  model.value = new ViewModel(source, { pausedAtMs });
 };
 
-const go = (address: SourceAddress): void => {
+const navigate = (address: SourceAddress): void => {
   const untilMs = address.kind === 'city' ? address.plan.untilMs : 0;
-  open(sourceAt(address), untilMs > 0 ? untilMs : undefined);
+  openSource(createSource(address), untilMs > 0 ? untilMs : undefined);
 };
 
 const Page = () =>
-  model.value && <Shell key={model.value} model={model.value} go={go} open={open} />;
+  model.value && <Shell key={model.value} model={model.value} onNavigate={navigate} onOpen={openSource} />;
 
 applyTheme();
-go(sourceAddressOf(location));
+navigate(resolveSourceAddress(location));
 const root = document.getElementById('page');
 if (root) render(<Page />, root);

@@ -9,30 +9,30 @@
  * order depends only on the emitted events, so the model checker can reproduce it.
  */
 import { type AnyActorRef, type AnyStateMachine, type EventObject, fromCallback } from 'xstate';
-import type { BusEvent, Emitted, Heard } from '../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { Trace } from './causality.ts';
-import { stamped } from './stamps.ts';
+import { withTimestamp } from './stamps.ts';
 
 /** Publishes an event on the bus. An event without a timestamp is stamped with the node's clock. */
-export type Deliver = (event: Emitted | Heard) => void;
+export type Deliver = (event: Emitted | InboundMessage) => void;
 
 /** Maps each event type to the ids of its receivers, in delivery order. */
 export type RoutingTable = ReadonlyMap<string, readonly string[]>;
 
-export const routingTableOf = (
+export const createRoutingTable = (
   machines: Readonly<Record<string, AnyStateMachine>>,
-  effects: Readonly<Record<string, readonly string[]>>,
+  ioActors: Readonly<Record<string, readonly string[]>>,
 ): RoutingTable => {
   const routes = new Map<string, string[]>();
   const subscribe = (id: string, types: readonly string[]) => {
     for (const type of types) routes.set(type, [...(routes.get(type) ?? []), id]);
   };
   for (const [id, machine] of Object.entries(machines)) subscribe(id, machine.events);
-  for (const [id, types] of Object.entries(effects)) subscribe(id, types);
+  for (const [id, types] of Object.entries(ioActors)) subscribe(id, types);
   return routes;
 };
 
-const nobody: readonly string[] = [];
+const NO_RECEIVERS: readonly string[] = [];
 
 /**
  * Returns the receivers of an event, in delivery order. A `clock.due` or `storage.written` event is
@@ -40,18 +40,18 @@ const nobody: readonly string[] = [];
  * and writes.
  */
 export const receiversOf = (
-  audience: RoutingTable,
+  routes: RoutingTable,
   event: { readonly type: string; readonly id?: string; readonly owner?: string },
 ): readonly string[] => {
-  const hearers = audience.get(event.type) ?? nobody;
-  const asker =
+  const subscribers = routes.get(event.type) ?? NO_RECEIVERS;
+  const requester =
     event.type === 'clock.due'
       ? event.id?.slice(0, event.id.indexOf(':'))
       : event.type === 'storage.written'
         ? event.owner
         : undefined;
-  if (asker === undefined) return hearers;
-  return hearers.includes(asker) ? [asker] : nobody;
+  if (requester === undefined) return subscribers;
+  return subscribers.includes(requester) ? [requester] : NO_RECEIVERS;
 };
 
 /**
@@ -59,14 +59,14 @@ export const receiversOf = (
  * events.
  */
 export const createQueue = <E>(handle: (event: E) => void): ((event: E) => void) => {
-  const waiting: E[] = [];
+  const pending: E[] = [];
   let isHandling = false;
   return (event) => {
-    waiting.push(event);
+    pending.push(event);
     if (isHandling) return;
     isHandling = true;
     try {
-      while (waiting.length > 0) handle(waiting.shift() as E);
+      while (pending.length > 0) handle(pending.shift() as E);
     } finally {
       isHandling = false;
     }
@@ -74,26 +74,26 @@ export const createQueue = <E>(handle: (event: E) => void): ((event: E) => void)
 };
 
 /** A timestamped event on the bus. */
-export type OnBus = { readonly type: string; readonly at: number };
+export type TimestampedEvent = { readonly type: string; readonly at: number };
 
 /**
  * Hooks for measuring event processing time. `begin` is called before an event is delivered, and
  * `end` after all receivers have handled it. The hooks do not affect the node's behaviour.
  */
 export interface Stopwatch {
-  begin(event: OnBus): void;
-  end(event: OnBus): void;
+  begin(event: TimestampedEvent): void;
+  end(event: TimestampedEvent): void;
 }
 
 export interface QueueOptions {
-  readonly audience: RoutingTable;
-  readonly receiver: (id: string) => { send(event: OnBus): void } | undefined;
+  readonly routes: RoutingTable;
+  readonly receiver: (id: string) => { send(event: TimestampedEvent): void } | undefined;
   readonly now: () => number;
   /**
    * Called with every timestamped event and the name of the emitting actor, before the event is
    * delivered.
    */
-  readonly observe: (event: OnBus, by?: string) => void;
+  readonly observe: (event: TimestampedEvent, by?: string) => void;
   /** Tracks which message caused each event. Only set if the node writes a journal. */
   readonly trace?: Trace | undefined;
   readonly stopwatch?: Stopwatch | undefined;
@@ -104,28 +104,28 @@ export interface QueueOptions {
  * function's `by` parameter names the emitting actor.
  */
 export const createBusQueue = ({
-  audience,
+  routes,
   receiver,
   now,
   observe,
   trace,
   stopwatch,
 }: QueueOptions) => {
-  const put = createQueue<OnBus>((event) => {
+  const enqueue = createQueue<TimestampedEvent>((event) => {
     trace?.begin(event);
     stopwatch?.begin(event);
     try {
-      for (const id of receiversOf(audience, event)) receiver(id)?.send(event);
+      for (const id of receiversOf(routes, event)) receiver(id)?.send(event);
     } finally {
       stopwatch?.end(event);
       trace?.end();
     }
   });
   return (event: { readonly type: string; readonly at?: number }, by?: string): void => {
-    const timed = event.at === undefined ? stamped(event, now()) : (event as OnBus);
-    trace?.put(timed);
-    observe(timed, by);
-    put(timed);
+    const timestamped = event.at === undefined ? withTimestamp(event, now()) : (event as TimestampedEvent);
+    trace?.onEnqueue(timestamped);
+    observe(timestamped, by);
+    enqueue(timestamped);
   };
 };
 
@@ -138,10 +138,10 @@ export const busActor = (
   post: (event: EventObject, by: string) => void,
 ) =>
   fromCallback<BusEvent>(({ system }) => {
-    const taps = Object.keys(machines).map((id) =>
+    const subscriptions = Object.keys(machines).map((id) =>
       (system.get(id) as AnyActorRef).on('*', (event) => post(event, id)),
     );
     return () => {
-      for (const tap of taps) tap.unsubscribe();
+      for (const subscription of subscriptions) subscription.unsubscribe();
     };
   });

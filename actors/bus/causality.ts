@@ -7,26 +7,26 @@
  * Rejected alternative: inferring causes from timestamps, which fails when two events occur within
  * the same millisecond. Recording causes increases the size of a journal by a quarter.
  */
-import type { Heard } from '../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../protocol/cluster/event.ts';
 import { messageId } from '../../protocol/journal/journal.ts';
 
-type OnBus = { readonly type: string };
+type TracedEvent = { readonly type: string };
 
 /**
  * Maximum number of pending writes to track, so that an unresponsive disk cannot exhaust memory.
  */
-const WRITES_MAX = 1000;
+const PENDING_WRITES_MAX = 1000;
 
 export class Trace {
   /** Maps each queued event to the message that caused it. */
-  readonly #causes = new Map<OnBus, string>();
+  readonly #causes = new Map<TracedEvent, string>();
   readonly #writes = new Map<string, string>();
-  #handled: OnBus | undefined;
+  #currentEvent: TracedEvent | undefined;
   #cause: string | undefined;
 
   /** The event that the bus is currently delivering. */
-  get handled(): OnBus | undefined {
-    return this.#handled;
+  get currentEvent(): TracedEvent | undefined {
+    return this.#currentEvent;
   }
 
   /** The sender and id of the message that caused the current event. */
@@ -35,39 +35,39 @@ export class Trace {
   }
 
   /** Records the cause of an event when the event is enqueued. */
-  put(event: OnBus): void {
-    const cause = this.#causeOf(event);
+  onEnqueue(event: TracedEvent): void {
+    const cause = this.#resolveCause(event);
     if (cause === undefined) return;
     this.#causes.set(event, cause);
-    if (event.type === 'storage.write' && this.#writes.size < WRITES_MAX)
-      this.#writes.set(writeOf(event), cause);
+    if (event.type === 'storage.write' && this.#writes.size < PENDING_WRITES_MAX)
+      this.#writes.set(writeKeyOf(event), cause);
   }
 
-  begin(event: OnBus): void {
-    this.#handled = event;
+  begin(event: TracedEvent): void {
+    this.#currentEvent = event;
     this.#cause = this.#causes.get(event);
     this.#causes.delete(event);
   }
 
   end(): void {
-    this.#handled = undefined;
+    this.#currentEvent = undefined;
     this.#cause = undefined;
   }
 
-  #causeOf(event: OnBus): string | undefined {
+  #resolveCause(event: TracedEvent): string | undefined {
     if ('from' in event && 'counter' in event) {
-      const { from, incarnation, counter } = event as Heard & { counter: number };
+      const { from, incarnation, counter } = event as InboundMessage & { counter: number };
       return `${from} ${messageId(incarnation, counter)}`;
     }
     if (event.type !== 'storage.written') return this.cause;
-    const write = writeOf(event);
+    const write = writeKeyOf(event);
     const cause = this.#writes.get(write);
     this.#writes.delete(write);
     return cause;
   }
 }
 
-const writeOf = (event: OnBus): string => {
-  const { owner, ticket } = event as OnBus & { owner: string; ticket: number };
+const writeKeyOf = (event: TracedEvent): string => {
+  const { owner, ticket } = event as TracedEvent & { owner: string; ticket: number };
   return `${owner} ${ticket}`;
 };

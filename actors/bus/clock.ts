@@ -20,7 +20,7 @@ export interface Clock {
  * @param onJump Called after each suspension with its duration in milliseconds.
  * @returns The running detector.
  */
-export type WatchSuspension = (jumped: (byMs: number) => void) => Suspension;
+export type WatchSuspension = (onJump: (byMs: number) => void) => Suspension;
 
 /** A running detector for host suspensions. */
 export interface Suspension {
@@ -43,13 +43,13 @@ export interface LocalTime {
  * default the host's. Daylight saving time applies: one hour repeats when the clocks go back, and
  * one hour is skipped when they go forward.
  */
-export const localTimeIn = (timeZone?: string): ((wallMs: number) => LocalTime) => {
+export const createLocalTimeConverter = (timeZone?: string): ((wallMs: number) => LocalTime) => {
   // Avoid `Intl.DateTimeFormat` if possible: the first instance in a process uses 10 MB of memory.
-  if (timeZone === 'UTC') return timeInUtc;
+  if (timeZone === 'UTC') return toUtcTime;
   if (timeZone === undefined) {
-    return (wallMs) => timeInUtc(wallMs - new Date(wallMs).getTimezoneOffset() * 60_000);
+    return (wallMs) => toUtcTime(wallMs - new Date(wallMs).getTimezoneOffset() * 60_000);
   }
-  const clock = new Intl.DateTimeFormat('en', {
+  const formatter = new Intl.DateTimeFormat('en', {
     timeZone,
     year: 'numeric',
     month: '2-digit',
@@ -59,7 +59,7 @@ export const localTimeIn = (timeZone?: string): ((wallMs: number) => LocalTime) 
     hourCycle: 'h23',
   });
   return (wallMs) => {
-    const parts = new Map(clock.formatToParts(wallMs).map(({ type, value }) => [type, value]));
+    const parts = new Map(formatter.formatToParts(wallMs).map(({ type, value }) => [type, value]));
     return {
       minute: Number(parts.get('hour')) * 60 + Number(parts.get('minute')),
       date: `${parts.get('year')}-${parts.get('month')}-${parts.get('day')}`,
@@ -67,7 +67,7 @@ export const localTimeIn = (timeZone?: string): ((wallMs: number) => LocalTime) 
   };
 };
 
-const timeInUtc = (ms: number): LocalTime => {
+const toUtcTime = (ms: number): LocalTime => {
   const time = new Date(ms);
   const minute = time.getUTCHours() * 60 + time.getUTCMinutes();
   return { minute, date: time.toISOString().slice(0, 10) };
@@ -79,14 +79,14 @@ const DAY_MS = 86_400_000;
  * Returns the day names under which timetables match a date and the day before it. `date` has the
  * format `2026-12-24`. Holidays may omit the year.
  */
-export const daysOf = (date: string, holidays: readonly string[]): Days => {
-  const before = new Date(Date.parse(date) - DAY_MS).toISOString().slice(0, 10);
-  return { today: namesOf(date, holidays), yesterday: namesOf(before, holidays) };
+export const getDayNames = (date: string, holidays: readonly string[]): Days => {
+  const previousDate = new Date(Date.parse(date) - DAY_MS).toISOString().slice(0, 10);
+  return { today: dayNamesOf(date, holidays), yesterday: dayNamesOf(previousDate, holidays) };
 };
 
-const namesOf = (date: string, holidays: readonly string[]): string[] => {
+const dayNamesOf = (date: string, holidays: readonly string[]): string[] => {
   const dates = [date, date.slice('2026-'.length)];
-  const isHoliday = dates.some((one) => holidays.includes(one));
+  const isHoliday = dates.some((candidate) => holidays.includes(candidate));
   return [...dates, isHoliday ? HOLIDAY : (WEEKDAYS[new Date(date).getUTCDay()] ?? '')];
 };
 

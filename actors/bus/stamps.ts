@@ -3,7 +3,7 @@
  * events can be shared.
  */
 
-export const stamped = <Event extends { readonly type: string }>(
+export const withTimestamp = <Event extends { readonly type: string }>(
   event: Event,
   at: number,
 ): Event & { at: number } =>

@@ -10,7 +10,7 @@ import {
   type Alarm,
   type AlarmChange,
   type AlarmKind,
-  alarmsAfter,
+  applyAlarmChange,
   type DistrictAlarm,
   REASON_CHARS_MAX,
 } from '../../protocol/alarms.ts';
@@ -18,21 +18,21 @@ import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { LATCHED_PREFIX } from '../../protocol/cabinet/latch-refusal.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 
-export interface AlarmWatchOptions {
+export interface AlarmTrackerOptions {
   readonly node: string;
   /** The id of the intersection that the node controls. */
   readonly intersection: string | undefined;
   /** Returns the time in milliseconds since the Unix epoch. */
   readonly wall: () => number;
   /** Called whenever an alarm is raised, acknowledged or cleared. */
-  readonly changed: (change: AlarmChange) => void;
+  readonly onChange: (change: AlarmChange) => void;
 }
 
-export class AlarmWatch {
-  readonly #options: AlarmWatchOptions;
+export class AlarmTracker {
+  readonly #options: AlarmTrackerOptions;
   #alarms: readonly DistrictAlarm[] = [];
 
-  constructor(options: AlarmWatchOptions) {
+  constructor(options: AlarmTrackerOptions) {
     this.#options = options;
   }
 
@@ -42,14 +42,14 @@ export class AlarmWatch {
   }
 
   raise(alarm: AlarmKind, reason?: string, about?: string): void {
-    if (this.#isStanding(alarm, about) || this.#alarms.length >= ALARMS_MAX) return;
-    const why = reason === undefined ? {} : { reason: reason.slice(0, REASON_CHARS_MAX) };
-    this.#change({ standing: 'raised', alarm, ...aboutOf(about), ...why });
+    if (this.#isActive(alarm, about) || this.#alarms.length >= ALARMS_MAX) return;
+    const reasonField = reason === undefined ? {} : { reason: reason.slice(0, REASON_CHARS_MAX) };
+    this.#applyChange({ standing: 'raised', alarm, ...toAboutField(about), ...reasonField });
   }
 
   end(alarm: AlarmKind, about?: string): void {
-    if (!this.#isStanding(alarm, about)) return;
-    this.#change({ standing: 'ended', alarm, ...aboutOf(about) });
+    if (!this.#isActive(alarm, about)) return;
+    this.#applyChange({ standing: 'ended', alarm, ...toAboutField(about) });
   }
 
   /**
@@ -57,15 +57,15 @@ export class AlarmWatch {
    * there are any.
    */
   acknowledge(about: string, by: string): boolean {
-    const known = this.#alarms.filter((one) => (one.about ?? one.node) === about);
-    for (const { alarm, about: what, by: before } of known) {
-      if (before !== by) this.#change({ standing: 'acknowledged', alarm, ...aboutOf(what), by });
+    const matching = this.#alarms.filter((active) => (active.about ?? active.node) === about);
+    for (const { alarm, about: subject, by: previousOperator } of matching) {
+      if (previousOperator !== by) this.#applyChange({ standing: 'acknowledged', alarm, ...toAboutField(subject), by });
     }
-    return known.length > 0;
+    return matching.length > 0;
   }
 
   /** Raises or clears alarms in response to a bus event. */
-  see = (event: BusEvent): void => {
+  onEvent = (event: BusEvent): void => {
     const { node, intersection } = this.#options;
     switch (event.type) {
       case 'lamps.refused':
@@ -128,19 +128,19 @@ export class AlarmWatch {
     }
   };
 
-  #isStanding(alarm: AlarmKind, about: string | undefined): boolean {
-    return this.#alarms.some((one) => one.alarm === alarm && one.about === about);
+  #isActive(alarm: AlarmKind, about: string | undefined): boolean {
+    return this.#alarms.some((active) => active.alarm === alarm && active.about === about);
   }
 
-  #change(what: Omit<AlarmChange, 'node'>): void {
-    const { node, wall, changed } = this.#options;
-    const change = { node, ...what };
-    this.#alarms = alarmsAfter(this.#alarms, change, wall());
-    changed(change);
+  #applyChange(fields: Omit<AlarmChange, 'node'>): void {
+    const { node, wall, onChange } = this.#options;
+    const change = { node, ...fields };
+    this.#alarms = applyAlarmChange(this.#alarms, change, wall());
+    onChange(change);
   }
 }
 
-const aboutOf = (about: string | undefined) => (about === undefined ? {} : { about });
+const toAboutField = (about: string | undefined) => (about === undefined ? {} : { about });
 
 const isFlashing = (lamps: Lamps): boolean =>
   Object.values(lamps).every((lamp) => lamp === 'flashingRed' || lamp === 'dark');

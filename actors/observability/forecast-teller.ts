@@ -12,45 +12,45 @@ import {
 import type { Clock } from '../bus/clock.ts';
 
 /** Event types that invalidate the previous forecast. */
-const CHANGES: ReadonlySet<string> = new Set(['lamps.show', 'lamps.shown', 'phases.changed']);
+const INVALIDATING_EVENTS: ReadonlySet<string> = new Set(['lamps.show', 'lamps.shown', 'phases.changed']);
 /** Changes within this interval are combined into one forecast. */
-const TOGETHER_MS = 50;
+const BATCH_INTERVAL_MS = 50;
 
-export interface ForecastTellerOptions {
+export interface ForecastPublisherOptions {
   readonly clock: Clock;
   /** Sends the current forecast to a subscriber. */
-  readonly tell: (to: Pick<Subscriber, 'host' | 'port'>) => void;
+  readonly send: (to: Pick<Subscriber, 'host' | 'port'>) => void;
 }
 
-export class ForecastTeller {
-  readonly #options: ForecastTellerOptions;
+export class ForecastPublisher {
+  readonly #options: ForecastPublisherOptions;
   #subscribers: readonly Subscriber[] = [];
-  #isDue = false;
+  #isScheduled = false;
 
-  constructor(options: ForecastTellerOptions) {
+  constructor(options: ForecastPublisherOptions) {
     this.#options = options;
   }
 
   /** Sends the current forecast immediately, and then sends updates for `forMs` milliseconds. */
   subscribe({ host, port }: Pick<Subscriber, 'host' | 'port'>, forMs: number): void {
-    const { clock, tell } = this.#options;
+    const { clock, send } = this.#options;
     const nowMs = clock.now();
     const subscriber = { host, port, untilMs: nowMs + forMs };
     this.#subscribers = withSubscriber(this.#subscribers, subscriber, nowMs);
-    tell(subscriber);
+    send(subscriber);
   }
 
   /** Schedules an update for all subscribers if a bus event invalidates the forecast. */
-  see({ type }: { readonly type: string }): void {
-    if (this.#subscribers.length === 0 || this.#isDue || !CHANGES.has(type)) return;
-    this.#isDue = true;
-    this.#options.clock.setTimeout(this.#tellAll, TOGETHER_MS);
+  onEvent({ type }: { readonly type: string }): void {
+    if (this.#subscribers.length === 0 || this.#isScheduled || !INVALIDATING_EVENTS.has(type)) return;
+    this.#isScheduled = true;
+    this.#options.clock.setTimeout(this.#publish, BATCH_INTERVAL_MS);
   }
 
-  #tellAll = (): void => {
+  #publish = (): void => {
     const nowMs = this.#options.clock.now();
-    this.#isDue = false;
+    this.#isScheduled = false;
     this.#subscribers = this.#subscribers.filter(({ untilMs }) => untilMs > nowMs);
-    for (const subscriber of this.#subscribers) this.#options.tell(subscriber);
+    for (const subscriber of this.#subscribers) this.#options.send(subscriber);
   };
 }

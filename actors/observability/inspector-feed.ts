@@ -17,28 +17,28 @@ import type { AnyActorRef, InspectionEvent } from 'xstate';
 import { messages } from '../../protocol/cluster/event.ts';
 import { type Clock, realClock } from '../bus/clock.ts';
 import {
-  actorMessage,
-  definitionOf,
-  eventMessage,
-  eventPart,
+  formatActorMessage,
+  serialiseDefinition,
+  formatEventMessage,
+  serialiseEvent,
   type SnapshotLike,
-  type Subject,
-  snapshotMessage,
-  snapshotPart,
+  type ActorIdentity,
+  formatSnapshotMessage,
+  serialiseSnapshot,
 } from './inspector-format.ts';
 
 /** How long records are buffered before they are sent. */
-const BATCH_MS = 100;
+const BATCH_INTERVAL_MS = 100;
 /**
  * Maximum number of buffered records. A busy node produces fewer than this while one batch is
  * serialised.
  */
-const NOTES_MAX = 2000;
+const RECORDS_MAX = 2000;
 /** After a batch, the feed pauses for at least this multiple of the batch's processing time. */
-const REST = 5;
+const PAUSE_FACTOR = 5;
 
 /** The destination of inspection messages. */
-export interface Outlet {
+export interface InspectorOutput {
   /**
    * `shut` means that no viewer is connected. `full` means that records are being dropped; viewers
    * are notified of the loss later.
@@ -50,7 +50,7 @@ export interface Outlet {
 export interface InspectorFeedOptions {
   readonly district: string;
   readonly node: string;
-  readonly outlet: Outlet;
+  readonly output: InspectorOutput;
   readonly clock?: Clock;
   /** Returns the time in milliseconds since the Unix epoch. */
   readonly wall?: () => number;
@@ -58,13 +58,13 @@ export interface InspectorFeedOptions {
 
 export class InspectorFeed {
   readonly #options: Required<InspectorFeedOptions>;
-  readonly #watched = new Map<AnyActorRef, ObservedActor>();
-  #notes: Note[] = [];
-  #lost = 0;
+  readonly #actors = new Map<AnyActorRef, ObservedActor>();
+  #records: InspectionRecord[] = [];
+  #droppedCount = 0;
   /** Maps each bus event to the id of the actor that emitted it. */
-  readonly #sources = new WeakMap<Cause, string>();
+  readonly #sources = new WeakMap<InspectedEvent, string>();
   #timer: unknown;
-  #restsUntilMs = Number.NEGATIVE_INFINITY;
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: InspectorFeedOptions) {
     this.#options = { clock: realClock, wall: Date.now, ...options };
@@ -73,24 +73,24 @@ export class InspectorFeed {
   /**
    * Records an XState inspection event. Pass this function to `createNode` as the `inspect` option.
    */
-  readonly step = (inspected: InspectionEvent): void => {
+  readonly inspect = (inspected: InspectionEvent): void => {
     const actor = inspected.actorRef as AnyActorRef;
     if (inspected.type === '@xstate.event') {
-      const of = this.#watch(actor);
+      const target = this.#register(actor);
       if (!this.#hasRoom()) return;
       const { event, sourceRef } = inspected;
-      const sender = sourceRef && this.#watched.get(sourceRef as AnyActorRef)?.id;
+      const sender = sourceRef && this.#actors.get(sourceRef as AnyActorRef)?.id;
       const source = sender ?? this.#sources.get(event);
-      this.#note({ kind: 'event', of, t: this.#options.wall(), event, source });
+      this.#addRecord({ kind: 'event', target, t: this.#options.wall(), event, source });
     } else if (inspected.type === '@xstate.snapshot') {
-      const of = this.#watch(actor);
+      const target = this.#register(actor);
       const { event, snapshot } = inspected;
       // XState reuses the snapshot object when an event changes nothing.
-      if (of.isSent && snapshot === of.snapshot) return;
-      of.snapshot = snapshot;
-      of.isSent = true;
+      if (target.isSent && snapshot === target.snapshot) return;
+      target.snapshot = snapshot;
+      target.isSent = true;
       if (!this.#hasRoom()) return;
-      this.#note({ kind: 'snapshot', of, t: this.#options.wall(), event, snapshot });
+      this.#addRecord({ kind: 'snapshot', target, t: this.#options.wall(), event, snapshot });
     }
   };
 
@@ -98,11 +98,11 @@ export class InspectorFeed {
    * Records the source of a bus event before any machine receives it. Pass this function to the
    * node's `watch` method.
    */
-  readonly observe = (event: Cause, by?: string): void => {
-    if (this.#options.outlet.state === 'shut') return;
+  readonly observe = (event: InspectedEvent, by?: string): void => {
+    if (this.#options.output.state === 'shut') return;
     if (by !== undefined) this.#sources.set(event, this.#idOf(by));
     if (Object.hasOwn(messages, event.type)) {
-      this.#noteArrival(event as Cause & { readonly from: string });
+      this.#recordArrival(event as InspectedEvent & { readonly from: string });
     }
   };
 
@@ -111,37 +111,37 @@ export class InspectorFeed {
    * the machine definitions.
    */
   describeAll(): string[] {
-    this.#notes = [];
-    this.#lost = 0;
-    return descriptionOf([...this.#watched.values()], this.#options.wall());
+    this.#records = [];
+    this.#droppedCount = 0;
+    return describeActors([...this.#actors.values()], this.#options.wall());
   }
 
   /** Sends all buffered records immediately. Call it one last time after the node has stopped. */
   flush(): void {
-    const { clock, outlet } = this.#options;
+    const { clock, output } = this.#options;
     clock.clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (outlet.state === 'full') this.#lost += this.#notes.length;
-    const notes = this.#notes;
-    this.#notes = [];
-    if (outlet.state !== 'open') return;
+    if (output.state === 'full') this.#droppedCount += this.#records.length;
+    const records = this.#records;
+    this.#records = [];
+    if (output.state !== 'open') return;
     const startMs = clock.now();
-    outlet.send([...messagesOf(notes), ...this.#recovery()]);
+    output.send([...serialiseRecords(records), ...this.#createResyncMessages()]);
     const endMs = clock.now();
-    this.#restsUntilMs = endMs + REST * (endMs - startMs);
+    this.#pausedUntilMs = endMs + PAUSE_FACTOR * (endMs - startMs);
   }
 
   /**
    * If records were dropped, returns messages with the complete current state and the number of
    * dropped records.
    */
-  #recovery(): string[] {
-    const root = this.#watchedAs('node');
-    if (this.#lost === 0 || !root) return [];
-    const event = { type: 'inspector.dropped', count: this.#lost };
+  #createResyncMessages(): string[] {
+    const root = this.#findActor('node');
+    if (this.#droppedCount === 0 || !root) return [];
+    const event = { type: 'inspector.dropped', count: this.#droppedCount };
     const t = this.#options.wall();
-    const word: Note = { kind: 'event', of: root, t, event, source: undefined };
-    return [...this.describeAll(), ...messagesOf([word])];
+    const droppedRecord: InspectionRecord = { kind: 'event', target: root, t, event, source: undefined };
+    return [...this.describeAll(), ...serialiseRecords([droppedRecord])];
   }
 
   /**
@@ -149,28 +149,28 @@ export class InspectorFeed {
    * no viewer is connected.
    */
   #hasRoom(): boolean {
-    const { state } = this.#options.outlet;
+    const { state } = this.#options.output;
     if (state === 'shut') return false;
-    if (state === 'open' && this.#notes.length < NOTES_MAX) return true;
-    this.#lost += 1;
+    if (state === 'open' && this.#records.length < RECORDS_MAX) return true;
+    this.#droppedCount += 1;
     return false;
   }
 
-  #note(note: Note): void {
-    this.#notes.push(note);
+  #addRecord(record: InspectionRecord): void {
+    this.#records.push(record);
     if (this.#timer !== undefined) return;
     const { clock } = this.#options;
-    const restMs = this.#restsUntilMs - clock.now();
-    this.#timer = clock.setTimeout(() => this.flush(), Math.max(BATCH_MS, restMs));
+    const pauseMs = this.#pausedUntilMs - clock.now();
+    this.#timer = clock.setTimeout(() => this.flush(), Math.max(BATCH_INTERVAL_MS, pauseMs));
   }
 
   #idOf(name: string, node = this.#options.node): string {
     return `${this.#options.district}/${node}/${name}`;
   }
 
-  #watchedAs(name: string): ObservedActor | undefined {
+  #findActor(name: string): ObservedActor | undefined {
     const id = this.#idOf(name);
-    for (const watched of this.#watched.values()) if (watched.id === id) return watched;
+    for (const observed of this.#actors.values()) if (observed.id === id) return observed;
     return undefined;
   }
 
@@ -178,12 +178,12 @@ export class InspectorFeed {
    * Returns the entry for an actor, registering the actor on first use. The first use is at the
    * actor's start, when it already has a name and a snapshot.
    */
-  #watch(actor: AnyActorRef): ObservedActor {
-    const known = this.#watched.get(actor);
-    if (known) return known;
+  #register(actor: AnyActorRef): ObservedActor {
+    const existing = this.#actors.get(actor);
+    if (existing) return existing;
     const name = nameOf(actor) ?? actor.id;
     const snapshot = actor.getSnapshot() as SnapshotLike;
-    const of: ObservedActor = {
+    const target: ObservedActor = {
       id: this.#idOf(name),
       name: `${this.#options.node} ${name}`,
       root: this.#idOf('node'),
@@ -192,88 +192,88 @@ export class InspectorFeed {
       snapshot,
       isSent: false,
     };
-    this.#watched.set(actor, of);
-    if (this.#hasRoom()) this.#note({ kind: 'actor', of, t: this.#options.wall(), snapshot });
-    return of;
+    this.#actors.set(actor, target);
+    if (this.#hasRoom()) this.#addRecord({ kind: 'actor', target, t: this.#options.wall(), snapshot });
+    return target;
   }
 
   /**
    * Records a received message as an event from the sender's `wire` actor to this node's `wire`
    * actor.
    */
-  #noteArrival(event: Cause & { readonly from: string }): void {
-    const of = this.#watchedAs('wire');
-    if (!of || !this.#hasRoom()) return;
+  #recordArrival(event: InspectedEvent & { readonly from: string }): void {
+    const target = this.#findActor('wire');
+    if (!target || !this.#hasRoom()) return;
     const source = this.#idOf('wire', event.from);
-    this.#note({ kind: 'event', of, t: this.#options.wall(), event, source });
+    this.#addRecord({ kind: 'event', target, t: this.#options.wall(), event, source });
   }
 }
 
-export interface ObservedActor extends Subject {
+export interface ObservedActor extends ActorIdentity {
   readonly actor: AnyActorRef;
   snapshot: SnapshotLike;
   /** True if a snapshot has been sent since the actor's `@xstate.actor` message. */
   isSent: boolean;
 }
 
-export type Cause = { readonly type: string };
+export type InspectedEvent = { readonly type: string };
 
 /** A buffered actor start, event or snapshot. `t` is the wall-clock time. */
-export type Note = { readonly of: ObservedActor; readonly t: number } & (
+export type InspectionRecord = { readonly target: ObservedActor; readonly t: number } & (
   | { readonly kind: 'actor'; readonly snapshot: SnapshotLike }
-  | { readonly kind: 'event'; readonly event: Cause; readonly source: string | undefined }
-  | { readonly kind: 'snapshot'; readonly event: Cause; readonly snapshot: SnapshotLike }
+  | { readonly kind: 'event'; readonly event: InspectedEvent; readonly source: string | undefined }
+  | { readonly kind: 'snapshot'; readonly event: InspectedEvent; readonly snapshot: SnapshotLike }
 );
 
 /**
  * The placeholder that the inspection format uses when a snapshot's triggering event is unknown.
  */
-const unknownEvent: Cause = { type: '' };
+const unknownEvent: InspectedEvent = { type: '' };
 
-export const messagesOf = (notes: readonly Note[]): string[] => {
-  const events = new Map<Cause, string>();
-  const eventText = (event: Cause): string => {
-    const text = events.get(event) ?? eventPart(event);
+export const serialiseRecords = (records: readonly InspectionRecord[]): string[] => {
+  const events = new Map<InspectedEvent, string>();
+  const eventText = (event: InspectedEvent): string => {
+    const text = events.get(event) ?? serialiseEvent(event);
     events.set(event, text);
     return text;
   };
-  return withoutReplaced(notes).map((note) => {
-    const { of, t } = note;
-    if (note.kind === 'event') {
-      return eventMessage(of, { event: eventText(note.event), source: note.source, t });
+  return dropSupersededSnapshots(records).map((record) => {
+    const { target, t } = record;
+    if (record.kind === 'event') {
+      return formatEventMessage(target, { event: eventText(record.event), source: record.source, t });
     }
-    const snapshot = snapshotPart(note.snapshot);
-    if (note.kind === 'snapshot') {
-      return snapshotMessage(of, { event: eventText(note.event), snapshot, t });
+    const snapshot = serialiseSnapshot(record.snapshot);
+    if (record.kind === 'snapshot') {
+      return formatSnapshotMessage(target, { event: eventText(record.event), snapshot, t });
     }
-    return actorMessage(of, { definition: definitionOf(of.actor, of.name), snapshot, t });
+    return formatActorMessage(target, { definition: serialiseDefinition(target.actor, target.name), snapshot, t });
   });
 };
 
 /**
  * Serialises the definitions of all actors, followed by their current snapshots, for a new viewer.
  */
-export const descriptionOf = (all: readonly ObservedActor[], t: number): string[] => {
+export const describeActors = (actors: readonly ObservedActor[], t: number): string[] => {
   const event = unknownEvent;
-  return messagesOf([
-    ...all.map((of): Note => ({ kind: 'actor', of, t, snapshot: of.snapshot })),
-    ...all.map((of): Note => ({ kind: 'snapshot', of, t, event, snapshot: of.snapshot })),
+  return serialiseRecords([
+    ...actors.map((target): InspectionRecord => ({ kind: 'actor', target, t, snapshot: target.snapshot })),
+    ...actors.map((target): InspectionRecord => ({ kind: 'snapshot', target, t, event, snapshot: target.snapshot })),
   ]);
 };
 
 /**
  * Removes each snapshot that is followed by another snapshot of the same actor in the same state.
  */
-const withoutReplaced = (notes: readonly Note[]): Note[] => {
+const dropSupersededSnapshots = (records: readonly InspectionRecord[]): InspectionRecord[] => {
   const next = new Map<ObservedActor, SnapshotLike>();
-  const told = notes.toReversed().filter((note) => {
-    if (note.kind !== 'snapshot') return true;
-    const later = next.get(note.of);
-    if (later !== undefined && isSameState(later, note.snapshot)) return false;
-    next.set(note.of, note.snapshot);
+  const retained = records.toReversed().filter((record) => {
+    if (record.kind !== 'snapshot') return true;
+    const later = next.get(record.target);
+    if (later !== undefined && isSameState(later, record.snapshot)) return false;
+    next.set(record.target, record.snapshot);
     return true;
   });
-  return told.reverse();
+  return retained.reverse();
 };
 
 const isSameState = (a: SnapshotLike, b: SnapshotLike): boolean =>

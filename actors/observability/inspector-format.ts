@@ -19,7 +19,7 @@ const VERSION = '0.7.2';
 const PART_LENGTH_MAX = 256 * 1024;
 
 /** The identity of an actor in inspection messages. */
-export interface Subject {
+export interface ActorIdentity {
   /** Consists of the district, node and actor names, so that the id is unique across processes. */
   readonly id: string;
   readonly name: string;
@@ -35,7 +35,7 @@ export interface SnapshotLike {
 }
 
 /** A JSON replacer that substitutes each function with its name, as `@statelyai/inspect` does. */
-const named = (_key: string, value: unknown): unknown =>
+const replaceFunctions = (_key: string, value: unknown): unknown =>
   typeof value === 'function' ? { type: value.name } : value;
 
 const definitions = new WeakMap<object, string>();
@@ -44,13 +44,13 @@ const definitions = new WeakMap<object, string>();
  * Serialises the config of an actor's machine. An I/O actor has no machine config, so only its name
  * is serialised.
  */
-export const definitionOf = (actor: AnyActorRef, name: string): string => {
+export const serialiseDefinition = (actor: AnyActorRef, name: string): string => {
   const { config } = ((actor as { logic?: unknown }).logic ?? {}) as { config?: object };
   // Callback logic also has a `config` property, but its value is a function.
   if (typeof config !== 'object') return JSON.stringify({ id: name });
-  const known = definitions.get(config) ?? JSON.stringify(config, named);
-  definitions.set(config, known);
-  return known;
+  const serialised = definitions.get(config) ?? JSON.stringify(config, replaceFunctions);
+  definitions.set(config, serialised);
+  return serialised;
 };
 
 /**
@@ -58,59 +58,59 @@ export const definitionOf = (actor: AnyActorRef, name: string): string => {
  * serialised. The value may contain an error from third-party code, and inspection must never crash
  * the node.
  */
-const partOf = (part: object, standIn: (omitted: string) => object): string => {
+const serialisePart = (part: object, createPlaceholder: (omitted: string) => object): string => {
   let omitted: string;
   try {
-    const text = JSON.stringify(part, named);
+    const text = JSON.stringify(part, replaceFunctions);
     if (text.length <= PART_LENGTH_MAX) return text;
     omitted = `${text.length} characters`;
   } catch (error) {
     omitted = String(error);
   }
-  return JSON.stringify(standIn(omitted));
+  return JSON.stringify(createPlaceholder(omitted));
 };
 
-export const eventPart = (event: { readonly type: string }): string =>
-  partOf(withoutState(event), (omitted) => ({ type: event.type, omitted }));
+export const serialiseEvent = (event: { readonly type: string }): string =>
+  serialisePart(withoutState(event), (omitted) => ({ type: event.type, omitted }));
 
-export const snapshotPart = (snapshot: SnapshotLike): string => {
+export const serialiseSnapshot = (snapshot: SnapshotLike): string => {
   const { status, value } = snapshot;
-  return partOf(snapshot, (omitted) => ({ status, value, context: { omitted } }));
+  return serialisePart(snapshot, (omitted) => ({ status, value, context: { omitted } }));
 };
 
-const ending = ({ id, root }: Subject, t: number): string =>
+const formatCommonFields = ({ id, root }: ActorIdentity, t: number): string =>
   `"sessionId":${JSON.stringify(id)},"rootId":${JSON.stringify(root)},` +
   `"createdAt":"${t}","id":null,"_version":"${VERSION}"}`;
 
 /** Serialises an optional JSON property. Returns an empty string if the value is undefined. */
-const where = (key: string, value: string | undefined): string =>
+const formatOptionalField = (key: string, value: string | undefined): string =>
   value === undefined ? '' : `"${key}":${JSON.stringify(value)},`;
 
 /**
  * Serialises the `@xstate.actor` message, which announces an actor with its definition and current
  * snapshot.
  */
-export const actorMessage = (
-  subject: Subject,
+export const formatActorMessage = (
+  identity: ActorIdentity,
   { definition, snapshot, t }: { definition: string; snapshot: string; t: number },
 ): string =>
-  `{"type":"@xstate.actor","name":${JSON.stringify(subject.name)},` +
+  `{"type":"@xstate.actor","name":${JSON.stringify(identity.name)},` +
   `"definition":${JSON.stringify(definition)},"snapshot":${snapshot},` +
-  where('parentId', subject.parent) +
-  ending(subject, t);
+  formatOptionalField('parentId', identity.parent) +
+  formatCommonFields(identity, t);
 
 /**
  * Serialises the `@xstate.event` message for an event that an actor received, including the sender.
  */
-export const eventMessage = (
-  subject: Subject,
+export const formatEventMessage = (
+  identity: ActorIdentity,
   { event, source, t }: { event: string; source: string | undefined; t: number },
 ): string =>
-  `{"type":"@xstate.event","event":${event},${where('sourceId', source)}${ending(subject, t)}`;
+  `{"type":"@xstate.event","event":${event},${formatOptionalField('sourceId', source)}${formatCommonFields(identity, t)}`;
 
 /** Serialises the `@xstate.snapshot` message for a new snapshot, including the triggering event. */
-export const snapshotMessage = (
-  subject: Subject,
+export const formatSnapshotMessage = (
+  identity: ActorIdentity,
   { event, snapshot, t }: { event: string; snapshot: string; t: number },
 ): string =>
-  `{"type":"@xstate.snapshot","event":${event},"snapshot":${snapshot},${ending(subject, t)}`;
+  `{"type":"@xstate.snapshot","event":${event},"snapshot":${snapshot},${formatCommonFields(identity, t)}`;

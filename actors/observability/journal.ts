@@ -7,14 +7,14 @@ import type { AnyActorRef } from 'xstate';
 import {
   ALL,
   type Fact,
-  type Heard,
+  type InboundMessage,
   isRequest,
   messages,
   type Send,
   withoutState,
 } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { messageId, UNTOLD } from '../../protocol/journal/journal.ts';
+import { messageId, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import type { Trace } from '../bus/causality.ts';
 
 export interface JournalOptions {
@@ -36,7 +36,7 @@ export const createJournal = (options: JournalOptions) => {
   const { node, incarnation, trace, wall, write } = options;
 
   /** Returns the `cause` field, which identifies the message that caused the current event. */
-  const caused = () => {
+  const getCauseField = () => {
     const { cause } = trace;
     return cause === undefined ? {} : { cause };
   };
@@ -44,39 +44,39 @@ export const createJournal = (options: JournalOptions) => {
    * Returns the payload of the message being sent. The network actor emits `wire.said` while it is
    * still handling the `wire.send` request, so that request is the current event.
    */
-  const contents = () => {
-    if (!options.hasContents || trace.handled?.type !== 'wire.send') return {};
-    const { type: _, ...rest } = (trace.handled as Send).message;
+  const getContentsField = () => {
+    if (!options.hasContents || trace.currentEvent?.type !== 'wire.send') return {};
+    const { type: _, ...rest } = (trace.currentEvent as Send).message;
     return { contents: rest };
   };
 
-  const event = (said: { type: string }) => {
-    if (isRequest(said.type)) return;
+  const event = (busEvent: { type: string }) => {
+    if (isRequest(busEvent.type)) return;
     const t = wall();
-    if (Object.hasOwn(messages, said.type)) {
-      const { type, from, bytes, incarnation: life, counter = 0 } = said as Heard;
-      const id = messageId(life, counter);
+    if (Object.hasOwn(messages, busEvent.type)) {
+      const { type, from, bytes, incarnation: senderIncarnation, counter = 0 } = busEvent as InboundMessage;
+      const id = messageId(senderIncarnation, counter);
       write({ t, node, kind: 'heard', type, peer: from, id, bytes });
       return;
     }
-    const fact = said as Fact;
+    const fact = busEvent as Fact;
     if (fact.type === 'wire.said') {
       const peer = fact.to === ALL ? 'all' : fact.to;
       const { message: type, bytes } = fact;
       const id = messageId(incarnation, fact.counter);
-      write({ t, node, kind: 'said', type, peer, id, bytes, ...contents(), ...caused() });
+      write({ t, node, kind: 'said', type, peer, id, bytes, ...getContentsField(), ...getCauseField() });
     } else if (fact.type === 'wire.repeated') {
       const { message: type, peer, bytes } = fact;
       const id = messageId(fact.peerIncarnation, fact.counter);
       write({ t, node, kind: 'repeated', type, peer, id, bytes });
     } else if (fact.type === 'wire.refused') {
       write({ t, node, kind: 'refused', ...refusalFields(fact) });
-    } else if (!UNTOLD.has(fact.type)) {
-      const { at, ...told } = withoutState(fact) as Fact & { at: number };
+    } else if (!UNJOURNALED_FACTS.has(fact.type)) {
+      const { at, ...fields } = withoutState(fact) as Fact & { at: number };
       // The node's monotonic time is meaningless to journal readers. Cluster time is recorded
       // instead, because plans refer to it.
-      const group = fact.type === 'timekeeper.synced' ? { groupMs: at + fact.offsetMs } : {};
-      write({ t, node, kind: 'fact', event: told as Fact, ...group, ...caused() });
+      const clusterTime = fact.type === 'timekeeper.synced' ? { groupMs: at + fact.offsetMs } : {};
+      write({ t, node, kind: 'fact', event: fields as Fact, ...clusterTime, ...getCauseField() });
       if (isRefusal(fact)) write({ t, node, kind: 'refused', ...refusalFields(fact) });
     }
   };
@@ -86,7 +86,7 @@ export const createJournal = (options: JournalOptions) => {
     const next = ({ value }: { readonly value: unknown }) => {
       const isSame = value === last || JSON.stringify(value) === JSON.stringify(last);
       last = value;
-      if (!isSame) write({ t: wall(), node, kind: 'state', machine, value, ...caused() });
+      if (!isSame) write({ t: wall(), node, kind: 'state', machine, value, ...getCauseField() });
     };
     // The supervisor reports the errors of its children.
     actor.subscribe({ next, error: () => {} });

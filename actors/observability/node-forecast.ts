@@ -2,8 +2,8 @@
 
 import type { Context as Holder } from '../../machines/shared-intersection/holder.ts';
 import { controllerStateOf, type Context as Phases } from '../../machines/signal-control/phases.ts';
-import { grantedChanges } from '../../machines/signal-forecast/granted-changes.ts';
-import { forecastSignals, toldChanges } from '../../machines/signal-forecast/signal-forecast.ts';
+import { forecastGrantedChanges } from '../../machines/signal-forecast/granted-changes.ts';
+import { forecastSignals, toRelativeChanges } from '../../machines/signal-forecast/signal-forecast.ts';
 import type { Context as Arrivals } from '../../machines/vehicle-detection/arrivals.ts';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import { isShared } from '../../protocol/district/queries.ts';
@@ -15,32 +15,32 @@ export type StateOf = (
 ) => { readonly value: unknown; readonly context: unknown } | undefined;
 
 /** The states of the phases machine in which the lamps follow that machine's sequences. */
-const FOLLOWED: ReadonlySet<unknown> = new Set(['allRed', 'green', 'amber', 'redClearance']);
+const SEQUENCED_STATES: ReadonlySet<unknown> = new Set(['allRed', 'green', 'amber', 'redClearance']);
 
 /** Returns true if the lamps are following the sequences of the phases machine. */
 export const followsPhases = ({ value }: { readonly value: unknown }): boolean =>
-  FOLLOWED.has(typeof value === 'string' ? value : Object.keys(value ?? {})[0]);
+  SEQUENCED_STATES.has(typeof value === 'string' ? value : Object.keys(value ?? {})[0]);
 
 /**
  * Forecasts the node's signal groups at time `at` on the node's clock. Returns null while the lamps
  * are not following a predictable sequence.
  */
-export const nodeForecast = (stateOf: StateOf, at: number): GroupForecast[] | null => {
+export const computeNodeForecast = (stateOf: StateOf, at: number): GroupForecast[] | null => {
   const phases = stateOf('phases');
   const context = phases?.context as Phases | undefined;
   if (!phases || !context?.intersection) return null;
   const { intersection, shown, next, timing } = context;
   if (isShared(intersection)) {
-    const changes = grantedChanges(stateOf('holder')?.context as Holder, at);
+    const changes = forecastGrantedChanges(stateOf('holder')?.context as Holder, at);
     if (changes.size === 0) return null;
-    return [...changes].map(([group, known]) => ({
+    return [...changes].map(([group, groupChanges]) => ({
       group,
       isGreen: isGreen(shown?.[group]),
-      ...toldChanges(known, at),
+      ...toRelativeChanges(groupChanges, at),
     }));
   }
-  const situation = controllerStateOf(context, at);
-  if (!situation || !followsPhases(phases)) return null;
+  const controllerState = controllerStateOf(context, at);
+  if (!controllerState || !followsPhases(phases)) return null;
   const waits = (stateOf('arrivals')?.context as Arrivals | undefined)?.estimator.groups ?? [];
-  return forecastSignals({ ...situation, next, timing, shown, waits }, at);
+  return forecastSignals({ ...controllerState, next, timing, shown, waits }, at);
 };

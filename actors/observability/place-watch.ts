@@ -3,15 +3,15 @@
  */
 import type { SensorState } from '../../machines/vehicle-detection/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { type BusEvent, SENSOR_CHARS_MAX, SENSORS_TOLD_MAX } from '../../protocol/cluster/event.ts';
+import { type BusEvent, SENSOR_CHARS_MAX, REPORTED_SENSORS_MAX } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 
-export class PlaceWatch {
+export class IntersectionStatus {
   #orders: readonly Order[] = [];
   #lamps: Lamps = {};
 
   /** Updates the tracked overrides and lamp states from a bus event. */
-  see(event: BusEvent): void {
+  onEvent(event: BusEvent): void {
     if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'lamps.shown') this.#lamps = event.lamps;
     // The lamp states are unknown while the driver is disconnected.
@@ -19,14 +19,14 @@ export class PlaceWatch {
   }
 
   /** Returns the active operator overrides, or an empty object if there are none. */
-  standing(): { orders?: Order[] } {
+  getOverrides(): { orders?: Order[] } {
     return this.#orders.length > 0 ? { orders: [...this.#orders] } : {};
   }
 
   /** Returns the current lamp states and the names of the sensors that have reported. */
-  now(sensors: readonly SensorState[]): { lamps: Lamps; sensors: string[] } {
+  getDetails(sensors: readonly SensorState[]): { lamps: Lamps; sensors: string[] } {
     const names = sensors.map(({ sensor }) => sensor);
-    const told = names.filter((name) => name.length <= SENSOR_CHARS_MAX);
-    return { lamps: this.#lamps, sensors: told.slice(0, SENSORS_TOLD_MAX) };
+    const reportable = names.filter((name) => name.length <= SENSOR_CHARS_MAX);
+    return { lamps: this.#lamps, sensors: reportable.slice(0, REPORTED_SENSORS_MAX) };
   }
 }

@@ -7,10 +7,10 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { GreenwaveNode } from '../node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from '../node-wiring.ts';
-import { AlarmWatch } from './alarm-watch.ts';
-import { ForecastTeller } from './forecast-teller.ts';
-import { nodeForecast } from './node-forecast.ts';
-import { PlaceWatch } from './place-watch.ts';
+import { AlarmTracker } from './alarm-watch.ts';
+import { ForecastPublisher } from './forecast-teller.ts';
+import { computeNodeForecast } from './node-forecast.ts';
+import { IntersectionStatus } from './place-watch.ts';
 
 interface ReplyAddress {
   readonly host: string;
@@ -25,22 +25,22 @@ export const createStatusResponder = (
   const district = options.district.name;
   const intersection = intersectionOf(options.district, id)?.id;
 
-  const alarms = new AlarmWatch({
+  const alarms = new AlarmTracker({
     node: id,
     intersection,
     wall,
-    changed: (change) => wiring.writeJournal({ t: wall(), kind: 'alarm', ...change }),
+    onChange: (change) => wiring.writeJournal({ t: wall(), kind: 'alarm', ...change }),
   });
-  const intersectionStatus = new PlaceWatch();
+  const intersectionStatus = new IntersectionStatus();
   const sendAlarms = ({ host, port }: ReplyAddress, details = {}) => {
-    const status = { alarms: alarms.standing(), ...intersectionStatus.standing(), ...details };
+    const status = { alarms: alarms.standing(), ...intersectionStatus.getOverrides(), ...details };
     wiring.sendMessage({ type: 'node.alarms', district, ...status }, { host, port });
   };
 
-  const forecast = () => nodeForecast(wiring.stateOf, clock.now());
-  const forecastPublisher = new ForecastTeller({
+  const forecast = () => computeNodeForecast(wiring.stateOf, clock.now());
+  const forecastPublisher = new ForecastPublisher({
     clock,
-    tell: ({ host, port }) => {
+    send: ({ host, port }) => {
       const groups = forecast();
       if (!groups || intersection === undefined) return;
       wiring.sendMessage({ type: 'node.forecast', district, intersection, groups }, { host, port });
@@ -52,11 +52,11 @@ export const createStatusResponder = (
       if (event.forecast) forecastPublisher.subscribe(event.reply, event.forMs);
       if (event.alarms) {
         const arrivals = wiring.stateOf('arrivals')?.context as Arrivals | undefined;
-        sendAlarms(event.reply, intersectionStatus.now(arrivals?.sensors ?? []));
+        sendAlarms(event.reply, intersectionStatus.getDetails(arrivals?.sensors ?? []));
       }
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
-      if (event.alarms && (alarms.standing().length > 0 || intersectionStatus.standing().orders)) {
+      if (event.alarms && (alarms.standing().length > 0 || intersectionStatus.getOverrides().orders)) {
         sendAlarms(event);
       }
     } else if (event.type === 'node.acknowledge') {
@@ -68,9 +68,9 @@ export const createStatusResponder = (
     wiring.watch((emitted) => {
       // The bus also carries messages from other nodes, which the listener's type omits.
       const event = emitted as BusEvent;
-      alarms.see(event);
-      intersectionStatus.see(event);
-      forecastPublisher.see(event);
+      alarms.onEvent(event);
+      intersectionStatus.onEvent(event);
+      forecastPublisher.onEvent(event);
       respond(event);
     });
   }

@@ -5,45 +5,45 @@
  * other clusters and districts are dropped silently.
  */
 import type { NodeInput } from '../../machines/node.ts';
-import { type Decoded, isOpen } from '../../protocol/cluster/codec.ts';
-import type { Heard } from '../../protocol/cluster/event.ts';
-import { type Command, isOperators } from '../../protocol/cluster/log-commands.ts';
+import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
+import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import { type Command, isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
 import {
   type Authorship,
-  isSealed,
-  SEALED_TEXT,
-  type Seal,
-  sealFaultText,
+  hasMacField,
+  UNEXPECTED_MAC_TEXT,
+  type MessageAuthenticator,
+  AUTHENTICATION_FAULT_TEXTS,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { DATAGRAM_BYTES_MAX, FRAME_BYTES_MAX, type Origin } from '../../transport/transport.ts';
 import {
   CounterBound,
   INDEX_STEP_MAX,
-  indexIn,
+  logIndexOf,
   latestTermOf,
   TERM_STEP_MAX,
 } from './counter-bound.ts';
 import type { FreshnessChallenge } from './freshness-challenge.ts';
 import { RateLimit, TokenBucket } from './rate-limit.ts';
 import type { RejectionLog } from './rejection-log.ts';
-import { isForWire, messageAs, ReplayCheck } from './replay-check.ts';
+import { isChallengeOrProof, messageAs, ReplayCheck } from './replay-check.ts';
 import { SeenMacs } from './seen-macs.ts';
 
 /**
  * The rate of duplicate messages that is considered normal, because networks duplicate datagrams.
  */
-const REPETITIONS = { aSecond: 5, atOnce: 20 };
+const DUPLICATE_RATE = { aSecond: 5, atOnce: 20 };
 
 /** Message types that are accepted from another node that uses this node's id. */
-const DUPLICATE_MESSAGES: ReadonlySet<string> = new Set([
+const DUPLICATE_ID_MESSAGES: ReadonlySet<string> = new Set([
   'membership.announce',
   'membership.challenge',
   'membership.present',
 ]);
 
 /** A received message without its arrival time and counter. */
-export type ReceivedMessage = Omit<Heard, 'at' | 'counter'>;
+export type ReceivedMessage = Omit<InboundMessage, 'at' | 'counter'>;
 
 export interface AdmissionOptions {
   readonly node: NodeInput;
@@ -51,18 +51,18 @@ export interface AdmissionOptions {
   readonly rejections: RejectionLog;
   readonly now: () => number;
   /** Returns the index of the last entry in the node's log. */
-  readonly logEnd: () => number;
+  readonly getLastLogIndex: () => number;
   /**
    * The authenticator that verifies messages and the challenger for unknown senders. Undefined if
    * the node has no keys.
    */
-  readonly keyed: { readonly seal: Seal; readonly proof: FreshnessChallenge } | undefined;
+  readonly keyed: { readonly seal: MessageAuthenticator; readonly proof: FreshnessChallenge } | undefined;
   /** Called for a duplicate message that could only be detected after decoding. */
-  readonly repeated: (message: ReceivedMessage, counter: number) => void;
+  readonly onDuplicate: (message: ReceivedMessage, counter: number) => void;
 }
 
 /** An accepted message and its sender's message counter. */
-export interface Admitted {
+export interface AdmittedMessage {
   readonly message: ReceivedMessage;
   readonly counter: number;
 }
@@ -74,7 +74,7 @@ export class Admission {
   readonly #termBound: CounterBound;
   readonly #indexBound: CounterBound;
   readonly #seenMacs = new SeenMacs();
-  readonly #repetitions: TokenBucket;
+  readonly #duplicateBudget: TokenBucket;
   /**
    * The incarnation of each peer in the membership view. Messages from other incarnations are
    * dropped.
@@ -86,7 +86,7 @@ export class Admission {
     this.#options = options;
     this.#replayCheck = new ReplayCheck(options.now, options.keyed?.proof);
     this.#rateLimit = new RateLimit(options.now);
-    this.#repetitions = new TokenBucket(REPETITIONS, options.now());
+    this.#duplicateBudget = new TokenBucket(DUPLICATE_RATE, options.now());
     this.#termBound = new CounterBound(options.now, TERM_STEP_MAX);
     this.#indexBound = new CounterBound(options.now, INDEX_STEP_MAX);
   }
@@ -101,27 +101,27 @@ export class Admission {
   }
 
   /** Called when the node enters a new term. */
-  entered(term: number): void {
-    this.#termBound.reached(term);
+  onTermEntered(term: number): void {
+    this.#termBound.advanceTo(term);
   }
 
   /** Called when an incarnation of a peer joins the membership view. */
-  joined(peer: string, incarnation: number): void {
+  onPeerJoined(peer: string, incarnation: number): void {
     this.#incarnations.set(peer, incarnation);
-    this.#rateLimit.joined(peer);
+    this.#rateLimit.onPeerJoined(peer);
   }
 
-  left(peer: string): void {
+  onPeerLeft(peer: string): void {
     this.#incarnations.delete(peer);
-    this.#rateLimit.left(peer);
+    this.#rateLimit.onPeerLeft(peer);
   }
 
   /**
    * Runs all checks on a received message. Returns the decoded message, or undefined if it is
    * dropped or rejected.
    */
-  admit(bytes: Uint8Array, origin: Origin): Admitted | undefined {
-    const author = this.#authorOf(bytes, origin);
+  admit(bytes: Uint8Array, origin: Origin): AdmittedMessage | undefined {
+    const author = this.#authenticate(bytes, origin);
     if (author === undefined) return undefined;
     const decoded = this.#options.decode(bytes);
     if ('refused' in decoded) {
@@ -131,11 +131,11 @@ export class Admission {
     }
     const { message, counter } = decoded;
     if (!this.#isRelevant(message)) return undefined;
-    const newness = this.#replayCheck.check(decoded, origin);
-    if (newness === 'repeated') this.#noteRepetition(message, counter, origin);
-    if (newness === 'unproven') this.#rejectUnproven(message);
-    if (newness !== 'new') return undefined;
-    if (this.#exceedsRate(message) || this.#isAhead(message)) return undefined;
+    const freshness = this.#replayCheck.check(decoded, origin);
+    if (freshness === 'repeated') this.#handleDuplicate(message, counter, origin);
+    if (freshness === 'unproven') this.#rejectUnproven(message);
+    if (freshness !== 'new') return undefined;
+    if (this.#exceedsRate(message) || this.#isTooFarAhead(message)) return undefined;
     return this.#isPermitted(message, author) ? { message, counter } : undefined;
   }
 
@@ -143,7 +143,7 @@ export class Admission {
    * Checks a message's length and authentication. Returns its author, or undefined if the message
    * is rejected.
    */
-  #authorOf(bytes: Uint8Array, { via, host: source }: Origin): Authorship | undefined {
+  #authenticate(bytes: Uint8Array, { via, host: source }: Origin): Authorship | undefined {
     const { rejections, keyed } = this.#options;
     const limit = via === 'all' ? DATAGRAM_BYTES_MAX : FRAME_BYTES_MAX;
     if (bytes.length > limit) {
@@ -152,12 +152,12 @@ export class Admission {
       return undefined;
     }
     if (!keyed) {
-      if (!isSealed(bytes)) return { by: 'operator' };
-      rejections.add({ why: 'sealed', source, detail: () => SEALED_TEXT });
+      if (!hasMacField(bytes)) return { by: 'operator' };
+      rejections.add({ why: 'sealed', source, detail: () => UNEXPECTED_MAC_TEXT });
       return undefined;
     }
     if (this.#seenMacs.has(bytes)) {
-      this.#rejectRepetition(source);
+      this.#rejectDuplicate(source);
       return undefined;
     }
     const opened = keyed.seal.open(bytes);
@@ -165,22 +165,22 @@ export class Admission {
       this.#seenMacs.add(bytes);
       return opened;
     }
-    const detail = () => sealFaultText[opened.fault];
+    const detail = () => AUTHENTICATION_FAULT_TEXTS[opened.fault];
     rejections.add({ why: opened.fault, source, detail });
     return undefined;
   }
 
-  #noteRepetition(message: ReceivedMessage, counter: number, { host }: Origin): void {
-    this.#options.repeated(message, counter);
-    if (this.#options.keyed) this.#rejectRepetition(host);
+  #handleDuplicate(message: ReceivedMessage, counter: number, { host }: Origin): void {
+    this.#options.onDuplicate(message, counter);
+    if (this.#options.keyed) this.#rejectDuplicate(host);
   }
 
   /**
    * Logs a duplicate message only above the normal rate, because networks duplicate the occasional
    * datagram.
    */
-  #rejectRepetition(source: string): void {
-    if (this.#repetitions.take(this.#options.now())) return;
+  #rejectDuplicate(source: string): void {
+    if (this.#duplicateBudget.take(this.#options.now())) return;
     const detail = () =>
       'more duplicate messages than a network normally produces; possible replay';
     this.#options.rejections.add({ why: 'said before', source, detail });
@@ -199,10 +199,10 @@ export class Admission {
     const { type, from, group, incarnation } = message;
     if (from === this.#options.node.id && !this.#isDuplicateId(message)) return false;
     // Nodes of the same district exchange these message types before they share a cluster.
-    if (isOpen(type)) return !('district' in message) || this.#isOurDistrict(message);
+    if (hasOpenScope(type)) return !('district' in message) || this.#isOurDistrict(message);
     if (this.#group === '' || group !== this.#group) return false;
-    const life = this.#incarnations.get(from);
-    return life === undefined || life === incarnation;
+    const knownIncarnation = this.#incarnations.get(from);
+    return knownIncarnation === undefined || knownIncarnation === incarnation;
   }
 
   #isOurDistrict({ district, from }: ReceivedMessage & { district: unknown }): boolean {
@@ -221,7 +221,7 @@ export class Admission {
    */
   #isDuplicateId(message: ReceivedMessage): boolean {
     const { node } = this.#options;
-    if (!isForWire(message) && !DUPLICATE_MESSAGES.has(message.type)) return false;
+    if (!isChallengeOrProof(message) && !DUPLICATE_ID_MESSAGES.has(message.type)) return false;
     // A cloned disk has the same store id, but every start has a distinct incarnation.
     const isOtherStore = 'store' in message && message.store !== node.store;
     return message.incarnation !== node.incarnation || isOtherStore;
@@ -238,7 +238,7 @@ export class Admission {
    * Returns true, and logs a rejection, if a message's terms or log index are implausibly far
    * ahead.
    */
-  #isAhead(message: ReceivedMessage): boolean {
+  #isTooFarAhead(message: ReceivedMessage): boolean {
     const { rejections } = this.#options;
     const { from: source, type } = message;
     if ('term' in message) {
@@ -255,9 +255,9 @@ export class Admission {
         return true;
       }
     }
-    const place = indexIn(message);
-    if (place <= INDEX_STEP_MAX || this.#isPlausibleIndex(place)) return false;
-    const detail = () => `${type} refers to log index ${place}, more than ${INDEX_STEP_MAX} ahead`;
+    const index = logIndexOf(message);
+    if (index <= INDEX_STEP_MAX || this.#isPlausibleIndex(index)) return false;
+    const detail = () => `${type} refers to log index ${index}, more than ${INDEX_STEP_MAX} ahead`;
     rejections.add({ why: 'entry ahead', source, detail });
     return true;
   }
@@ -266,9 +266,9 @@ export class Admission {
    * Checks an index against the node's own log. The lookup is slow, so it is only done for large
    * indices.
    */
-  #isPlausibleIndex(place: number): boolean {
-    this.#indexBound.reached(this.#options.logEnd());
-    return this.#indexBound.allows(place);
+  #isPlausibleIndex(index: number): boolean {
+    this.#indexBound.advanceTo(this.#options.getLastLogIndex());
+    return this.#indexBound.allows(index);
   }
 
   /**
@@ -278,31 +278,31 @@ export class Admission {
   #isPermitted(message: ReceivedMessage, { by, limits }: Authorship): boolean {
     const { keyed, rejections } = this.#options;
     if ((by === 'operator' && !limits) || !keyed?.seal.hasOperators) return true;
-    const objection = objectionTo(message, keyed.seal, limits);
-    if (objection === undefined) return true;
-    rejections.add({ why: 'no operator', source: message.from, detail: () => objection });
+    const denialReason = findDenialReason(message, keyed.seal, limits);
+    if (denialReason === undefined) return true;
+    rejections.add({ why: 'no operator', source: message.from, detail: () => denialReason });
     return false;
   }
 }
 
-const NO_LIMITS = 'this node does not support restricted operator keys';
+const RESTRICTED_KEYS_UNSUPPORTED = 'this node does not support restricted operator keys';
 
 /**
  * Returns the reason why a node key or a restricted operator key may not send this message, or
  * undefined if it may.
  */
-const objectionTo = (
+const findDenialReason = (
   message: ReceivedMessage,
-  seal: Seal,
+  seal: MessageAuthenticator,
   limits?: OperatorLimits,
 ): string | undefined => {
-  const limited = (command?: Command) =>
-    limits && seal.objection ? seal.objection(limits, command) : NO_LIMITS;
+  const checkLimits = (command?: Command) =>
+    limits && seal.objection ? seal.objection(limits, command) : RESTRICTED_KEYS_UNSUPPORTED;
   if (message.type === 'node.acknowledge') {
-    return limits ? limited() : `${message.type} requires the operator’s key`;
+    return limits ? checkLimits() : `${message.type} requires the operator’s key`;
   }
   if (message.type !== 'replica.propose') return undefined;
   const { command } = messageAs<'replica.propose'>(message);
-  if (!isOperators(command)) return undefined;
-  return limits ? limited(command) : `${command.kind} requires the operator’s key`;
+  if (!isOperatorCommand(command)) return undefined;
+  return limits ? checkLimits(command) : `${command.kind} requires the operator’s key`;
 };

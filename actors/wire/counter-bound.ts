@@ -8,7 +8,7 @@
  * catches up quickly, while years of bogus values cannot exhaust the range. After a restart the
  * bound is based on the stored value, so a restart loses no progress and gains at most one step.
  */
-import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 
 /**
  * Maximum distance by which a term may be ahead, and the maximum growth of the bound per second.
@@ -23,14 +23,14 @@ export const TERM_STEP_MAX = 65_536;
  */
 export const INDEX_STEP_MAX = 16_777_216;
 /** Minimum interval between two increases of the bound. */
-const MOVE_MS = 1_000;
+const STEP_INTERVAL_MS = 1_000;
 
 export class CounterBound {
   readonly #now: () => number;
   readonly #step: number;
   #bound: number;
-  #movedMs = Number.NEGATIVE_INFINITY;
-  #hasBegun = false;
+  #raisedAtMs = Number.NEGATIVE_INFINITY;
+  #isInitialised = false;
 
   constructor(now: () => number, step: number) {
     this.#now = now;
@@ -42,35 +42,35 @@ export class CounterBound {
    * Records a value that this node has reached. The first call passes the value recovered from the
    * store.
    */
-  reached(number: number): void {
-    if (!this.#hasBegun) {
-      this.#hasBegun = true;
-      this.#bound = Math.max(this.#bound, number + this.#step);
-      this.#movedMs = this.#now();
+  advanceTo(value: number): void {
+    if (!this.#isInitialised) {
+      this.#isInitialised = true;
+      this.#bound = Math.max(this.#bound, value + this.#step);
+      this.#raisedAtMs = this.#now();
     }
     // Raise the bound before it is reached, so that the next legitimate message is not rejected.
-    if (number > this.#bound - this.#step / 2) this.#move();
+    if (value > this.#bound - this.#step / 2) this.#raise();
   }
 
   /**
    * Returns true if the value is within the bound. Otherwise raises the bound, at most once per
    * second.
    */
-  allows(number: number): boolean {
-    if (number <= this.#bound) return true;
-    this.#move();
+  allows(value: number): boolean {
+    if (value <= this.#bound) return true;
+    this.#raise();
     return false;
   }
 
-  #move(): void {
+  #raise(): void {
     const nowMs = this.#now();
-    if (nowMs - this.#movedMs < MOVE_MS) return;
+    if (nowMs - this.#raisedAtMs < STEP_INTERVAL_MS) return;
     this.#bound += this.#step;
-    this.#movedMs = nowMs;
+    this.#raisedAtMs = nowMs;
   }
 }
 
-type ReceivedMessage = Omit<Heard, 'at' | 'counter'>;
+type ReceivedMessage = Omit<InboundMessage, 'at' | 'counter'>;
 
 /** The message fields that refer to the log. */
 interface LogFields {
@@ -79,7 +79,7 @@ interface LogFields {
   readonly prevIndex?: number;
   readonly indexTerm?: number;
   readonly index?: number;
-  readonly entries?: HeardAs<'replica.prepare'>['entries'];
+  readonly entries?: InboundMessageOf<'replica.prepare'>['entries'];
 }
 
 /**
@@ -88,14 +88,14 @@ interface LogFields {
  */
 export const latestTermOf = (message: ReceivedMessage): number => {
   const { lastTerm = 0, prevTerm = 0, indexTerm = 0, entries = [] } = message as LogFields;
-  const ends = Math.max(lastTerm, prevTerm, indexTerm);
-  return entries.reduce((latest, { term }) => Math.max(latest, term), ends);
+  const highestFieldTerm = Math.max(lastTerm, prevTerm, indexTerm);
+  return entries.reduce((latest, { term }) => Math.max(latest, term), highestFieldTerm);
 };
 
 /**
  * Returns the log index from which the receiver would continue, or 0 if the message specifies none.
  */
-export const indexIn = (message: ReceivedMessage): number => {
+export const logIndexOf = (message: ReceivedMessage): number => {
   const { index = 0, prevIndex = 0 } = message as LogFields;
   return message.type === 'replica.chunk' ? index : prevIndex;
 };

@@ -15,22 +15,22 @@ import type { Clock } from '../bus/clock.ts';
  * How long a response to a challenge is accepted. A longer timeout would allow a replayed response
  * to pass.
  */
-const ANSWER_MS_MAX = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 /** Minimum interval between two challenges, across all senders. */
-const ASK_MS_MIN = 200;
+const CHALLENGE_INTERVAL_MS_MIN = 200;
 /** Maximum backoff interval between challenges to a sender that does not respond. */
-const ASK_MS_MAX = 5_000;
+const CHALLENGE_INTERVAL_MS_MAX = 5_000;
 /**
  * Once the backoff interval reaches this value, the sender's messages are considered replays, or
  * the sender is unable to receive challenges.
  */
-const UNANSWERED_MS = 1_600;
+const UNRESPONSIVE_BACKOFF_MS = 1_600;
 /** Maximum number of unverified senders to track. The oldest is evicted first. */
 const UNPROVEN_MAX = 500;
 /** How long incoming challenges are collected before a single response covers them all. */
 const COLLECT_MS = 10;
 /** Minimum interval between two responses. */
-const ANSWER_MS_MIN = 100;
+const RESPONSE_INTERVAL_MS_MIN = 100;
 
 export interface ChallengeOptions {
   readonly district: string;
@@ -41,22 +41,22 @@ export interface ChallengeOptions {
   readonly announcement: () => Message | undefined;
 }
 
-interface Unproven {
+interface Backoff {
   waitMs: number;
   dueMs: number;
 }
 
 export class FreshnessChallenge {
   readonly #options: ChallengeOptions;
-  readonly #unproven = new Map<string, Unproven>();
+  readonly #unproven = new Map<string, Backoff>();
   /** Maps the nonce of each outstanding challenge to its expiry time. */
-  readonly #asked = new Map<string, number>();
-  readonly #unanswered = new Set<string>();
-  #askedMs = Number.NEGATIVE_INFINITY;
-  #answeredMs = Number.NEGATIVE_INFINITY;
-  #asking: unknown;
-  #answering: unknown;
-  #announcing: unknown;
+  readonly #outstanding = new Map<string, number>();
+  readonly #receivedNonces = new Set<string>();
+  #lastChallengeMs = Number.NEGATIVE_INFINITY;
+  #lastResponseMs = Number.NEGATIVE_INFINITY;
+  #challengeTimer: unknown;
+  #responseTimer: unknown;
+  #announcementTimer: unknown;
 
   constructor(options: ChallengeOptions) {
     this.#options = options;
@@ -66,76 +66,76 @@ export class FreshnessChallenge {
    * Records a message from an unknown sender incarnation, and sends a challenge if the backoff
    * interval has elapsed. Returns true if the sender has ignored several challenges.
    */
-  challenge(life: string): boolean {
+  challenge(senderKey: string): boolean {
     const { clock } = this.#options;
     const nowMs = clock.now();
-    const known = this.#unproven.get(life);
-    const isStubborn = known !== undefined && known.waitMs >= UNANSWERED_MS;
-    if (known && nowMs < known.dueMs) return isStubborn;
-    const waitMs = Math.min(ASK_MS_MAX, (known?.waitMs ?? ASK_MS_MIN / 2) * 2);
-    const [first] = this.#unproven.keys();
-    if (!known && this.#unproven.size >= UNPROVEN_MAX && first !== undefined) {
-      this.#unproven.delete(first);
+    const backoff = this.#unproven.get(senderKey);
+    const isUnresponsive = backoff !== undefined && backoff.waitMs >= UNRESPONSIVE_BACKOFF_MS;
+    if (backoff && nowMs < backoff.dueMs) return isUnresponsive;
+    const waitMs = Math.min(CHALLENGE_INTERVAL_MS_MAX, (backoff?.waitMs ?? CHALLENGE_INTERVAL_MS_MIN / 2) * 2);
+    const [oldest] = this.#unproven.keys();
+    if (!backoff && this.#unproven.size >= UNPROVEN_MAX && oldest !== undefined) {
+      this.#unproven.delete(oldest);
     }
-    this.#unproven.set(life, { waitMs, dueMs: nowMs + waitMs });
-    if (this.#asking !== undefined) return isStubborn;
-    const soonMs = this.#askedMs + ASK_MS_MIN - nowMs;
-    if (soonMs <= 0) this.#sendChallenge();
-    else this.#asking = clock.setTimeout(this.#sendChallenge, soonMs);
-    return isStubborn;
+    this.#unproven.set(senderKey, { waitMs, dueMs: nowMs + waitMs });
+    if (this.#challengeTimer !== undefined) return isUnresponsive;
+    const delayMs = this.#lastChallengeMs + CHALLENGE_INTERVAL_MS_MIN - nowMs;
+    if (delayMs <= 0) this.#sendChallenge();
+    else this.#challengeTimer = clock.setTimeout(this.#sendChallenge, delayMs);
+    return isUnresponsive;
   }
 
   /** Schedules the response to a challenge from another authenticated node. */
-  answer(nonce: string): void {
-    if (this.#unanswered.size >= NONCES_MAX) return;
-    this.#unanswered.add(nonce);
-    if (this.#answering !== undefined) return;
+  respond(nonce: string): void {
+    if (this.#receivedNonces.size >= NONCES_MAX) return;
+    this.#receivedNonces.add(nonce);
+    if (this.#responseTimer !== undefined) return;
     const { clock } = this.#options;
-    const soonMs = Math.max(COLLECT_MS, this.#answeredMs + ANSWER_MS_MIN - clock.now());
-    this.#answering = clock.setTimeout(this.#sendAnswer, soonMs);
+    const delayMs = Math.max(COLLECT_MS, this.#lastResponseMs + RESPONSE_INTERVAL_MS_MIN - clock.now());
+    this.#responseTimer = clock.setTimeout(this.#sendResponse, delayMs);
   }
 
   /**
    * Returns true if one of the nonces matches an outstanding challenge, which proves that the
    * sender is live.
    */
-  proves(life: string, nonces: readonly string[]): boolean {
+  verifyResponse(senderKey: string, nonces: readonly string[]): boolean {
     const nowMs = this.#options.clock.now();
-    const isOurs = nonces.some((nonce) => nowMs <= (this.#asked.get(nonce) ?? -1));
-    if (isOurs) this.#unproven.delete(life);
-    return isOurs;
+    const isValid = nonces.some((nonce) => nowMs <= (this.#outstanding.get(nonce) ?? -1));
+    if (isValid) this.#unproven.delete(senderKey);
+    return isValid;
   }
 
   close(): void {
     const { clock } = this.#options;
-    clock.clearTimeout(this.#asking);
-    clock.clearTimeout(this.#answering);
-    clock.clearTimeout(this.#announcing);
+    clock.clearTimeout(this.#challengeTimer);
+    clock.clearTimeout(this.#responseTimer);
+    clock.clearTimeout(this.#announcementTimer);
   }
 
   readonly #sendChallenge = (): void => {
-    this.#asking = undefined;
+    this.#challengeTimer = undefined;
     const { clock, nonce, send, district } = this.#options;
     const nowMs = clock.now();
-    this.#askedMs = nowMs;
-    for (const [old, untilMs] of this.#asked) if (untilMs < nowMs) this.#asked.delete(old);
-    const fresh = nonce();
-    this.#asked.set(fresh, nowMs + ANSWER_MS_MAX);
-    send({ type: 'wire.challenge', district, nonce: fresh });
+    this.#lastChallengeMs = nowMs;
+    for (const [issuedNonce, untilMs] of this.#outstanding) if (untilMs < nowMs) this.#outstanding.delete(issuedNonce);
+    const newNonce = nonce();
+    this.#outstanding.set(newNonce, nowMs + RESPONSE_TIMEOUT_MS);
+    send({ type: 'wire.challenge', district, nonce: newNonce });
   };
 
-  readonly #sendAnswer = (): void => {
-    this.#answering = undefined;
+  readonly #sendResponse = (): void => {
+    this.#responseTimer = undefined;
     const { clock, send, district, announcement } = this.#options;
-    this.#answeredMs = clock.now();
-    const nonces = [...this.#unanswered];
-    this.#unanswered.clear();
+    this.#lastResponseMs = clock.now();
+    const nonces = [...this.#receivedNonces];
+    this.#receivedNonces.clear();
     send({ type: 'wire.proof', district, nonces });
     // Delay the announcement slightly. Networks reorder closely spaced datagrams, and an
     // announcement that arrives before the proof is ignored.
-    this.#announcing = clock.setTimeout(() => {
-      const again = announcement();
-      if (again) send(again);
+    this.#announcementTimer = clock.setTimeout(() => {
+      const lastAnnouncement = announcement();
+      if (lastAnnouncement) send(lastAnnouncement);
     }, COLLECT_MS);
   };
 }

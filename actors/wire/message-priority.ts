@@ -8,7 +8,7 @@
  * High-priority message types: elections, log replication, leases, cluster bootstrap, and messages
  * that decide whether an incarnation has ended.
  */
-const NEEDED: ReadonlySet<string> = new Set([
+const HIGH_PRIORITY_TYPES: ReadonlySet<string> = new Set([
   'election.poll',
   'election.lean',
   'election.claim',
@@ -31,4 +31,4 @@ const NEEDED: ReadonlySet<string> = new Set([
   'detector.vouch',
 ]);
 
-export const isNeeded = (type: string): boolean => NEEDED.has(type);
+export const isHighPriority = (type: string): boolean => HIGH_PRIORITY_TYPES.has(type);

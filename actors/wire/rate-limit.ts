@@ -7,24 +7,24 @@
  * dropped because of less important traffic. Only authentic, non-duplicate messages count towards a
  * limit; otherwise an attacker could block a peer by replaying its messages.
  */
-import { isNeeded } from './message-priority.ts';
+import { isHighPriority } from './message-priority.ts';
 
 /**
  * Per-peer limit for low-priority messages: ten times the rate of the busiest node in the largest
  * district.
  */
-const OTHERS = { aSecond: 500, atOnce: 1_000 };
+const LOW_PRIORITY_RATE = { aSecond: 500, atOnce: 1_000 };
 /** Per-peer limit for high-priority messages, set above the maximum throughput of the log. */
-const NEEDED = { aSecond: 20_000, atOnce: 40_000 };
+const HIGH_PRIORITY_RATE = { aSecond: 20_000, atOnce: 40_000 };
 /**
  * Shared limit for all senders outside the membership view. It is sufficient for a thousand nodes
  * that start simultaneously.
  */
-const STRANGERS = { aSecond: 1_000, atOnce: 2_000 };
+const UNKNOWN_SENDER_RATE = { aSecond: 1_000, atOnce: 2_000 };
 
-interface Sender {
-  readonly others: TokenBucket;
-  readonly needed: TokenBucket;
+interface PeerBuckets {
+  readonly lowPriority: TokenBucket;
+  readonly highPriority: TokenBucket;
 }
 
 export class RateLimit {
@@ -32,31 +32,31 @@ export class RateLimit {
    * Only peers in the membership view have their own buckets, because an unknown sender can claim
    * any id.
    */
-  readonly #senders = new Map<string, Sender>();
+  readonly #senders = new Map<string, PeerBuckets>();
   readonly #now: () => number;
-  readonly #strangers: TokenBucket;
+  readonly #unknownSenders: TokenBucket;
 
   constructor(now: () => number) {
     this.#now = now;
-    this.#strangers = new TokenBucket(STRANGERS, now());
+    this.#unknownSenders = new TokenBucket(UNKNOWN_SENDER_RATE, now());
   }
 
-  joined(peer: string): void {
+  onPeerJoined(peer: string): void {
     if (this.#senders.has(peer)) return;
     const nowMs = this.#now();
-    const chatter = new TokenBucket(OTHERS, nowMs);
-    this.#senders.set(peer, { others: chatter, needed: new TokenBucket(NEEDED, nowMs) });
+    const lowPriority = new TokenBucket(LOW_PRIORITY_RATE, nowMs);
+    this.#senders.set(peer, { lowPriority, highPriority: new TokenBucket(HIGH_PRIORITY_RATE, nowMs) });
   }
 
-  left(peer: string): void {
+  onPeerLeft(peer: string): void {
     this.#senders.delete(peer);
   }
 
   /** Consumes a token for a message. Returns false if the sender has exceeded its limit. */
   allows(from: string, type: string): boolean {
     const sender = this.#senders.get(from);
-    const bucket = sender && (isNeeded(type) ? sender.needed : sender.others);
-    return (bucket ?? this.#strangers).take(this.#now());
+    const bucket = sender && (isHighPriority(type) ? sender.highPriority : sender.lowPriority);
+    return (bucket ?? this.#unknownSenders).take(this.#now());
   }
 }
 
@@ -71,22 +71,22 @@ export interface Rate {
  */
 export class TokenBucket {
   readonly #rate: Rate;
-  #left: number;
-  #atMs: number;
+  #tokens: number;
+  #refilledAtMs: number;
 
   constructor(rate: Rate, nowMs: number) {
     this.#rate = rate;
-    this.#left = rate.atOnce;
-    this.#atMs = nowMs;
+    this.#tokens = rate.atOnce;
+    this.#refilledAtMs = nowMs;
   }
 
   take(nowMs: number): boolean {
     const { aSecond, atOnce } = this.#rate;
-    const gained = (Math.max(0, nowMs - this.#atMs) * aSecond) / 1000;
-    this.#left = Math.min(atOnce, this.#left + gained);
-    this.#atMs = nowMs;
-    if (this.#left < 1) return false;
-    this.#left -= 1;
+    const refill = (Math.max(0, nowMs - this.#refilledAtMs) * aSecond) / 1000;
+    this.#tokens = Math.min(atOnce, this.#tokens + refill);
+    this.#refilledAtMs = nowMs;
+    if (this.#tokens < 1) return false;
+    this.#tokens -= 1;
     return true;
   }
 }

@@ -4,7 +4,7 @@
  * than rejecting.
  */
 
-import type { Fault } from '../../protocol/cluster/codec.ts';
+import type { DecodeFault } from '../../protocol/cluster/codec.ts';
 
 /**
  * The reason why a message was rejected. The list is fixed, so that the number of counters is
@@ -16,7 +16,7 @@ export type RejectionReason =
   | 'sealed'
   | 'unknown key'
   | 'forged'
-  | Fault
+  | DecodeFault
   | 'another district'
   | 'said before'
   | 'unproven'
@@ -25,13 +25,13 @@ export type RejectionReason =
   | 'entry ahead'
   | 'no operator';
 
-const LOG_MS_MIN = 1000;
+const LOG_INTERVAL_MS = 1000;
 /**
  * Maximum number of sources that are counted separately per reason. Further sources share one
  * counter.
  */
 const SOURCES_MAX = 100;
-const OTHERS = 'others';
+const OTHER_SOURCES = 'others';
 
 export interface Rejection {
   readonly why: RejectionReason;
@@ -49,53 +49,53 @@ export interface RejectionLogOptions {
   readonly report: (reason: string, source: string, code: RejectionReason) => void;
 }
 
-interface Logged {
+interface LastReport {
   atMs: number;
-  untold: number;
+  suppressed: number;
 }
 
 export class RejectionLog {
   readonly #options: RejectionLogOptions;
   readonly #counts = new Map<RejectionReason, Map<string, number>>();
-  readonly #logged = new Map<RejectionReason, Logged>();
+  readonly #lastReports = new Map<RejectionReason, LastReport>();
 
   constructor(options: RejectionLogOptions) {
     this.#options = options;
   }
 
-  add({ why, source, detail }: Rejection): void {
-    this.#count(why, source);
+  add({ why: reason, source, detail }: Rejection): void {
+    this.#count(reason, source);
     const { now, report } = this.#options;
     const nowMs = now();
-    const told = this.#logged.get(why);
-    if (told && nowMs - told.atMs < LOG_MS_MIN) {
-      told.untold += 1;
+    const lastReport = this.#lastReports.get(reason);
+    if (lastReport && nowMs - lastReport.atMs < LOG_INTERVAL_MS) {
+      lastReport.suppressed += 1;
       return;
     }
-    const more = told?.untold ?? 0;
-    this.#logged.set(why, { atMs: nowMs, untold: 0 });
+    const suppressed = lastReport?.suppressed ?? 0;
+    this.#lastReports.set(reason, { atMs: nowMs, suppressed: 0 });
     report(
-      more > 0 ? `${detail()} (and ${more} similar since the last report)` : detail(),
+      suppressed > 0 ? `${detail()} (and ${suppressed} similar since the last report)` : detail(),
       source,
-      why,
+      reason,
     );
   }
 
   /** Returns the total number of rejected messages by reason and source. */
   counts(): { readonly why: RejectionReason; readonly source: string; readonly count: number }[] {
-    return [...this.#counts].flatMap(([why, sources]) =>
-      [...sources].map(([source, count]) => ({ why, source, count })),
+    return [...this.#counts].flatMap(([reason, sources]) =>
+      [...sources].map(([source, count]) => ({ why: reason, source, count })),
     );
   }
 
-  #count(why: RejectionReason, source: string): void {
-    let sources = this.#counts.get(why);
+  #count(reason: RejectionReason, source: string): void {
+    let sources = this.#counts.get(reason);
     if (!sources) {
       sources = new Map();
-      this.#counts.set(why, sources);
+      this.#counts.set(reason, sources);
     }
-    const known = sources.has(source) || sources.size < SOURCES_MAX ? source : OTHERS;
-    sources.set(known, (sources.get(known) ?? 0) + 1);
+    const key = sources.has(source) || sources.size < SOURCES_MAX ? source : OTHER_SOURCES;
+    sources.set(key, (sources.get(key) ?? 0) + 1);
   }
 }
 
@@ -104,7 +104,7 @@ export class RejectionLog {
  * journal.
  */
 const REPORTS_MAX = 20;
-const WITHIN_MS = 1000;
+const REPORT_WINDOW_MS = 1000;
 
 export class ReportLimit {
   #sinceMs = Number.NEGATIVE_INFINITY;
@@ -113,7 +113,7 @@ export class ReportLimit {
 
   /** Counts a report and returns true if it is within the current second's limit. */
   isDue(nowMs: number): boolean {
-    if (nowMs - this.#sinceMs >= WITHIN_MS) {
+    if (nowMs - this.#sinceMs >= REPORT_WINDOW_MS) {
       this.#omitted = Math.max(0, this.#count - REPORTS_MAX);
       this.#sinceMs = nowMs;
       this.#count = 0;
@@ -124,8 +124,8 @@ export class ReportLimit {
 
   /** Returns and resets the number of reports that were suppressed in the previous interval. */
   takeOmitted(): number {
-    const untold = this.#omitted;
+    const omitted = this.#omitted;
     this.#omitted = 0;
-    return untold;
+    return omitted;
   }
 }

@@ -3,7 +3,7 @@
  * also respond to a freshness challenge.
  */
 import type { Decoded } from '../../protocol/cluster/codec.ts';
-import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Origin } from '../../transport/transport.ts';
 import type { FreshnessChallenge } from './freshness-challenge.ts';
 import { ReplayWindows } from './replay-window.ts';
@@ -11,25 +11,25 @@ import { ReplayWindows } from './replay-window.ts';
 export type DecodedMessage = Extract<Decoded, { message: unknown }>;
 type ReceivedMessage = DecodedMessage['message'];
 
-type Standing = 'new' | 'repeated' | 'unproven' | 'neither';
+type Freshness = 'new' | 'repeated' | 'unproven' | 'neither';
 
 /**
  * A live node sends a new message at least this often. The value covers a few heartbeat intervals.
  */
-const SILENT_MS = 1_000;
+const IDLE_TIMEOUT_MS = 1_000;
 
 /**
  * Narrows a message whose `type` the caller has already checked. The result has all fields except
  * `at`.
  */
-export const messageAs = <K extends Heard['type']>(message: object): HeardAs<K> =>
-  message as HeardAs<K>;
+export const messageAs = <K extends InboundMessage['type']>(message: object): InboundMessageOf<K> =>
+  message as InboundMessageOf<K>;
 
 /**
  * Returns true for challenge and proof messages, which the network actor handles without involving
  * a machine.
  */
-export const isForWire = ({ type }: ReceivedMessage): boolean =>
+export const isChallengeOrProof = ({ type }: ReceivedMessage): boolean =>
   type === 'wire.challenge' || type === 'wire.proof';
 
 export class ReplayCheck {
@@ -49,36 +49,36 @@ export class ReplayCheck {
    * - `unproven`: the sender has ignored several challenges.
    * - `neither`: the message is a challenge or proof, or its sender is not verified yet.
    */
-  check({ message, counter, life }: DecodedMessage, { via }: Origin): Standing {
+  check({ message, counter, life: senderKey }: DecodedMessage, { via }: Origin): Freshness {
     const proof = this.#challenge;
-    const standing = isForWire(message) ? 'neither' : 'new';
+    const accepted = isChallengeOrProof(message) ? 'neither' : 'new';
     if (!proof) {
-      return isForWire(message) || this.#windows.isNew(life, counter) ? standing : 'repeated';
+      return isChallengeOrProof(message) || this.#windows.isNew(senderKey, counter) ? accepted : 'repeated';
     }
-    if (this.#windows.knows(life)) {
-      if (this.#windows.isNew(life, counter)) {
-        this.#takeChallenge(message, proof);
-        return standing;
+    if (this.#windows.has(senderKey)) {
+      if (this.#windows.isNew(senderKey, counter)) {
+        this.#respondIfChallenged(message, proof);
+        return accepted;
       }
       // If an incarnation sends only old counters, either its messages are replays, or an attacker
       // has sent a counter far ahead that would block the real sender forever. In both cases,
       // challenge the incarnation like an unknown sender.
-      if (!this.#windows.isSilent(life, SILENT_MS)) return 'repeated';
+      if (!this.#windows.isIdle(senderKey, IDLE_TIMEOUT_MS)) return 'repeated';
     }
-    this.#takeChallenge(message, proof);
+    this.#respondIfChallenged(message, proof);
     // A connection cannot carry messages from before it was established, so only multicast messages
     // need a proof.
-    if (via === 'all' && !isProof(message, life, proof)) {
-      return proof.challenge(life) ? 'unproven' : 'neither';
+    if (via === 'all' && !isProof(message, senderKey, proof)) {
+      return proof.challenge(senderKey) ? 'unproven' : 'neither';
     }
-    this.#windows.begin(life, counter);
-    return standing;
+    this.#windows.begin(senderKey, counter);
+    return accepted;
   }
 
-  #takeChallenge(message: ReceivedMessage, proof: FreshnessChallenge): void {
-    if (message.type === 'wire.challenge') proof.answer(messageAs<'wire.challenge'>(message).nonce);
+  #respondIfChallenged(message: ReceivedMessage, proof: FreshnessChallenge): void {
+    if (message.type === 'wire.challenge') proof.respond(messageAs<'wire.challenge'>(message).nonce);
   }
 }
 
-const isProof = (message: ReceivedMessage, life: string, proof: FreshnessChallenge): boolean =>
-  message.type === 'wire.proof' && proof.proves(life, messageAs<'wire.proof'>(message).nonces);
+const isProof = (message: ReceivedMessage, senderKey: string, proof: FreshnessChallenge): boolean =>
+  message.type === 'wire.proof' && proof.verifyResponse(senderKey, messageAs<'wire.proof'>(message).nonces);

@@ -4,7 +4,7 @@
  * (RFC 4303, section 3.4.3) instead of only the highest one. An incarnation uses one counter across
  * all clusters that it joins, so a message from one cluster cannot be replayed in the next.
  */
-const WINDOW = 1024;
+const WINDOW_SIZE = 1024;
 /** Maximum number of incarnations to track. The least recently active one is evicted first. */
 const INCARNATIONS_MAX = 2000;
 
@@ -12,43 +12,43 @@ const INCARNATIONS_MAX = 2000;
  * A bitmap of the received counters in a sliding window. The bit position is the counter modulo the
  * window size.
  */
-class Window {
+class CounterWindow {
   /** The total number of received messages when this window was last used, for LRU eviction. */
   usedAt = 0;
   /** The time at which this window was last used. */
   usedMs = 0;
-  readonly #seen = new Uint32Array(WINDOW / 32);
+  readonly #seen = new Uint32Array(WINDOW_SIZE / 32);
   #highest: number;
 
   /** If `rejectsEarlier` is true, only counters above `highest` are accepted as new. */
-  constructor(highest: number, isAfter: boolean) {
+  constructor(highest: number, rejectsEarlier: boolean) {
     this.#highest = highest;
-    if (isAfter) this.#seen.fill(0xffff_ffff);
+    if (rejectsEarlier) this.#seen.fill(0xffff_ffff);
   }
 
   /** Marks a counter as received. Returns true if the counter is new. */
-  take(counter: number): boolean {
-    if (counter <= this.#highest - WINDOW) return false;
-    if (counter - this.#highest >= WINDOW) this.#seen.fill(0);
+  markReceived(counter: number): boolean {
+    if (counter <= this.#highest - WINDOW_SIZE) return false;
+    if (counter - this.#highest >= WINDOW_SIZE) this.#seen.fill(0);
     // Clear the bits of the counters that leave the window, so that new counters can reuse them.
     else for (let k = this.#highest + 1; k < counter; k += 1) this.#clear(k);
-    const place = counter % WINDOW;
-    const bit = 1 << (place & 31);
-    const word = this.#seen[place >> 5] as number;
+    const position = counter % WINDOW_SIZE;
+    const bit = 1 << (position & 31);
+    const word = this.#seen[position >> 5] as number;
     if (counter > this.#highest) this.#highest = counter;
     else if ((word & bit) !== 0) return false;
-    this.#seen[place >> 5] = word | bit;
+    this.#seen[position >> 5] = word | bit;
     return true;
   }
 
   #clear(counter: number): void {
-    const place = counter % WINDOW;
-    this.#seen[place >> 5] = (this.#seen[place >> 5] as number) & ~(1 << (place & 31));
+    const position = counter % WINDOW_SIZE;
+    this.#seen[position >> 5] = (this.#seen[position >> 5] as number) & ~(1 << (position & 31));
   }
 }
 
 export class ReplayWindows {
-  readonly #windows = new Map<string, Window>();
+  readonly #windows = new Map<string, CounterWindow>();
   readonly #now: () => number;
   #received = 0;
 
@@ -57,24 +57,24 @@ export class ReplayWindows {
   }
 
   /** Marks a message as received. Returns true if it was not received before. */
-  isNew(life: string, counter: number): boolean {
-    const window = this.#windows.get(life) ?? this.#open(life, counter);
-    if (!window.take(counter)) return false;
-    this.#use(window);
+  isNew(senderKey: string, counter: number): boolean {
+    const window = this.#windows.get(senderKey) ?? this.#open(senderKey, counter);
+    if (!window.markReceived(counter)) return false;
+    this.#touch(window);
     return true;
   }
 
   /** Returns true if a window exists for this sender incarnation. */
-  knows(life: string): boolean {
-    return this.#windows.has(life);
+  has(senderKey: string): boolean {
+    return this.#windows.has(senderKey);
   }
 
   /**
    * Returns true if a tracked incarnation has sent no new message for more than `forMs`
    * milliseconds.
    */
-  isSilent(life: string, forMs: number): boolean {
-    const window = this.#windows.get(life);
+  isIdle(senderKey: string, forMs: number): boolean {
+    const window = this.#windows.get(senderKey);
     return window !== undefined && this.#now() - window.usedMs > forMs;
   }
 
@@ -82,29 +82,29 @@ export class ReplayWindows {
    * Starts a new window for an incarnation that has proved to be live. Only later counters are
    * accepted, because earlier ones may be replays.
    */
-  begin(life: string, counter: number): void {
-    this.#windows.delete(life);
-    this.#open(life, counter, true);
+  begin(senderKey: string, counter: number): void {
+    this.#windows.delete(senderKey);
+    this.#open(senderKey, counter, true);
   }
 
-  #open(life: string, counter: number, isAfter = false): Window {
-    if (this.#windows.size >= INCARNATIONS_MAX) this.#forgetOldest();
-    const window = new Window(counter, isAfter);
-    this.#use(window);
-    this.#windows.set(life, window);
+  #open(senderKey: string, counter: number, rejectsEarlier = false): CounterWindow {
+    if (this.#windows.size >= INCARNATIONS_MAX) this.#evictOldest();
+    const window = new CounterWindow(counter, rejectsEarlier);
+    this.#touch(window);
+    this.#windows.set(senderKey, window);
     return window;
   }
 
-  #use(window: Window): void {
+  #touch(window: CounterWindow): void {
     this.#received += 1;
     window.usedAt = this.#received;
     window.usedMs = this.#now();
   }
 
-  #forgetOldest(): void {
+  #evictOldest(): void {
     let [oldest, usedAt] = ['', Number.POSITIVE_INFINITY];
-    for (const [life, window] of this.#windows) {
-      if (window.usedAt < usedAt) [oldest, usedAt] = [life, window.usedAt];
+    for (const [senderKey, window] of this.#windows) {
+      if (window.usedAt < usedAt) [oldest, usedAt] = [senderKey, window.usedAt];
     }
     this.#windows.delete(oldest);
   }

@@ -3,17 +3,17 @@
  * lookup costs a tenth of verifying the MAC again.
  */
 import {
-  SEAL_CHARS,
-  SEAL_CLOSING,
+  MAC_FIELD_CHARS,
+  MAC_SUFFIX,
   TAG_CHARS,
 } from '../../protocol/cluster/message-authentication.ts';
 
 /** Cache capacity, sufficient for several minutes of a district's datagrams. */
 const MACS_MAX = 8_192;
-const TAG_AT = TAG_CHARS + SEAL_CLOSING.length;
+const TAG_OFFSET_FROM_END = TAG_CHARS + MAC_SUFFIX.length;
 
 export class SeenMacs {
-  readonly #known = new Set<string>();
+  readonly #macs = new Set<string>();
   /** The cached MACs in a ring buffer, in insertion order. */
   readonly #order: string[] = [];
   #next = 0;
@@ -23,21 +23,21 @@ export class SeenMacs {
    * MAC would fail verification, so it can be dropped too.
    */
   has(bytes: Uint8Array): boolean {
-    return bytes.length > SEAL_CHARS && this.#known.has(tagOf(bytes));
+    return bytes.length > MAC_FIELD_CHARS && this.#macs.has(tagOf(bytes));
   }
 
   add(bytes: Uint8Array): void {
     const tag = tagOf(bytes);
     const oldest = this.#order[this.#next];
-    if (oldest !== undefined) this.#known.delete(oldest);
+    if (oldest !== undefined) this.#macs.delete(oldest);
     this.#order[this.#next] = tag;
-    this.#known.add(tag);
+    this.#macs.add(tag);
     this.#next = (this.#next + 1) % MACS_MAX;
   }
 }
 
 /** Extracts the MAC from the end of a message. */
 const tagOf = (bytes: Uint8Array): string => {
-  const from = bytes.length - TAG_AT;
+  const from = bytes.length - TAG_OFFSET_FROM_END;
   return String.fromCharCode(...bytes.subarray(from, from + TAG_CHARS));
 };

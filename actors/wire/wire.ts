@@ -14,12 +14,12 @@ import { type decode, encode } from '../../protocol/cluster/codec.ts';
 import {
   ALL,
   type BusEvent,
-  type Heard,
+  type InboundMessage,
   type Message,
   type Send,
 } from '../../protocol/cluster/event.ts';
-import { isOperators } from '../../protocol/cluster/log-commands.ts';
-import type { Seal } from '../../protocol/cluster/message-authentication.ts';
+import { isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
+import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,
@@ -30,10 +30,10 @@ import {
 } from '../../transport/transport.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
-import { stamped } from '../bus/stamps.ts';
+import { withTimestamp } from '../bus/stamps.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
-import { isNeeded } from './message-priority.ts';
+import { isHighPriority } from './message-priority.ts';
 import { RejectionLog, ReportLimit } from './rejection-log.ts';
 
 /** The event types that the network actor handles. */
@@ -55,7 +55,7 @@ const ADDRESSES_MAX = 2000;
  */
 const LOAD_ENTRIES_MIN = 32;
 /** High load ends when no batch has exceeded the datagram size for this long. */
-const LOAD_PAUSE_MS = 200;
+const LOAD_TIMEOUT_MS = 200;
 /**
  * Maximum number of peers for which short replication messages switch to TCP under load. With more
  * peers, the switch costs more than it saves.
@@ -94,14 +94,14 @@ export interface WireOptions {
    * The message authenticator. If set, outgoing messages are authenticated, and incoming messages
    * that fail verification are rejected.
    */
-  readonly seal?: Seal | undefined;
+  readonly seal?: MessageAuthenticator | undefined;
   readonly deliver: Deliver;
   /** Returns the index of the last entry in the node's log. */
-  readonly logEnd: () => number;
+  readonly getLastLogIndex: () => number;
   /** Called if the transport cannot be opened, which is fatal for the node. */
-  readonly fail: (message: string) => void;
+  readonly onFatalError: (message: string) => void;
   /** Called with non-fatal errors that an operator should see. */
-  readonly trouble: (message: string) => void;
+  readonly onError: (message: string) => void;
   /** Called once at startup with a function that returns the counts of rejected messages. */
   readonly rejections?: (counts: RejectionLog['counts']) => void;
 }
@@ -111,7 +111,7 @@ export const wireActor = (options: WireOptions) =>
     const wire = new Wire(input, options);
     receive((event) => {
       try {
-        wire.take(event);
+        wire.handle(event);
       } catch (error) {
         // XState runs the cleanup function when an actor stops, but not when it throws.
         wire.close();
@@ -144,8 +144,8 @@ class Wire {
   #port: Port | undefined;
   #isClosed = false;
   /** True after the node has reset its store. The node then sends no more messages. */
-  #isMute = false;
-  readonly #repeatReports = new ReportLimit();
+  #isMuted = false;
+  readonly #duplicateReports = new ReportLimit();
 
   constructor(node: NodeInput, options: WireOptions) {
     this.#node = node;
@@ -166,22 +166,22 @@ class Wire {
         announcement: () => this.#announcement,
       });
     const keyed = seal && this.#challenge && { seal, proof: this.#challenge };
-    const repeated = (message: ReceivedMessage, counter: number) =>
-      this.#reportRepeated(message, counter);
+    const onDuplicate = (message: ReceivedMessage, counter: number) =>
+      this.#reportDuplicate(message, counter);
     this.#admission = new Admission({
       node,
       decode,
       rejections,
       keyed,
-      repeated,
+      onDuplicate,
       now: clock.now,
-      logEnd: options.logEnd,
+      getLastLogIndex: options.getLastLogIndex,
     });
     options.transport
       .open({
         heard: (bytes, origin) => this.#receive(bytes, origin),
-        lost: (to, why) => this.#reportLoss(to, why),
-        troubled: (message) => options.trouble(message),
+        lost: (to, reason) => this.#reportLoss(to, reason),
+        troubled: (message) => options.onError(message),
       })
       .then((port) => {
         this.#port = port;
@@ -189,23 +189,23 @@ class Wire {
           void port.close();
           return;
         }
-        const { host, port: number } = port.address;
-        options.deliver({ type: 'wire.opened', host, port: number });
+        const { host, port: portNumber } = port.address;
+        options.deliver({ type: 'wire.opened', host, port: portNumber });
       })
-      .catch((error: Error) => options.fail(error.message));
+      .catch((error: Error) => options.onFatalError(error.message));
   }
 
-  take(event: BusEvent): void {
+  handle(event: BusEvent): void {
     if (event.type === 'wire.send') this.#send(event);
     else if (event.type === 'genesis.formed') this.#admission.group = event.group;
-    else if (event.type === 'election.advanced') this.#admission.entered(event.term);
-    else if (event.type === 'storage.reset') this.#isMute = true;
-    else if (event.type === 'membership.left') this.#admission.left(event.peer);
+    else if (event.type === 'election.advanced') this.#admission.onTermEntered(event.term);
+    else if (event.type === 'storage.reset') this.#isMuted = true;
+    else if (event.type === 'membership.left') this.#admission.onPeerLeft(event.peer);
     else if (event.type === 'membership.sighted' || event.type === 'membership.joined') {
       if (this.#addresses.size >= ADDRESSES_MAX && !this.#addresses.has(event.peer)) return;
       this.#addresses.set(event.peer, { host: event.host, port: event.port });
       if (event.type === 'membership.joined') {
-        this.#admission.joined(event.peer, event.peerIncarnation);
+        this.#admission.onPeerJoined(event.peer, event.peerIncarnation);
       }
     }
   }
@@ -217,50 +217,50 @@ class Wire {
   }
 
   #send({ to, message }: Pick<Send, 'to' | 'message'>): void {
-    if (!this.#port || this.#isMute) return;
+    if (!this.#port || this.#isMuted) return;
     if (this.#node.isObserver && !OBSERVER_MESSAGES.has(message.type)) return;
     const { id, incarnation } = this.#node;
     const timestamp = this.#options.timestamp();
     const counter = ++this.#counter;
     const sender = { id, group: this.#admission.group, incarnation, counter, timestamp };
-    const bytes = this.#authenticated(message, encode(message, sender));
+    const bytes = this.#authenticate(message, encode(message, sender));
     if (message.type === 'membership.announce' && to === ALL) this.#announcement = message;
     if (bytes.length > FRAME_BYTES_MAX) {
-      this.#options.trouble(`${message.type} is too large to send: ${bytes.length} bytes`);
+      this.#options.onError(`${message.type} is too large to send: ${bytes.length} bytes`);
       return;
     }
-    const letter = { type: message.type, counter, bytes };
-    if (to === ALL) this.#sendAll(letter, this.#isDatagram(message, bytes));
-    else if (typeof to !== 'string') this.#sendOne(`${to.host}:${to.port}`, to, letter);
+    const encoded = { type: message.type, counter, bytes };
+    if (to === ALL) this.#sendAll(encoded, this.#shouldUseDatagram(message, bytes));
+    else if (typeof to !== 'string') this.#sendOne(`${to.host}:${to.port}`, to, encoded);
     else {
       const address = this.#addresses.get(to);
-      if (address) this.#sendOne(to, address, letter);
+      if (address) this.#sendOne(to, address, encoded);
     }
   }
 
-  #isDatagram(message: Message, { length }: Uint8Array): boolean {
+  #shouldUseDatagram(message: Message, { length }: Uint8Array): boolean {
     const fits = length <= DATAGRAM_BYTES_MAX;
     if (message.type !== 'replica.prepare' || this.#addresses.size > LOAD_PEERS_MAX) return fits;
     const nowMs = this.#options.clock.now();
     const entries = nowMs < this.#load.untilMs ? this.#load.entries : 0;
     if (fits) return entries < LOAD_ENTRIES_MIN;
-    this.#load = { entries: entries + message.entries.length, untilMs: nowMs + LOAD_PAUSE_MS };
+    this.#load = { entries: entries + message.entries.length, untilMs: nowMs + LOAD_TIMEOUT_MS };
     return false;
   }
 
   /** Sends a message by multicast, or over TCP to every known peer. */
-  #sendAll(letter: EncodedMessage, isDatagram: boolean): void {
+  #sendAll(encoded: EncodedMessage, isDatagram: boolean): void {
     if (isDatagram) {
-      this.#port?.sendAll(letter.bytes, !isNeeded(letter.type));
-      this.#reportSent(ALL, letter);
+      this.#port?.sendAll(encoded.bytes, !isHighPriority(encoded.type));
+      this.#reportSent(ALL, encoded);
       return;
     }
-    for (const [peer, address] of this.#addresses) this.#sendOne(peer, address, letter);
+    for (const [peer, address] of this.#addresses) this.#sendOne(peer, address, encoded);
   }
 
-  #sendOne(name: string, to: Address, letter: EncodedMessage): void {
-    this.#port?.sendOne(to, letter.bytes, !isNeeded(letter.type));
-    this.#reportSent(name, letter);
+  #sendOne(name: string, to: Address, encoded: EncodedMessage): void {
+    this.#port?.sendOne(to, encoded.bytes, !isHighPriority(encoded.type));
+    this.#reportSent(name, encoded);
   }
 
   #reportSent(
@@ -270,12 +270,12 @@ class Wire {
     this.#options.deliver({ type: 'wire.said', message, to, counter, bytes });
   }
 
-  #authenticated(message: Message, bytes: Uint8Array): Uint8Array {
+  #authenticate(message: Message, bytes: Uint8Array): Uint8Array {
     const { seal } = this.#options;
     if (!seal) return bytes;
     const isCommand =
       message.type === 'node.acknowledge' ||
-      (message.type === 'replica.propose' && isOperators(message.command));
+      (message.type === 'replica.propose' && isOperatorCommand(message.command));
     return seal.seal(bytes, isCommand && seal.isOperator ? 'operator' : 'node');
   }
 
@@ -285,21 +285,21 @@ class Wire {
     if (!admitted) return;
     const { message, counter } = admitted;
     // `decode` may share one message object among several nodes, so the message is copied.
-    const heard = stamped(message, at);
-    (heard as { counter?: number }).counter = counter;
-    this.#options.deliver(heard as Heard);
+    const received = withTimestamp(message, at);
+    (received as { counter?: number }).counter = counter;
+    this.#options.deliver(received as InboundMessage);
   }
 
-  #reportRepeated({ type, from, incarnation, bytes }: ReceivedMessage, counter: number): void {
-    if (!this.#repeatReports.isDue(this.#options.clock.now())) return;
-    const what = { message: type, peer: from, peerIncarnation: incarnation, counter, bytes };
-    this.#options.deliver({ type: 'wire.repeated', ...what });
+  #reportDuplicate({ type, from, incarnation, bytes }: ReceivedMessage, counter: number): void {
+    if (!this.#duplicateReports.isDue(this.#options.clock.now())) return;
+    const details = { message: type, peer: from, peerIncarnation: incarnation, counter, bytes };
+    this.#options.deliver({ type: 'wire.repeated', ...details });
   }
 
-  #reportLoss(to: Address, why: 'reset' | 'refused' | 'unreachable' | 'overflow'): void {
+  #reportLoss(to: Address, reason: 'reset' | 'refused' | 'unreachable' | 'overflow'): void {
     for (const [peer, { host, port }] of this.#addresses) {
       if (host === to.host && port === to.port)
-        this.#options.deliver({ type: 'wire.lost', peer, why });
+        this.#options.deliver({ type: 'wire.lost', peer, why: reason });
     }
   }
 }

@@ -8,7 +8,7 @@ import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { AlarmAcknowledgement } from '../../runtime/operator/alarm-acknowledgement.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { districtArgument, operatorOptions } from '../options/options.ts';
 import { withDistrict } from '../options/reach-district.ts';
 import { printResult } from '../output/result.ts';
@@ -40,13 +40,13 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
         prints: 'ann acknowledged n4: nodeLost (n1, n2, n3, n5, n6)',
       },
     ],
-    exits: { 0: 'the alarm was acknowledged', 1: 'no matching alarm is active', 2: NOT_DONE },
+    exits: { 0: 'the alarm was acknowledged', 1: 'no matching alarm is active', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (about: string, file: string, options: Options) => {
     const { by = userInfo().username } = options;
     const acknowledgement = new AlarmAcknowledgement(about, by);
-    const joining = { ...options, onEvent: acknowledgement.record };
-    const alarms = await withDistrict(readDistrict(file), joining, (client) =>
+    const connectOptions = { ...options, onEvent: acknowledgement.record };
+    const alarms = await withDistrict(readDistrict(file), connectOptions, (client) =>
       acknowledgement.send(client),
     );
     const list = alarms.map(({ alarm, nodes }) => `${alarm} (${nodes.join(', ')})`).join(', ');

@@ -7,35 +7,35 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { InvalidArgumentError, Option } from 'commander';
-import { type Run, runBenchmark } from '../../integrations/sumo/benchmark/benchmark.ts';
-import { type AnyControl, meansOf, type Row } from '../../integrations/sumo/benchmark/means.ts';
+import { type BenchmarkRun, runBenchmark } from '../../integrations/sumo/benchmark/benchmark.ts';
+import { type AnyControl, computeMeans, type BenchmarkRow } from '../../integrations/sumo/benchmark/means.ts';
 import {
   findScenarios,
   generateScenarios,
 } from '../../integrations/sumo/benchmark/scenario-files.ts';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { OWN_CONTROLS } from '../../integrations/sumo/own-programs.ts';
+import { BASELINE_CONTROLS } from '../../integrations/sumo/own-programs.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { printer, startGreenwave } from '../../runtime/io/process-io.ts';
+import { createPrinter, startGreenwave } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   type RedClearance,
   reachOption,
-  redClearance,
-  seconds,
-  seedRange,
-  wholeNumber,
+  parseRedClearance,
+  parseSeconds,
+  parseSeedRange,
+  integerInRange,
 } from '../options/options.ts';
-import { tableOf } from '../output/benchmark-table.ts';
-import { rounded, timeText } from '../output/drive-text.ts';
-import { CITY_FLAGS } from './simulate.ts';
+import { formatBenchmarkTable } from '../output/benchmark-table.ts';
+import { roundNumbers, formatTimeSetting } from '../output/drive-text.ts';
+import { SIMULATION_V8_FLAGS } from './simulate.ts';
 
-const ALL_CONTROLS: readonly AnyControl[] = [...OWN_CONTROLS, ...CONTROLS];
+const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...CONTROLS];
 
 /** The default amber time and its per-scenario overrides, in seconds. */
-interface Ambers {
+interface AmberTimes {
   readonly everywhere?: number;
   readonly of: ReadonlyMap<string, number>;
 }
@@ -44,7 +44,7 @@ interface Options {
   readonly seeds: readonly number[];
   readonly controls: readonly AnyControl[];
   readonly sense: Sensing;
-  readonly amber: Ambers;
+  readonly amber: AmberTimes;
   readonly redClearance: RedClearance;
   readonly minGreen: number;
   readonly teleport: number;
@@ -54,14 +54,14 @@ interface Options {
   readonly json?: true;
 }
 
-const amberOf = (text: string, before: Ambers): Ambers => {
+const parseAmber = (text: string, previous: AmberTimes): AmberTimes => {
   const [name, value] = text.includes('=') ? text.split('=') : [undefined, text];
-  const amberS = seconds(value ?? '');
-  if (name === undefined) return { ...before, everywhere: amberS };
-  return { ...before, of: new Map([...before.of, [name, amberS]]) };
+  const amberS = parseSeconds(value ?? '');
+  if (name === undefined) return { ...previous, everywhere: amberS };
+  return { ...previous, of: new Map([...previous.of, [name, amberS]]) };
 };
 
-const controlsOf = (text: string): AnyControl[] => {
+const parseControls = (text: string): AnyControl[] => {
   const names = text.split(',');
   const controls = ALL_CONTROLS.filter((control) => names.includes(control));
   if (controls.length === new Set(names).size) return controls;
@@ -79,15 +79,15 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
     '--held-out <seed>',
     'first generate congested scenarios in the directory, using any string as the seed',
   )
-  .option('--towns <number>', 'number of scenarios to generate', wholeNumber(1, 99), 30)
+  .option('--towns <number>', 'number of scenarios to generate', integerInRange(1, 99), 30)
   .addOption(
     new Option('--seeds <range>', 'random seeds for SUMO and the nodes')
-      .argParser(seedRange)
+      .argParser(parseSeedRange)
       .default([1, 2, 3, 4, 5], '1..5'),
   )
   .addOption(
     new Option('--controls <list>', `control modes to compare, from: ${ALL_CONTROLS.join(',')}`)
-      .argParser(controlsOf)
+      .argParser(parseControls)
       .default([...ALL_CONTROLS], 'all'),
   )
   .addOption(
@@ -100,20 +100,20 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
       '--amber <seconds>',
       'amber time; use NAME=SECONDS to set it for one scenario (repeatable)',
     )
-      .argParser(amberOf)
+      .argParser(parseAmber)
       .default({ of: new Map() }, 'from each network'),
   )
   .option(
     '--red-clearance <seconds>',
     'red clearance time, or `network` to use each signal’s own',
-    redClearance,
+    parseRedClearance,
     DRIVE_DEFAULTS.redClearanceS,
   )
-  .option('--min-green <seconds>', 'minimum green time', seconds, DRIVE_DEFAULTS.minGreenS)
+  .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
   .option(
     '--teleport <seconds>',
     'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
-    seconds,
+    parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
   .addOption(reachOption())
@@ -156,17 +156,17 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
     rootDirectory: options.reach,
     drive: (run) => runDrive(run, options),
   });
-  const print = printer();
-  const rows: Row[] = [];
+  const print = createPrinter();
+  const rows: BenchmarkRow[] = [];
   for await (const row of results) {
     rows.push(row);
     const { scenario, control, seed, meanDelayS } = row;
-    if (options.json) print(JSON.stringify(rounded(row)));
+    if (options.json) print(JSON.stringify(roundNumbers(row)));
     else process.stderr.write(`${scenario} ${control} seed ${seed}: ${meanDelayS.toFixed(1)} s\n`);
   }
-  const means = meansOf(rows).map(rounded);
-  if (options.json) print(JSON.stringify({ settings: settingsOf(options), means }));
-  else print(`${words(options)}\n${tableOf(means, options.controls)}`);
+  const means = computeMeans(rows).map(roundNumbers);
+  if (options.json) print(JSON.stringify({ settings: summariseSettings(options), means }));
+  else print(`${formatCaption(options)}\n${formatBenchmarkTable(means, options.controls)}`);
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };
 
@@ -174,9 +174,9 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
  * Runs one scenario in a child process, because a simulation leaves a lot of garbage to collect.
  */
 const runDrive = async (
-  { file, ...run }: Run,
+  { file, ...run }: BenchmarkRun,
   { sense, redClearance, minGreen, teleport, reach }: Options,
-): Promise<Row> => {
+): Promise<BenchmarkRow> => {
   const args = [
     'drive',
     file,
@@ -196,16 +196,16 @@ const runDrive = async (
     `${minGreen}`,
     ...(reach === undefined ? [] : ['--reach', reach]),
   ];
-  const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] }, CITY_FLAGS);
-  const ended = once(child, 'close');
-  let last = '';
-  if (child.stdout) for await (const line of createInterface({ input: child.stdout })) last = line;
-  const [code] = await ended;
-  if (last === '') throw new OperatorError(`${file}: greenwave drive exited with code ${code}`);
-  return JSON.parse(last) as Row;
+  const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] }, SIMULATION_V8_FLAGS);
+  const closed = once(child, 'close');
+  let lastLine = '';
+  if (child.stdout) for await (const line of createInterface({ input: child.stdout })) lastLine = line;
+  const [code] = await closed;
+  if (lastLine === '') throw new OperatorError(`${file}: greenwave drive exited with code ${code}`);
+  return JSON.parse(lastLine) as BenchmarkRow;
 };
 
-const settingsOf = ({ sense, amber, redClearance, minGreen, teleport, seeds }: Options) => ({
+const summariseSettings = ({ sense, amber, redClearance, minGreen, teleport, seeds }: Options) => ({
   sense,
   amberS: amber.everywhere ?? 'network',
   ambersS: Object.fromEntries(amber.of),
@@ -215,12 +215,12 @@ const settingsOf = ({ sense, amber, redClearance, minGreen, teleport, seeds }: O
   seeds,
 });
 
-const words = (options: Options): string => {
-  const { sense, amberS, ambersS, redClearanceS, minGreenS, seeds } = settingsOf(options);
-  const others = Object.entries(ambersS).map(([name, value]) => ` (${name}: ${value} s)`);
+const formatCaption = (options: Options): string => {
+  const { sense, amberS, ambersS, redClearanceS, minGreenS, seeds } = summariseSettings(options);
+  const overrides = Object.entries(ambersS).map(([name, value]) => ` (${name}: ${value} s)`);
   return (
     `mean delay in s (min–max over ${seeds.length} seeds); sensing ` +
-    `${sense}, amber ${timeText(amberS)}${others.join('')}, red clearance ` +
-    `${timeText(redClearanceS)}, minimum green ${minGreenS} s`
+    `${sense}, amber ${formatTimeSetting(amberS)}${overrides.join('')}, red clearance ` +
+    `${formatTimeSetting(redClearanceS)}, minimum green ${minGreenS} s`
   );
 };

@@ -2,15 +2,15 @@
  * `greenwave call`: places a pedestrian call at the cabinet on this host, as a push button would.
  */
 
-import { duration } from '../../runtime/durations.ts';
+import { formatDuration } from '../../runtime/durations.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { setCabinetInput } from '../../runtime/operator/cabinet-input.ts';
-import { chosenIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { districtArgument } from '../options/options.ts';
 
 /** Maximum time to wait for the pedestrian green. */
-const WALK_MS_MAX = 300_000;
+const WALK_TIMEOUT_MS = 300_000;
 
 export const callCommand: DocumentedCommand = new DocumentedCommand('call')
   .argument('<intersection>', 'intersection id')
@@ -38,15 +38,15 @@ export const callCommand: DocumentedCommand = new DocumentedCommand('call')
   })
   .action(async (intersection: string, group: string, file: string, { json }: { json?: true }) => {
     const district = readDistrict(file);
-    chosenIntersections(file, district, [intersection]);
+    selectIntersections(file, district, [intersection]);
     const walkMs = await setCabinetInput({
       district,
       input: { intersection, input: 'call', group, active: true },
       isDone: (lamps) => lamps[group] === 'green',
-      limitMs: WALK_MS_MAX,
+      limitMs: WALK_TIMEOUT_MS,
     });
     const text =
-      walkMs === null ? 'timed out waiting for green' : `green after ${duration(walkMs)}`;
+      walkMs === null ? 'timed out waiting for green' : `green after ${formatDuration(walkMs)}`;
     const output = json ? JSON.stringify({ intersection, group, walkMs }) : text;
     process.stdout.write(`${output}\n`);
     process.exit(walkMs === null ? 1 : 0);

@@ -7,17 +7,17 @@
 import pc from 'picocolors';
 import { CityState } from '../../integrations/nats/centre/city-state.ts';
 import { CityStream } from '../../integrations/nats/centre/city-stream.ts';
-import { placesIn } from '../../integrations/nats/centre/places-file.ts';
+import { readPlacesFile } from '../../integrations/nats/centre/places-file.ts';
 import { type CentreLine, runCentre } from '../../integrations/nats/centre/run-centre.ts';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
-import { livePrinter } from '../../runtime/io/live-output.ts';
-import { stopSignal } from '../../runtime/io/process-io.ts';
+import { createLivePrinter } from '../../runtime/io/live-output.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { natsOptions } from '../options/nats-options.ts';
-import { wholeNumber } from '../options/options.ts';
-import { centreText } from '../output/centre-text.ts';
-import { timeOfDay } from '../output/journal-text.ts';
+import { integerInRange } from '../options/options.ts';
+import { formatCentreLine } from '../output/centre-text.ts';
+import { formatLogTime } from '../output/journal-text.ts';
 
 interface Options extends NatsOptions {
   readonly keep: number;
@@ -31,7 +31,7 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
   .option(
     '--keep <megabytes>',
     'storage limit for events and logs on the NATS server; they are kept for at most two weeks',
-    wholeNumber(1, 10_000_000),
+    integerInRange(1, 10_000_000),
     1_000,
   )
   .option(
@@ -41,7 +41,7 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
   .option(
     '--page-port <number>',
     'port of the web UI (default: the first free port)',
-    wholeNumber(0, 65_535),
+    integerInRange(0, 65_535),
   )
   .option('--json', 'print JSON lines')
   .document({
@@ -57,26 +57,26 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
         isEndless: true,
       },
     ],
-    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (options: Options) => {
-    const places = options.places === undefined ? {} : placesIn(options.places);
-    const stopped = stopSignal();
-    const print = livePrinter();
-    const tell = (line: CentreLine) =>
+    const positions = options.places === undefined ? {} : readPlacesFile(options.places);
+    const stopped = waitForStopSignal();
+    const print = createLivePrinter();
+    const log = (line: CentreLine) =>
       print(
         options.json
           ? JSON.stringify({ t: Date.now(), ...line })
-          : `${pc.dim(timeOfDay(Date.now()))} ${centreText(line)}`,
+          : `${pc.dim(formatLogTime(Date.now()))} ${formatCentreLine(line)}`,
       );
     const state = new CityState();
-    const stream = new CityStream(state, places);
+    const stream = new CityStream(state, positions);
     const page = await servePage(stream, { port: options.pagePort, index: 'centre.html' });
-    tell({ kind: 'page', text: page.url });
-    const keptBytesMax = options.keep * 1_000_000;
+    log({ kind: 'page', text: page.url });
+    const retentionBytesMax = options.keep * 1_000_000;
     await Promise.race([
       stopped,
-      runCentre({ ...options, keptBytesMax, state, stream, tell, stopped }),
+      runCentre({ ...options, retainedBytesMax: retentionBytesMax, state, stream, log, stopped }),
     ]);
     page.close();
     process.exit();

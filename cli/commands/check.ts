@@ -6,7 +6,7 @@
 
 import pc from 'picocolors';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { printer } from '../../runtime/io/process-io.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { processClock } from '../../runtime/process-clock.ts';
 import type { Model } from '../../simulation/model-checker/model.ts';
@@ -18,8 +18,8 @@ import {
   type SearchProgress,
 } from '../../simulation/model-checker/run-model.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { jobsOption, wholeNumber } from '../options/options.ts';
-import { progressText, resultText, titleText, totalText } from '../output/model-text.ts';
+import { jobsOption, integerInRange } from '../options/options.ts';
+import { formatSearchProgress, formatModelResult, formatModelTitle, formatCheckSummary } from '../output/model-text.ts';
 
 const STATES_MAX = 1_000_000_000;
 
@@ -36,7 +36,7 @@ export const checkCommand: DocumentedCommand = new DocumentedCommand('check')
   .option(
     '--states-max <count>',
     'abort a model after this number of states',
-    wholeNumber(1, STATES_MAX),
+    integerInRange(1, STATES_MAX),
   )
   .addOption(jobsOption())
   .option('--json', 'print the progress, the results and the summary as JSON lines')
@@ -55,53 +55,53 @@ export const checkCommand: DocumentedCommand = new DocumentedCommand('check')
     },
   })
   .action(async (names: readonly string[], options: Options) => {
-    const chosen = choose(names);
+    const selected = selectModels(names);
     if (options.list) {
-      list(chosen, options);
+      listModels(selected, options);
       return;
     }
-    process.exitCode = (await check(chosen, options)) ? 0 : 1;
+    process.exitCode = (await checkModels(selected, options)) ? 0 : 1;
   });
 
 /** Returns the named models in registry order, or all models if `names` is empty. */
-const choose = (names: readonly string[]): readonly Model[] => {
-  const known = models.map(({ name }) => name);
-  const unknown = names.filter((name) => !known.includes(name));
+const selectModels = (names: readonly string[]): readonly Model[] => {
+  const available = models.map(({ name }) => name);
+  const unknown = names.filter((name) => !available.includes(name));
   if (unknown.length > 0) {
     throw new OperatorError(
-      `unknown model ${unknown.join(', ')}; available models: ${known.join(', ')}`,
+      `unknown model ${unknown.join(', ')}; available models: ${available.join(', ')}`,
     );
   }
   return names.length === 0 ? models : models.filter(({ name }) => names.includes(name));
 };
 
-const list = (chosen: readonly Model[], { json }: Options): void => {
-  const print = printer();
-  for (const model of chosen) {
+const listModels = (selected: readonly Model[], { json }: Options): void => {
+  const print = createPrinter();
+  for (const model of selected) {
     const { name, title, bounds, limits } = model;
-    print(json ? JSON.stringify({ kind: 'model', name, title, bounds, limits }) : titleText(model));
+    print(json ? JSON.stringify({ kind: 'model', name, title, bounds, limits }) : formatModelTitle(model));
   }
 };
 
-const check = async (chosen: readonly Model[], options: Options): Promise<boolean> => {
-  const print = printer();
+const checkModels = async (selected: readonly Model[], options: Options): Promise<boolean> => {
+  const print = createPrinter();
   const results: ModelResult[] = [];
-  const tell = (line: SearchProgress | ModelResult) => {
+  const report = (line: SearchProgress | ModelResult) => {
     if (options.json) print(JSON.stringify(line));
-    else if (line.kind === 'progress') process.stderr.write(`${pc.dim(progressText(line))}\n`);
-    else print(`${titleText(line)}\n${resultText(line)}\n`);
+    else if (line.kind === 'progress') process.stderr.write(`${pc.dim(formatSearchProgress(line))}\n`);
+    else print(`${formatModelTitle(line)}\n${formatModelResult(line)}\n`);
     if (line.kind === 'model') results.push(line);
   };
-  const isAlone = options.jobs === 1 || chosen.length === 1;
-  const search = { ...options, clock: processClock };
-  if (isAlone) for (const model of chosen) tell(runModel(model, search, tell));
-  else await inProcesses(chosen, options, tell);
-  const unfinished = chosen.filter(({ name }) => !results.some((result) => result.name === name));
+  const runsInProcess = options.jobs === 1 || selected.length === 1;
+  const searchOptions = { ...options, clock: processClock };
+  if (runsInProcess) for (const model of selected) report(runModel(model, searchOptions, report));
+  else await checkInChildProcesses(selected, options, report);
+  const unfinished = selected.filter(({ name }) => !results.some((result) => result.name === name));
   const failed = [...results.filter((result) => !isVerified(result)), ...unfinished];
   const states = results.reduce((sum, result) => sum + result.states, 0);
-  const summary = { models: chosen.length, states, failed: failed.map(({ name }) => name) };
+  const summary = { models: selected.length, states, failed: failed.map(({ name }) => name) };
   if (options.json) print(JSON.stringify({ kind: 'summary', ...summary }));
-  else print(totalText(summary));
+  else print(formatCheckSummary(summary));
   for (const { name } of unfinished)
     process.stderr.write(`${name} did not finish: its process failed\n`);
   return failed.length === 0;
@@ -110,13 +110,13 @@ const check = async (chosen: readonly Model[], options: Options): Promise<boolea
 type Report = (line: SearchProgress | ModelResult) => void;
 
 /** Checks each model in a separate child process. */
-const inProcesses = (
-  chosen: readonly Model[],
+const checkInChildProcesses = (
+  selected: readonly Model[],
   { statesMax, jobs }: Options,
   report: Report,
 ): Promise<void> => {
   const limit = statesMax === undefined ? [] : ['--states-max', `${statesMax}`];
-  const commands = chosen.map(({ name }) => ['check', name, ...limit, '--jobs', '1', '--json']);
+  const commands = selected.map(({ name }) => ['check', name, ...limit, '--jobs', '1', '--json']);
   const onLine = (parsed: unknown) => {
     const line = parsed as SearchProgress | ModelResult | { kind: 'summary' };
     // Skip the summary line of a child process, which covers only one model.

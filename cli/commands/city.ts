@@ -12,20 +12,20 @@ import { BOUND_MS_MAX } from '../../integrations/nats/corridor/time-reference.ts
 import { runGateway } from '../../integrations/nats/gateway/run-gateway.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { livePrinter } from '../../runtime/io/live-output.ts';
-import { stopSignal } from '../../runtime/io/process-io.ts';
-import { followedKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { corridorName, natsOptions } from '../options/nats-options.ts';
+import { createLivePrinter } from '../../runtime/io/live-output.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
+import { loadAndWatchKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { parseCorridorName, natsOptions } from '../options/nats-options.ts';
 import {
   districtArgument,
   eventLogOption,
   insecureOption,
   interfaceOption,
   keyFileOption,
-  wholeNumber,
+  integerInRange,
 } from '../options/options.ts';
-import { timeOfDay } from '../output/journal-text.ts';
+import { formatLogTime } from '../output/journal-text.ts';
 
 interface Options extends KeyOptions, NatsOptions {
   readonly interface: string;
@@ -44,7 +44,7 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
   .option(
     '--keep <megabytes>',
     'storage limit on the NATS server for data that the control centre has not yet fetched',
-    wholeNumber(1, 1_000_000),
+    integerInRange(1, 1_000_000),
     256,
   )
   .addOption(eventLogOption())
@@ -52,12 +52,12 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
   .option(
     '--corridor <name>',
     'coordinate green waves with all districts that use the same corridor name',
-    corridorName,
+    parseCorridorName,
   )
   .option(
     '--clock-bound <ms>',
     'with --corridor: maximum clock error of this host (default: as reported by chronyc)',
-    wholeNumber(0, BOUND_MS_MAX),
+    integerInRange(0, BOUND_MS_MAX),
   )
   .addOption(interfaceOption())
   .addOption(keyFileOption())
@@ -96,32 +96,32 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
         isEndless: true,
       },
     ],
-    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
-    const print = livePrinter();
-    const tell = (text: string) =>
+    const print = createLivePrinter();
+    const log = (text: string) =>
       print(
         options.json
           ? JSON.stringify({ t: Date.now(), text })
-          : `${pc.dim(timeOfDay(Date.now()))} ${text}`,
+          : `${pc.dim(formatLogTime(Date.now()))} ${text}`,
       );
-    const keys = followedKeyring(district.name, options.interface, options, tell);
-    const isOpen = options.unsignedOrders === true;
-    if (isOpen && keys?.hasOperators) {
+    const keys = loadAndWatchKeyring(district.name, options.interface, options, log);
+    const acceptsUnsignedOrders = options.unsignedOrders === true;
+    if (acceptsUnsignedOrders && keys?.hasOperators) {
       throw new OperatorError(
         '--unsigned-orders cannot be used in a district with operator keys; remove the option',
       );
     }
-    const stopped = stopSignal();
+    const stopped = waitForStopSignal();
     const running = runGateway(district, {
       ...options,
       keyring: keys,
-      keptBytesMax: options.keep * 1_000_000,
-      acceptsUnsignedOrders: isOpen,
+      retainedBytesMax: options.keep * 1_000_000,
+      acceptsUnsignedOrders,
       logs: options.logs ? new CabinetLogReader(eventLogFolder(district, options)) : undefined,
-      report: tell,
+      report: log,
       stopped,
     });
     await Promise.race([stopped, running]);

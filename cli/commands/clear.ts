@@ -6,10 +6,10 @@
 
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { clearLatch } from '../../runtime/operator/clear-latch.ts';
-import { chosenIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { districtArgument, keyFileOption } from '../options/options.ts';
-import { clearText } from '../output/clear-text.ts';
+import { formatClearResult } from '../output/clear-text.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options {
@@ -53,8 +53,8 @@ export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
   })
   .action(async (id: string, file: string, options: Options) => {
     const district = readDistrict(file);
-    chosenIntersections(file, district, [id]);
+    selectIntersections(file, district, [id]);
     const result = await clearLatch(district, id, options);
-    printResult(result, options, clearText);
+    printResult(result, options, formatClearResult);
     if (result.refused !== undefined) process.exitCode = 1;
   });

@@ -10,25 +10,25 @@ import { realClock } from '../../actors/bus/clock.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
-import { type KeyOptions, keyringOf } from '../../runtime/keys/keyring.ts';
-import { tryNode } from '../../simulation/conformance/trial.ts';
-import type { Verdict } from '../../simulation/conformance/verdicts.ts';
+import { type KeyOptions, loadKeyring } from '../../runtime/keys/keyring.ts';
+import { runConformanceTest } from '../../simulation/conformance/trial.ts';
+import type { RequirementResult } from '../../simulation/conformance/verdicts.ts';
 import type { Address } from '../../transport/transport.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   districtArgument,
   insecureOption,
-  interfaceAddress,
+  parseIpv4Address,
   interfaceOption,
   keyFileOption,
-  seconds,
-  wholeNumber,
+  parseSeconds,
+  integerInRange,
 } from '../options/options.ts';
-import { findingsText, missingNodeText } from '../output/conformance-text.ts';
+import { formatFindings, formatMissingNode } from '../output/conformance-text.ts';
 
 /** Offset from the district's TCP port to the first port that the emulated members try. */
-const PORTS_ABOVE = 100;
+const PORT_OFFSET = 100;
 const STEPS_MAX = 1_000;
 
 interface Options extends KeyOptions {
@@ -41,20 +41,20 @@ interface Options extends KeyOptions {
   readonly json?: true;
 }
 
-const address = (text: string): Address => {
+const parseAddress = (text: string): Address => {
   const [, host, port] = /^(\d+\.\d+\.\d+\.\d+):(\d+)$/.exec(text) ?? [];
   if (host === undefined || !(Number(port) > 0 && Number(port) <= 65_535)) {
     throw new InvalidArgumentError(
       'It must be an IPv4 address and a TCP port, such as 127.0.0.1:6000.',
     );
   }
-  return { host: interfaceAddress(host), port: Number(port) };
+  return { host: parseIpv4Address(host), port: Number(port) };
 };
 
 export const conformCommand: DocumentedCommand = new DocumentedCommand('conform')
   .addArgument(
     new Argument('<address>', 'TCP address of the node under test, as HOST:PORT').argParser(
-      address,
+      parseAddress,
     ),
   )
   .addArgument(districtArgument('district file that the node uses'))
@@ -64,11 +64,11 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
   .option(
     '--port <number>',
     'first TCP port to try for the emulated members',
-    wholeNumber(1, 65_535),
+    integerInRange(1, 65_535),
   )
-  .option('--seed <number>', 'random seed for the message sequence', wholeNumber(0, 2 ** 31), 1)
-  .option('--steps <count>', 'number of random messages', wholeNumber(0, STEPS_MAX), 60)
-  .option('--wait <seconds>', 'maximum time to wait for the node to start', seconds, 30)
+  .option('--seed <number>', 'random seed for the message sequence', integerInRange(0, 2 ** 31), 1)
+  .option('--steps <count>', 'number of random messages', integerInRange(0, STEPS_MAX), 60)
+  .option('--wait <seconds>', 'maximum time to wait for the node to start', parseSeconds, 30)
   .option(
     '--leave',
     'after the tests, wait for you to stop the node and check that it leaves correctly',
@@ -93,27 +93,27 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
   })
   .action(async (target: Address, file: string | undefined, options: Options) => {
     const { name, timing, discovery } = readDistrict(file ?? shippedDistrict);
-    const { interface: own, seed, steps, wait, leave } = options;
-    const keys = keyringOf(name, own, options);
-    warnIfInsecure(own, options);
-    const tcpPort = options.port ?? Math.min(discovery.tcpPort + PORTS_ABOVE, 65_000);
-    const transport = () => udpTcp({ discovery, interface: own, keys, tcpPort });
-    const findings = await tryNode({
-      transports: [transport(), transport()],
+    const { interface: localAddress, seed, steps, wait, leave } = options;
+    const keys = loadKeyring(name, localAddress, options);
+    warnIfInsecure(localAddress, options);
+    const tcpPort = options.port ?? Math.min(discovery.tcpPort + PORT_OFFSET, 65_000);
+    const createTransport = () => udpTcp({ discovery, interface: localAddress, keys, tcpPort });
+    const findings = await runConformanceTest({
+      transports: [createTransport(), createTransport()],
       clock: realClock,
       wall: Date.now,
       district: { name, contract: { timing, discovery } },
       target,
       seal: keys,
-      chance: { seed, steps },
+      randomMessages: { seed, steps },
       waitMs: wait * 1000,
       ...(leave && { leaveMs: wait * 1000 }),
-      tell: (what) => process.stderr.write(`${pc.dim(what)}\n`),
+      onProgress: (message) => process.stderr.write(`${pc.dim(message)}\n`),
     });
-    if (findings.node === null) throw new OperatorError(missingNodeText(findings, target));
-    process.stdout.write(options.json ? `${JSON.stringify(findings)}\n` : findingsText(findings));
-    if (findings.verdicts.some(isWrong)) process.exitCode = 1;
+    if (findings.node === null) throw new OperatorError(formatMissingNode(findings, target));
+    process.stdout.write(options.json ? `${JSON.stringify(findings)}\n` : formatFindings(findings));
+    if (findings.verdicts.some(isFailure)) process.exitCode = 1;
   });
 
-const isWrong = ({ verdict }: Verdict): boolean =>
+const isFailure = ({ verdict }: RequirementResult): boolean =>
   verdict === 'failed' || verdict === 'not reached';

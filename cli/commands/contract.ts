@@ -6,7 +6,7 @@
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { printer } from '../../runtime/io/process-io.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import {
   type ContractStep,
@@ -14,9 +14,9 @@ import {
   withdrawContract,
 } from '../../runtime/operator/contract-change.ts';
 import { readContract } from '../../runtime/operator/contract-file.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { operatorOptions } from '../options/options.ts';
-import { contractText, stepLines } from '../output/contract-text.ts';
+import { formatContractResult, formatContractStep } from '../output/contract-text.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly withdraw?: true;
@@ -58,25 +58,25 @@ the new configuration is in effect`,
       1:
         'the change was committed, but is still pending, was withdrawn by ' +
         'another operator, or was not confirmed by all nodes in time',
-      2: NOT_DONE,
+      2: USAGE_OR_DISTRICT_ERROR,
     },
   })
-  .action(async (file: string, other: string | undefined, options: Options) => {
+  .action(async (file: string, districtFile: string | undefined, options: Options) => {
     if (options.nats !== undefined) {
       throw new OperatorError(
         'the cluster configuration cannot be changed through a gateway; run ' +
           'this command on a host in the district, without --nats',
       );
     }
-    const proposed = readContract(file, other);
-    const print = printer();
+    const proposed = readContract(file, districtFile);
+    const print = createPrinter();
     const onStep = (step: ContractStep) => {
-      if (!options.json) for (const line of stepLines(step)) print(line);
+      if (!options.json) for (const line of formatContractStep(step)) print(line);
     };
     const result = options.withdraw
       ? await withdrawContract(proposed, options)
       : await changeContract(proposed, options, onStep);
-    print(options.json ? JSON.stringify(result) : contractText(result));
+    print(options.json ? JSON.stringify(result) : formatContractResult(result));
     const isDone = ['changed', 'same'].includes(result.outcome);
     process.exit(isDone || (options.withdraw && result.outcome === 'withdrawn') ? 0 : 1);
   });

@@ -12,24 +12,24 @@ import {
 import { type DriveSetup, drive } from '../../integrations/sumo/drive/drive-run.ts';
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { warningText } from '../../integrations/sumo/warnings.ts';
+import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
 import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
 import { CONTROLS, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
-import { jsonPrinter, printer, rerunWith } from '../../runtime/io/process-io.ts';
-import type { Span } from '../../simulation/traffic/lamp-strip.ts';
-import { defaultSpan } from '../../visualizer/diagrams/default-span.ts';
+import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
+import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
+import { selectDefaultSpan } from '../../visualizer/diagrams/default-span.ts';
 import {
-  corridorThrough,
+  selectCorridor,
   type DiagramOptions,
   drawDiagrams,
 } from '../../visualizer/diagrams/diagrams.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { reachOption, redClearance, seconds, wholeNumber } from '../options/options.ts';
-import { type DriveSettings, jsonFigures, settingsOf, textOf } from '../output/drive-text.ts';
-import { progress } from '../output/progress.ts';
-import { CITY_FLAGS } from './simulate.ts';
+import { reachOption, parseRedClearance, parseSeconds, integerInRange } from '../options/options.ts';
+import { type DriveSettings, toJsonResults, summariseDriveSettings, formatDriveOutcome } from '../output/drive-text.ts';
+import { createProgressReporter } from '../output/progress.ts';
+import { SIMULATION_V8_FLAGS } from './simulate.ts';
 
 interface Options extends DriveSettings {
   readonly until?: number;
@@ -39,15 +39,15 @@ interface Options extends DriveSettings {
   readonly svg?: string;
   readonly eventLog?: string;
   readonly corridor?: readonly string[];
-  readonly span?: Span;
+  readonly span?: TimeRange;
   readonly gui?: true;
   readonly journal?: true;
   readonly json?: true;
 }
 
-const names = (text: string): string[] => text.split(',');
+const parseList = (text: string): string[] => text.split(',');
 
-const parseSpan = (text: string): Span => {
+const parseSpan = (text: string): TimeRange => {
   const [from, to] = text.split('..').map(Number);
   if (from !== undefined && to !== undefined && from >= 0 && to > from) {
     return { fromMs: from * 1000, toMs: to * 1000 };
@@ -55,7 +55,7 @@ const parseSpan = (text: string): Span => {
   throw new InvalidArgumentError('It must be a range in seconds, such as 1200..1800.');
 };
 
-const list = (text: string, before: readonly string[]): string[] => [...before, text];
+const collect = (text: string, previous: readonly string[]): string[] => [...previous, text];
 
 export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .argument('<scenario>', 'SUMO configuration file (SCENARIO.sumocfg)')
@@ -72,25 +72,25 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .option(
     '--seed <number>',
     'random seed for SUMO and the nodes',
-    wholeNumber(0, SEED_MAX),
+    integerInRange(0, SEED_MAX),
     DRIVE_DEFAULTS.seed,
   )
   .option(
     '--amber <seconds>',
     'amber time for vehicle signals (default: from the network)',
-    seconds,
+    parseSeconds,
   )
   .option(
     '--red-clearance <seconds>',
     'red clearance time, or `network` to use each signal’s own',
-    redClearance,
+    parseRedClearance,
     DRIVE_DEFAULTS.redClearanceS,
   )
-  .option('--min-green <seconds>', 'minimum green time', seconds, DRIVE_DEFAULTS.minGreenS)
+  .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
   .option(
     '--teleport <seconds>',
     'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
-    seconds,
+    parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
   .option('--no-forecasts', 'ignore the arrival forecasts from neighbouring nodes')
@@ -98,12 +98,12 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     '--most <count>',
     'maximum number of intersections per district, as in greenwave split; ' +
       'each district has its own leader (default: one district)',
-    wholeNumber(1, INTERSECTIONS_MAX),
+    integerInRange(1, INTERSECTIONS_MAX),
   )
   .option(
     '--until <seconds>',
     'end time, in scenario time (default: the scenario’s end time)',
-    seconds,
+    parseSeconds,
   )
   .addOption(reachOption())
   .addOption(
@@ -112,7 +112,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       'kill a node, the `leader` or a `majority` of the voters; ' +
         'restart after 10 s or at time `to` (repeatable)',
     )
-      .argParser(list)
+      .argParser(collect)
       .default([], 'none'),
   )
   .addOption(
@@ -120,14 +120,14 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       '--cut <a-b@from[..to]>',
       'cut the link between two nodes, a `third` of all links or `all` links (repeatable)',
     )
-      .argParser(list)
+      .argParser(collect)
       .default([], 'none'),
   )
   .option('--svg <folder>', 'write a time-space diagram and Purdue coordination diagrams')
   .option(
     '--corridor <a,b…>',
     'intersections to show in the time-space diagram (default: the longest corridor)',
-    names,
+    parseList,
   )
   .option(
     '--span <from..to>',
@@ -161,7 +161,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     exits: { 0: 'no safety violation occurred', 1: 'a safety violation occurred' },
   })
   .action(async (file: string, options: Options) => {
-    const code = await rerunWith(CITY_FLAGS);
+    const code = await rerunWith(SIMULATION_V8_FLAGS);
     process.exitCode = code ?? ((await run(file, options)) ? 0 : 1);
   });
 
@@ -173,19 +173,19 @@ const run = async (file: string, options: Options): Promise<boolean> => {
   const outcome = await asOperatorError(() =>
     drive({ ...setup, gui: options.gui, trajectorySpan: diagrams?.span }),
   );
-  const drawn = diagrams ? await drawDiagrams(outcome.recording, setup.district, diagrams) : [];
-  const print = printer();
-  const settings = settingsOf(options);
+  const diagramFiles = diagrams ? await drawDiagrams(outcome.recording, setup.district, diagrams) : [];
+  const print = createPrinter();
+  const settings = summariseDriveSettings(options);
   if (options.json)
-    print(JSON.stringify({ scenario: file, ...settings, ...jsonFigures(outcome, drawn) }));
-  else print(textOf(outcome, settings, drawn));
+    print(JSON.stringify({ scenario: file, ...settings, ...toJsonResults(outcome, diagramFiles) }));
+  else print(formatDriveOutcome(outcome, settings, diagramFiles));
   for (const finding of outcome.findings) process.stderr.write(`safety violation: ${finding}\n`);
   if (outcome.vehicles === 0) {
     process.stderr.write(
       `warning: no vehicle departed; check the route files and the begin and end times in ${file}\n`,
     );
   }
-  for (const warning of outcome.warnings) process.stderr.write(`${warningText(warning)}\n`);
+  for (const warning of outcome.warnings) process.stderr.write(`${formatSumoWarning(warning)}\n`);
   return outcome.unsafe === 0;
 };
 
@@ -204,8 +204,8 @@ const toDriveOptions = (options: Options): DriveOptions => ({
   killNodes: options.kill,
   cutLinks: options.cut,
   eventLogDirectory: options.eventLog,
-  onJournalLine: options.journal && jsonPrinter(),
-  onProgress: progressPrinter(),
+  onJournalLine: options.journal && createJsonPrinter(),
+  onProgress: createProgressPrinter(),
 });
 
 const IMPORT_WARNINGS_SHOWN_MAX = 10;
@@ -219,8 +219,8 @@ const printImportWarnings = (warnings: readonly ImportWarning[]): void => {
     process.stderr.write(`${more} more warnings omitted; run greenwave import to see all\n`);
 };
 
-const progressPrinter = (): DriveOptions['onProgress'] => {
-  const report = progress();
+const createProgressPrinter = (): DriveOptions['onProgress'] => {
+  const report = createProgressReporter();
   return ({ simulatedS, totalS }) =>
     report(
       () => `${Math.round(simulatedS)}${totalS === undefined ? '' : ` of ${totalS}`} s simulated`,
@@ -236,8 +236,8 @@ const prepareDiagrams = (
   makeWritableFolder(svg);
   return {
     folder: svg,
-    corridor: corridorThrough(setup.district, corridor),
-    span: span ?? defaultSpan(setup),
+    corridor: selectCorridor(setup.district, corridor),
+    span: span ?? selectDefaultSpan(setup),
     title: basename(setup.scenario.file, '.sumocfg'),
     subtitle: `${control} control, sensing ${sense}, seed ${seed}`,
     beginS: setup.scenario.beginS,

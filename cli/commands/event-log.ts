@@ -12,16 +12,16 @@ import {
   openCabinetLog,
 } from '../../integrations/event-log/cabinet/read-cabinet-log.ts';
 import { serveEventLog } from '../../integrations/event-log/cabinet/serve-event-log.ts';
-import { parseClock } from '../../integrations/event-log/formats/clock-text.ts';
-import { CSV_HEADER, csvText } from '../../integrations/event-log/writing/csv-text.ts';
-import { detectorsText } from '../../integrations/event-log/writing/detectors-text.ts';
+import { parseTimestamp } from '../../integrations/event-log/formats/clock-text.ts';
+import { CSV_HEADER, formatEventsCsv } from '../../integrations/event-log/writing/csv-text.ts';
+import { formatDetectorsCsv } from '../../integrations/event-log/writing/detectors-text.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { complain } from '../../runtime/io/live-output.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { chosenIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { districtArgument, eventLogOption, wholeNumber } from '../options/options.ts';
+import { districtArgument, eventLogOption, integerInRange } from '../options/options.ts';
 
 interface Options {
   readonly since?: number;
@@ -31,8 +31,8 @@ interface Options {
   readonly eventLog?: string;
 }
 
-const timeGiven = (text: string): number => {
-  const at = parseClock(text);
+const parseSince = (text: string): number => {
+  const at = parseTimestamp(text);
   if (at !== undefined) return at;
   throw new OperatorError(`invalid time for --since: ${text}; use the format "2026-05-12 08:00"`);
 };
@@ -43,7 +43,7 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
   .option(
     '--since <time>',
     'omit events before this time, in the intersection’s local time',
-    timeGiven,
+    parseSince,
   )
   .addOption(
     new Option('--dat <folder>', 'write hourly files in the format of Econolite controllers'),
@@ -59,7 +59,7 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
       '--serve <port>',
       'serve the log on 127.0.0.1 in MAXTIME format, at /v1/asclog/xml/full?since=…',
     )
-      .argParser(wholeNumber(1, 65_535))
+      .argParser(integerInRange(1, 65_535))
       .conflicts(['dat', 'since']),
   )
   .addOption(eventLogOption())
@@ -86,7 +86,7 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
   })
   .action(async (id: string, file: string, options: Options) => {
     const district = readDistrict(file);
-    const [intersection] = chosenIntersections(file, district, [id]);
+    const [intersection] = selectIntersections(file, district, [id]);
     if (!intersection) return;
     if (options.detectors) {
       if (!intersection.lanes?.length) {
@@ -94,14 +94,14 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
           `${file} defines no lanes for ${id}, so it has no detectors; greenwave import generates lanes`,
         );
       }
-      process.stdout.write(detectorsText(district, intersection));
+      process.stdout.write(formatDetectorsCsv(district, intersection));
       return;
     }
     const log = openCabinetLog({
       district,
       intersection,
       folder: eventLogFolder(district, options),
-      note: complain,
+      note: printError,
     });
     if (options.serve !== undefined) {
       const server = await serveEventLog(log, options.serve);
@@ -116,16 +116,16 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
   });
 
 const printCsv = async (log: CabinetLog, since: number): Promise<void> => {
-  const parts = async function* () {
-    let begin = CSV_HEADER;
+  const generateChunks = async function* () {
+    let header = CSV_HEADER;
     for await (const events of log.read({ since })) {
-      yield begin + csvText(events);
-      begin = '';
+      yield header + formatEventsCsv(events);
+      header = '';
     }
-    yield begin;
+    yield header;
   };
   // Ignore EPIPE: a reader such as `head` closes the pipe early.
-  await pipeline(Readable.from(parts()), process.stdout, { end: false }).catch((error) => {
+  await pipeline(Readable.from(generateChunks()), process.stdout, { end: false }).catch((error) => {
     if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
   });
 };

@@ -4,16 +4,16 @@
  */
 import { writeFileSync } from 'node:fs';
 import { Option } from 'commander';
-import { geojsonExport } from '../../integrations/geojson/export-geojson.ts';
-import { sumoExport } from '../../integrations/sumo/export/export-sumo.ts';
+import { exportGeojson } from '../../integrations/geojson/export-geojson.ts';
+import { exportSumo } from '../../integrations/sumo/export/export-sumo.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import { writing } from '../../runtime/files/written-district.ts';
+import { withWriteErrors } from '../../runtime/files/written-district.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { counted } from '../output/counted-noun.ts';
+import { pluralise } from '../output/counted-noun.ts';
 
 interface ExportArguments {
   readonly output: string;
@@ -93,29 +93,29 @@ greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status 
   })
   .action(async (file: string, options: ExportArguments) => {
     const { output, json = false } = options;
-    const isPrinted = output === '-';
-    if (json && isPrinted) {
+    const usesStdout = output === '-';
+    if (json && usesStdout) {
       throw new OperatorError(
         '--json requires -o FILE, because the export would also be written to standard output',
       );
     }
-    if (!isPrinted) writing(output, () => assertWritableFile(output));
+    if (!usesStdout) withWriteErrors(output, () => assertWritableFile(output));
     const district = readDistrict(file);
-    const { text, count, noun, warnings } = await exported(district, options);
-    if (isPrinted) process.stdout.write(text);
-    else writing(output, () => writeFileSync(output, text));
+    const { text, count, noun, warnings } = await exportDistrict(district, options);
+    if (usesStdout) process.stdout.write(text);
+    else withWriteErrors(output, () => writeFileSync(output, text));
     const { name } = district;
     if (json) process.stdout.write(`${JSON.stringify({ name, [`${noun}s`]: count, warnings })}\n`);
     else {
-      const told = warnings.map(({ place, message }) => `warning: ${place}: ${message}\n`);
-      const counts = `${counted(count, noun)}, ${counted(warnings.length, 'warning')}`;
-      const where = isPrinted ? '' : `, written to ${output}`;
-      process.stderr.write(`${told.join('')}${name}: ${counts}${where}\n`);
+      const warningLines = warnings.map(({ place: location, message }) => `warning: ${location}: ${message}\n`);
+      const counts = `${pluralise(count, noun)}, ${pluralise(warnings.length, 'warning')}`;
+      const destination = usesStdout ? '' : `, written to ${output}`;
+      process.stderr.write(`${warningLines.join('')}${name}: ${counts}${destination}\n`);
     }
   });
 
 /** Exports the district in the format that the options select. */
-const exported = async (
+const exportDistrict = async (
   district: District,
   { sumo, nema, plan, geojson, origin, status }: ExportArguments,
 ): Promise<ExportedFile> => {
@@ -129,8 +129,8 @@ const exported = async (
   if (sumo !== undefined && geojson)
     throw new OperatorError('--sumo and --geojson cannot be used together');
   if (sumo !== undefined) {
-    return sumoExport(district, sumo, nema === undefined ? undefined : { file: nema, plan });
+    return exportSumo(district, sumo, nema === undefined ? undefined : { file: nema, plan });
   }
-  if (geojson) return geojsonExport(district, { origin, status });
+  if (geojson) return exportGeojson(district, { origin, status });
   throw new OperatorError('specify a format: --sumo NET.net.xml or --geojson');
 };

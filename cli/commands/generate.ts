@@ -4,12 +4,12 @@
  */
 
 import { findMachines } from '../../integrations/generated-tests/machine-modules.ts';
-import { generateTests, isComplete } from '../../integrations/generated-tests/test-files.ts';
+import { generateTests, isCoverageComplete } from '../../integrations/generated-tests/test-files.ts';
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import { printer } from '../../runtime/io/process-io.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { coverageLines, coverageTable } from '../output/coverage-text.ts';
+import { toCoverageLines, formatCoverageTable } from '../output/coverage-text.ts';
 
 interface Options {
   readonly output: string;
@@ -60,8 +60,8 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
     const { suites, files } = generateTests(await findMachines(names, output), options);
     if (!coverage && check) assertUpToDate(files, 'run this command without --check');
     if (!coverage && !check) writeFiles(files);
-    const print = printer();
-    if (options.json) for (const line of coverageLines(suites)) print(JSON.stringify(line));
-    else print(coverageTable(suites));
-    if (!suites.every((one) => isComplete(one.coverage))) process.exitCode = 1;
+    const print = createPrinter();
+    if (options.json) for (const line of toCoverageLines(suites)) print(JSON.stringify(line));
+    else print(formatCoverageTable(suites));
+    if (!suites.every((generated) => isCoverageComplete(generated.coverage))) process.exitCode = 1;
   });

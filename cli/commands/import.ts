@@ -16,16 +16,16 @@ import {
   notUtdfError,
 } from '../../integrations/synchro/import-synchro.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
-import { districtPieces } from '../../runtime/files/district-text.ts';
+import { formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import { schemaFrom, writeDistrict, writing } from '../../runtime/files/written-district.ts';
+import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../runtime/files/written-district.ts';
 import { type ImportResult, isCity } from '../../runtime/import/import-result.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { reachOption } from '../options/options.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
-import { type Outlet, standard } from '../output/outlet.ts';
+import { type OutputWriter, stdioWriter } from '../output/outlet.ts';
 
 /**
  * Raw command-line options. Numbers are still strings, so that a parse error can include the option
@@ -92,7 +92,7 @@ two-lights: 2 intersections, 2 links, 1 warning, written to two-lights.json`,
 export const runImport = async (
   file: string,
   options: ImportArguments,
-  outlet: Outlet = standard,
+  writer: OutputWriter = stdioWriter,
 ): Promise<void> => {
   const { output = '-', json = false } = options;
   const times = parseTimes(options);
@@ -101,17 +101,17 @@ export const runImport = async (
       '--json requires -o FILE, because the district would also be written to standard output',
     );
   }
-  if (output !== '-') writing(output, () => assertWritableFile(output));
+  if (output !== '-') withWriteErrors(output, () => assertWritableFile(output));
   const result = await importFile(file, options, times);
   // A city file is input for `greenwave split`, and does not match the district schema.
   const needsSplit = isCity(result.district);
-  const $schema = output === '-' ? SCHEMA_URL : schemaFrom(output);
+  const $schema = output === '-' ? SCHEMA_URL : relativeSchemaPath(output);
   const district = needsSplit ? result.district : { $schema, ...result.district };
-  if (output === '-') for (const piece of districtPieces(district)) outlet.text(piece);
+  if (output === '-') for (const chunk of formatDistrictChunks(district)) writer.writeResult(chunk);
   else writeDistrict(output, district);
-  if (json) outlet.text(`${JSON.stringify(summariseImport(result))}\n`);
-  else outlet.told(formatImport(result, output));
-  if (needsSplit && !json) outlet.told(cityAdvice(output));
+  if (json) writer.writeResult(`${JSON.stringify(summariseImport(result))}\n`);
+  else writer.writeMessage(formatImport(result, output));
+  if (needsSplit && !json) writer.writeMessage(formatSplitHint(output));
 };
 
 /** Selects the importer by the content of the file, and rejects the other importer's options. */
@@ -140,7 +140,7 @@ const importFile = async (
 };
 
 /** Returns the hint to split an imported network that is too large to run as one district. */
-const cityAdvice = (output: string): string =>
+const formatSplitHint = (output: string): string =>
   `a district can have at most ${INTERSECTIONS_MAX} intersections; split the city with: ` +
   `greenwave split ${output === '-' ? 'CITY.json' : output} -o FOLDER\n`;
 

@@ -4,14 +4,14 @@
  */
 
 import { Option } from 'commander';
-import { InspectorServer, type News } from '../../integrations/inspector/server.ts';
+import { InspectorServer, type InspectorEvent } from '../../integrations/inspector/server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
-import { livePrinter } from '../../runtime/io/live-output.ts';
-import { stopSignal } from '../../runtime/io/process-io.ts';
+import { createLivePrinter } from '../../runtime/io/live-output.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { webPage, wholeNumber } from '../options/options.ts';
-import { inspectorText, listeningText } from '../output/inspector-text.ts';
+import { parseHttpUrl, integerInRange } from '../options/options.ts';
+import { formatInspectorEvent, formatInspectorAddresses } from '../output/inspector-text.ts';
 
 const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
 const MEGABYTE = 2 ** 20;
@@ -27,18 +27,18 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
   .option(
     '--port <number>',
     'port to listen on at 127.0.0.1; 0 selects a free port',
-    wholeNumber(0, 65_535),
+    integerInRange(0, 65_535),
     INSPECTOR_PORT,
   )
   .option(
     '--keep <megabytes>',
     'size of the history buffer for viewers that connect later',
-    wholeNumber(1, 4096),
+    integerInRange(1, 4096),
     64,
   )
   .addOption(
     new Option('--frame <url>', 'URL of the inspector to embed in the web page')
-      .argParser(webPage)
+      .argParser(parseHttpUrl)
       .default(HOSTED_INSPECTOR, HOSTED_INSPECTOR.href),
   )
   .option('--json', 'print events as JSON lines')
@@ -52,20 +52,20 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     ],
     exits: { 0: 'stopped by a signal' },
   })
-  .action(async ({ port: asked, keep, frame, json }: Options) => {
-    const print = livePrinter();
-    const tell = (news: News) =>
-      print(json ? JSON.stringify({ t: Date.now(), ...news }) : inspectorText(news));
-    const server = new InspectorServer({ bytesMax: keep * MEGABYTE, frame, tell });
-    const port = await server.listen(asked).catch((error: NodeJS.ErrnoException) => {
+  .action(async ({ port: requestedPort, keep, frame, json }: Options) => {
+    const print = createLivePrinter();
+    const log = (event: InspectorEvent) =>
+      print(json ? JSON.stringify({ t: Date.now(), ...event }) : formatInspectorEvent(event));
+    const server = new InspectorServer({ bytesMax: keep * MEGABYTE, frame, onEvent: log });
+    const port = await server.listen(requestedPort).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
-      throw new OperatorError(`port ${asked} is already in use; choose another with --port`);
+      throw new OperatorError(`port ${requestedPort} is already in use; choose another with --port`);
     });
-    const stopped = stopSignal();
+    const stopped = waitForStopSignal();
     const page = `http://127.0.0.1:${port}`;
     const stream = `ws://127.0.0.1:${port}`;
     if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', page, stream, frame }));
-    else print(listeningText(page, stream, frame));
+    else print(formatInspectorAddresses(page, stream, frame));
     await stopped;
     server.close();
   });

@@ -3,10 +3,10 @@
  * downtime.
  */
 
-import { makeKeys } from '../../runtime/keys/key-creation.ts';
-import { repair, rotate } from '../../runtime/keys/key-rotation.ts';
+import { createKeys } from '../../runtime/keys/key-creation.ts';
+import { repairKeys, rotateKeys } from '../../runtime/keys/key-rotation.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { madeText, rotatedText } from '../output/key-text.ts';
+import { formatCreatedKeys, formatRotationResult } from '../output/key-text.ts';
 import { printResult } from '../output/result.ts';
 import { limitCommand } from './limited-key.ts';
 
@@ -64,7 +64,7 @@ export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
     exits: { 0: 'the keys were created or updated' },
   })
   .action((file: string, options: { operator: boolean; json?: true }) => {
-    printResult(makeKeys(file, options.operator), options, madeText);
+    printResult(createKeys(file, options.operator), options, formatCreatedKeys);
   });
 
 keyCommand
@@ -73,7 +73,7 @@ keyCommand
   .argument('<files...>', 'node and operator key files of one district')
   .option('--json', 'print the result as JSON')
   .action((files: string[], options: { json?: true }) => {
-    printResult(rotate(files), options, rotatedText);
+    printResult(rotateKeys(files), options, formatRotationResult);
   });
 
 keyCommand
@@ -82,7 +82,7 @@ keyCommand
   .argument('<newest>', 'key file that the nodes use')
   .argument('<files...>', 'outdated key files of the same district')
   .action((newest: string, files: string[]) => {
-    repair(newest, files);
+    repairKeys(newest, files);
     for (const file of files)
       process.stdout.write(`Updated ${file} with the keys from ${newest}.\n`);
   });

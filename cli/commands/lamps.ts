@@ -7,7 +7,7 @@
 
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
+import { computeMaxShutdownMs } from '../../cabinet/conflict-table.ts';
 import {
   eventLogFolder,
   recordLamps,
@@ -17,29 +17,29 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import {
-  complain,
-  endLog,
+  printError,
+  closeLog,
   liveJsonPrinter,
-  livePrinter,
+  createLivePrinter,
   openLog,
 } from '../../runtime/io/live-output.ts';
 import { untilStopped } from '../../runtime/lamp-driver-lifetime.ts';
-import { hardwareOf, type LampsKind } from '../../runtime/lamp-hardware.ts';
+import { createHardware, type LampsKind } from '../../runtime/lamp-hardware.ts';
 import { type RunningLamps, runLamps } from '../../runtime/run-lamp-driver.ts';
-import { chosenIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/chosen-intersections.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   crashesOption,
   eventLogOption,
   keyFileOption,
-  lampsKind,
-  seconds,
+  parseLampsKind,
+  parseSeconds,
 } from '../options/options.ts';
-import { jsonJournal, plainJournal, writeToBoth } from '../output/lamp-lines.ts';
+import { createJsonWriter, createTextWriter, writeToBoth } from '../output/lamp-lines.ts';
 
 /** Maximum time to wait for the output to be flushed when the lamp driver exits. */
-const OUTPUT_MS_MAX = 200;
-const endOutput = () => endLog(OUTPUT_MS_MAX);
+const FLUSH_TIMEOUT_MS = 200;
+const flushOutput = () => closeLog(FLUSH_TIMEOUT_MS);
 
 interface Options {
   readonly driver: LampsKind;
@@ -61,11 +61,11 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
   .argument('[intersection...]', 'intersections to control (default: all)')
   .addOption(
     new Option('--driver <kind>', 'lamp output: terminal, memory or files:DIR')
-      .argParser(lampsKind)
+      .argParser(parseLampsKind)
       .default({ kind: 'terminal' }, 'terminal'),
   )
   .option('--socket <path>', 'Unix socket to listen on (requires a single intersection)')
-  .option('--linger <seconds>', 'exit after no node has been connected for this long', seconds)
+  .option('--linger <seconds>', 'exit after no node has been connected for this long', parseSeconds)
   .option(
     '--latch <dir>',
     'directory in which latched faults persist across restarts (default: in the state directory)',
@@ -116,7 +116,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
   })
   .action(async (file: string, ids: string[], options: Options) => {
     const district = readDistrict(file);
-    const intersections = chosenIntersections(file, district, ids);
+    const intersections = selectIntersections(file, district, ids);
     const { json, driver, socket, latch, keyFile } = options;
     if (socket !== undefined && intersections.length !== 1) {
       throw new OperatorError(
@@ -127,20 +127,20 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     // Switch to non-blocking output before any lamp is lit, so that printing cannot stall this
     // process.
     openLog();
-    const say = livePrinter();
-    const printed = json ? jsonJournal(liveJsonPrinter()) : plainJournal(say, driver);
+    const print = createLivePrinter();
+    const outputWriter = json ? createJsonWriter(liveJsonPrinter()) : createTextWriter(print, driver);
     let running: RunningLamps | undefined;
     const recordLine = handleCrashes({
       name: 'lamps',
       folder: options.crashes ?? crashFolder(district),
       // The lamp driver is the last safety check. After it crashes, the intersection stays latched
       // until an operator has inspected it.
-      safe: (reason) => running?.fail(reason),
-      tell: (message) => complain(`greenwave: ${message}`),
-      told: endOutput,
+      enterSafeState: (reason) => running?.fail(reason),
+      report: (message) => printError(`greenwave: ${message}`),
+      flush: flushOutput,
     });
-    const journal = writeToBoth(jsonJournal(recordLine), printed);
-    const ownerOf = (id = '') => intersections.find((one) => one.id === id)?.node ?? id;
+    const journal = writeToBoth(createJsonWriter(recordLine), outputWriter);
+    const ownerOf = (id = '') => intersections.find((intersection) => intersection.id === id)?.node ?? id;
     const eventLog = recordLamps(intersections, {
       district,
       folder: eventLogFolder(district, options),
@@ -150,13 +150,13 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     const lamps = await runLamps({
       district,
       intersections,
-      hardwareOf: (one) => hardwareOf(driver, one),
+      hardwareOf: (intersection) => createHardware(driver, intersection),
       ...(socket !== undefined && { socket }),
       ...(latch !== undefined && { latch }),
       ...(keyFile !== undefined && { keyFile }),
       shown: (shown) => {
         journal.lamps(shown, ownerOf(shown.intersection));
-        eventLog.shown(shown.intersection, shown.lamps);
+        eventLog.record(shown.intersection, shown.lamps);
       },
       report: (report) => journal.report(report, ownerOf(report.intersection)),
     });
@@ -164,8 +164,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     const stopped = untilStopped(lamps, options.linger);
     if (!json) {
       const names = intersections.map(({ id }) => id).join(', ');
-      const stopS = Math.ceil(Math.max(...intersections.map(stopMsMaxOf)) / 1000);
-      say(
+      const stopS = Math.ceil(Math.max(...intersections.map(computeMaxShutdownMs)) / 1000);
+      print(
         pc.dim(
           `controlling the lamps of ${names}; shutdown may take up to ${stopS} s to end greens safely`,
         ),
@@ -174,5 +174,5 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     await stopped;
     await lamps.end();
     await eventLog.end();
-    await endOutput();
+    await flushOutput();
   });

@@ -4,8 +4,8 @@
  */
 import { Command, Option } from 'commander';
 import { LIMITED_COMMANDS, type OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
-import { makeLimitedKey } from '../../runtime/keys/key-creation.ts';
-import { listOf } from '../options/word-list.ts';
+import { createLimitedKey } from '../../runtime/keys/key-creation.ts';
+import { commaSeparatedList } from '../options/word-list.ts';
 
 interface Options {
   readonly commands: readonly string[];
@@ -20,23 +20,23 @@ export const limitCommand: Command = new Command('limit')
   .argument('<file>', 'key file to create')
   .addOption(
     new Option('--commands <list>', `allowed commands: ${LIMITED_COMMANDS.join(', ')}`)
-      .argParser(listOf(LIMITED_COMMANDS))
+      .argParser(commaSeparatedList(LIMITED_COMMANDS))
       .makeOptionMandatory(),
   )
   .option(
     '--intersection <list>',
     'restrict the key to these intersections, such as a1,a2',
-    listOf(),
+    commaSeparatedList(),
   )
-  .action((operators: string, file: string, { commands, intersection = [] }: Options) => {
-    const limits = makeLimitedKey(operators, file, {
-      commands: LIMITED_COMMANDS.filter((word) => commands.includes(word)),
+  .action((operatorKeyFile: string, file: string, { commands, intersection = [] }: Options) => {
+    const limits = createLimitedKey(operatorKeyFile, file, {
+      commands: LIMITED_COMMANDS.filter((command) => commands.includes(command)),
       intersections: [...new Set(intersection)],
     });
     process.stdout.write(
-      `Created ${file}, restricted to ${textOf(limits)}. Include it when you rotate keys.\n`,
+      `Created ${file}, restricted to ${formatLimits(limits)}. Include it when you rotate keys.\n`,
     );
   });
 
-const textOf = ({ commands, intersections }: OperatorLimits): string =>
+const formatLimits = ({ commands, intersections }: OperatorLimits): string =>
   `${commands.join(', ')} at ${intersections?.join(', ') ?? 'every intersection'}`;

@@ -11,10 +11,10 @@ import {
   MEASURE_NAMES,
 } from '../../integrations/event-log/measures/compute-measures.ts';
 import type { MeasureInfo, MeasureName } from '../../integrations/event-log/measures/measure.ts';
-import { complain } from '../../runtime/io/live-output.ts';
-import { printer } from '../../runtime/io/process-io.ts';
+import { printError } from '../../runtime/io/live-output.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { type RowOutlet, toCsv, toFiles, toJsonLines, toTables } from '../output/row-outlet.ts';
+import { type RowWriter, createCsvWriter, createFileWriter, createJsonLinesWriter, createTableWriter } from '../output/row-outlet.ts';
 
 interface Options {
   readonly detectors?: string;
@@ -34,13 +34,13 @@ const parseBinMinutes = (text: string): number => {
   throw new InvalidArgumentError(`It must be one of ${BIN_MINUTES.join(', ')}.`);
 };
 
-const measuresNamed = (
+const parseMeasureNames = (
   text: string,
-  before: readonly MeasureName[] = [],
+  previous: readonly MeasureName[] = [],
 ): readonly MeasureName[] => {
   const found = text.split(',').map((name) => MEASURE_NAMES.find((known) => known === name));
   const known = found.filter((measure) => measure !== undefined);
-  if (known.length === found.length) return [...before, ...known];
+  if (known.length === found.length) return [...previous, ...known];
   throw new InvalidArgumentError(
     `Valid measures are ${NAMES}. List the log files before this option.`,
   );
@@ -69,7 +69,7 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
   )
   .addOption(
     new Option('--measure <name...>', `measures to compute, from: ${NAMES}`).argParser(
-      measuresNamed,
+      parseMeasureNames,
     ),
   )
   .option(
@@ -112,20 +112,20 @@ const run = async (paths: readonly string[], options: Options): Promise<void> =>
     detectorFile: options.detectors,
     binMinutes: options.bin,
     deviceId: options.device,
-    onWarning: complain,
+    onWarning: printError,
   });
-  const outlet = outletFor(options, measures);
-  for await (const row of rows) outlet.write(row);
-  outlet.end();
+  const writer = createRowWriter(options, measures);
+  for await (const row of rows) writer.write(row);
+  writer.end();
 };
 
-const outletFor = (
+const createRowWriter = (
   { output, json, csv, measure }: Options,
   measures: readonly MeasureInfo[],
-): RowOutlet => {
-  if (output !== undefined) return toFiles(output, measures, json === true);
-  const print = printer();
-  if (json) return toJsonLines(print);
-  if (csv) return toCsv(print, measures);
-  return toTables(print, measures, measure ? ROWS_SHOWN.chosen : ROWS_SHOWN.overview);
+): RowWriter => {
+  if (output !== undefined) return createFileWriter(output, measures, json === true);
+  const print = createPrinter();
+  if (json) return createJsonLinesWriter(print);
+  if (csv) return createCsvWriter(print, measures);
+  return createTableWriter(print, measures, measure ? ROWS_SHOWN.chosen : ROWS_SHOWN.overview);
 };

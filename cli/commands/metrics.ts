@@ -8,10 +8,10 @@ import { serveMetrics } from '../../integrations/prometheus/metrics-server.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { stopSignal } from '../../runtime/io/process-io.ts';
-import { absence } from '../../transport/host-addresses.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
+import { validateLocalAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { districtArgument, interfaceOption, wholeNumber } from '../options/options.ts';
+import { districtArgument, interfaceOption, integerInRange } from '../options/options.ts';
 
 const METRICS_PORT = 9748;
 
@@ -27,7 +27,7 @@ export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics'
   .option(
     '--port <number>',
     'port to listen on; 0 selects a free port',
-    wholeNumber(0, 65_535),
+    integerInRange(0, 65_535),
     METRICS_PORT,
   )
   .document({
@@ -57,9 +57,9 @@ export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics'
         `${file} has no node ${unknown}; available nodes: ${known.join(', ')}`,
       );
     }
-    const absent = absence(host);
-    if (absent !== undefined) throw new OperatorError(absent);
-    const stopped = stopSignal();
+    const interfaceError = validateLocalAddress(host);
+    if (interfaceError !== undefined) throw new OperatorError(interfaceError);
+    const stopped = waitForStopSignal();
     const server = await serveMetrics(district, { nodes, host, port });
     process.stdout.write(`${server.url}\n`);
     await stopped;

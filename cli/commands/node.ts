@@ -17,14 +17,14 @@ import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
-  complain,
-  endLog,
+  printError,
+  closeLog,
   liveJsonPrinter,
-  livePrinter,
+  createLivePrinter,
   openLog,
 } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { isReleased } from '../../runtime/io/supervised.ts';
+import { waitForRelease } from '../../runtime/io/supervised.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { lampsAt } from '../../runtime/lamp-driver-client.ts';
 import { findOrStartLampDriver } from '../../runtime/lamp-driver-process.ts';
@@ -40,12 +40,12 @@ import {
   keyFileArguments,
   keyFileOption,
   ttlOption,
-  wholeNumber,
+  integerInRange,
 } from '../options/options.ts';
-import { plainPrinter } from '../output/node-printer.ts';
+import { createJournalPrinter } from '../output/node-printer.ts';
 
 /** Maximum time to wait for the output to be flushed after a node crashes. */
-const CRASH_OUTPUT_MS_MAX = 200;
+const CRASH_FLUSH_TIMEOUT_MS = 200;
 
 const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
 
@@ -72,7 +72,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .option(
     '--port <number>',
     'first TCP port to try (default: from the district file)',
-    wholeNumber(1, 65_535),
+    integerInRange(1, 65_535),
   )
   .option('--data <dir>', 'data directory of the node (default: none; state is not persisted)')
   .option(
@@ -127,23 +127,23 @@ const runUntilStopped = async (
   // A lamp driver started by this process inherits its output and would switch it to blocking mode.
   if (options.lamps === undefined) openLog();
   let hasStartedDriver = false;
-  const say = options.json ? () => {} : livePrinter();
-  const print = options.json ? liveJsonPrinter() : plainPrinter(say, () => hasStartedDriver);
-  const tell = (message: string) => print({ t: Date.now(), node: id, kind: 'error', message });
+  const printText = options.json ? () => {} : createLivePrinter();
+  const print = options.json ? liveJsonPrinter() : createJournalPrinter(printText, () => hasStartedDriver);
+  const logError = (message: string) => print({ t: Date.now(), node: id, kind: 'error', message });
   // The crash handler does not touch the lamps: the lamp driver is a separate process and ends
   // every green safely.
   const recordLine = handleCrashes({
     name: id,
     folder: options.crashes ?? crashFolder(district),
-    tell,
-    told: () => endLog(CRASH_OUTPUT_MS_MAX),
+    report: logError,
+    flush: () => closeLog(CRASH_FLUSH_TIMEOUT_MS),
   });
   const journal = (line: JournalLine) => {
     recordLine(line);
     print(line);
   };
   let resolve: (code: number) => void = () => {};
-  const ended = new Promise<number>((settle) => {
+  const exitCode = new Promise<number>((settle) => {
     resolve = settle;
   });
   // Handle stop signals before starting the lamp driver, or a signal during startup would orphan
@@ -156,24 +156,24 @@ const runUntilStopped = async (
     socket: options.lamps,
     driverArguments: [...keyFileArguments(options), ...eventLogArguments(options)],
     sharesJournal: options.json === true,
-    onStart: () => say(pc.dim(`starting a lamp driver for ${intersection.id}`)),
+    onStart: () => printText(pc.dim(`starting a lamp driver for ${intersection.id}`)),
   });
   hasStartedDriver = lamps.child !== undefined;
-  const shown = ({ type: _, ...line }: LampsShowing) =>
+  const onLamps = ({ type: _, ...line }: LampsShowing) =>
     journal({ ...line, node: id, kind: 'lamps' });
   const { clock, through } = openFaultChannel(id);
-  if (!(await isReleased(ended))) return;
+  if (!(await waitForRelease(exitCode))) return;
   const { keyFile, insecure, port: tcpPort, data, inspect } = options;
   const eventLog = recordNode(id, intersection, {
     district,
     folder: eventLogFolder(district, options),
-    report: tell,
+    report: logError,
   });
-  const began = (begun: GreenwaveNode, { isVolatile }: Store) => {
-    begun.watch(eventLog.see);
-    const kept = isVolatile ? 'without persistent storage' : `storing data in ${data}`;
-    const startText = `${id} controls ${intersection.id} in ${district.name}, ${kept}`;
-    say(pc.dim(startText));
+  const onStarted = (startedNode: GreenwaveNode, { isVolatile }: Store) => {
+    startedNode.watch(eventLog.record);
+    const storageText = isVolatile ? 'without persistent storage' : `storing data in ${data}`;
+    const startText = `${id} controls ${intersection.id} in ${district.name}, ${storageText}`;
+    printText(pc.dim(startText));
   };
   const node = await runNode({
     district,
@@ -188,22 +188,22 @@ const runUntilStopped = async (
     lamps: lampsAt({
       door: { path: lamps.path },
       now: clock.now,
-      ...(lamps.isForeign && { shown }),
+      ...(lamps.isExternal && { shown: onLamps }),
     }),
     journal,
     hasContents: options.contents === true,
     clock,
     through,
-    began,
+    began: onStarted,
     ended: ({ why, reason }) => {
-      complain(`greenwave: ${reason}`);
+      printError(`greenwave: ${reason}`);
       resolve(EXIT_CODES[why]);
     },
   }).catch((error: unknown) => {
     lamps.child?.kill('SIGTERM');
     throw error;
   });
-  process.exitCode = await ended;
+  process.exitCode = await exitCode;
   await node.stop();
   await eventLog.end();
   // Stop the lamp driver if this process started it. The driver exits once its lamps are red.

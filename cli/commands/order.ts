@@ -6,23 +6,23 @@
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { giveOrder } from '../../runtime/operator/give-order.ts';
-import { ordersIn } from '../../runtime/operator/order-commands.ts';
-import { computeOrderEnd, type Until } from '../../runtime/operator/order-end.ts';
+import { submitOrder } from '../../runtime/operator/give-order.ts';
+import { activeOrders } from '../../runtime/operator/order-commands.ts';
+import { computeOrderExpiry, type LocalDeadline } from '../../runtime/operator/order-end.ts';
 import { OrderReports } from '../../runtime/operator/order-reports.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { longDuration, timeToCome } from '../options/ends.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { parseLongDuration, parseEndTime } from '../options/ends.ts';
 import { operatorOptions } from '../options/options.ts';
-import { readOrderWords } from '../options/order-words.ts';
+import { parseOrderArguments } from '../options/order-words.ts';
 import { withDistrict } from '../options/reach-district.ts';
-import { orderListText, orderResultText } from '../output/order-text.ts';
+import { formatOrderList, formatOrderResult } from '../output/order-text.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly all?: true;
   readonly next?: true;
   readonly for?: number;
-  readonly until?: Until;
+  readonly until?: LocalDeadline;
   readonly interface: string;
   readonly json?: true;
 }
@@ -37,12 +37,12 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .option(
     '--for <duration>',
     'end the override after this duration, such as 90s, 30m, 2h or 3d',
-    longDuration,
+    parseLongDuration,
   )
   .option(
     '--until <time>',
     'end the override at this time in the district’s time zone, such as 17:30 or 2026-12-24T17:30',
-    timeToCome,
+    parseEndTime,
   )
   .addOptions(operatorOptions())
   .document({
@@ -100,29 +100,29 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
       1:
         'the override was committed, but an intersection did not ' +
         'respond or its lamps did not change in time',
-      2: NOT_DONE,
+      2: USAGE_OR_DISTRICT_ERROR,
     },
   })
-  .action(async (words: string[], options: Options) => {
-    const read = readOrderWords(words, options);
-    const district = readDistrict(read.file);
-    const { wish } = read;
-    if (!wish) {
-      const joining = { ...options, onlyWatches: true };
-      const orders = await withDistrict(district, joining, async (observer) =>
-        ordersIn(observer.state()),
+  .action(async (args: string[], options: Options) => {
+    const parsed = parseOrderArguments(args, options);
+    const district = readDistrict(parsed.file);
+    const { wish: request } = parsed;
+    if (!request) {
+      const connectOptions = { ...options, onlyWatches: true };
+      const orders = await withDistrict(district, connectOptions, async (observer) =>
+        activeOrders(observer.state()),
       );
-      printResult({ orders }, options, () => orderListText(orders, district.timeZone));
+      printResult({ orders }, options, () => formatOrderList(orders, district.timeZone));
       process.exit(0);
     }
-    const untilMs = computeOrderEnd(wish, district, options);
+    const untilMs = computeOrderExpiry(request, district, options);
     const reports = new OrderReports();
-    const joining = { ...options, onEvent: reports.see };
-    const results = await withDistrict(district, joining, (observer) =>
-      giveOrder({ observer, reports }, { ...read, wish, untilMs }),
+    const connectOptions = { ...options, onEvent: reports.record };
+    const results = await withDistrict(district, connectOptions, (observer) =>
+      submitOrder({ observer, reports }, { ...parsed, spec: request, untilMs }),
     );
     printResult({ orders: results }, options, () =>
-      results.map((result) => orderResultText(result, district)).join('\n'),
+      results.map((result) => formatOrderResult(result, district)).join('\n'),
     );
     process.exit(results.every(({ lampsMs }) => lampsMs !== null) ? 0 : 1);
   });

@@ -9,14 +9,14 @@ import type { PlanChanges } from '../../machines/coordination/plan-changes.ts';
 import { problemsError, readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { adopt, type PlanResult } from '../../runtime/operator/plan-adoption.ts';
-import { changeError, orderPlan, releasePlan } from '../../runtime/operator/plan-change.ts';
+import { adoptPlan, type PlanResult } from '../../runtime/operator/plan-adoption.ts';
+import { planChangeError, buildOperatorPlan, releasePlan } from '../../runtime/operator/plan-change.ts';
 import { readPlanFile } from '../../runtime/operator/plan-file.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { operatorOptions, positive } from '../options/options.ts';
-import { orderedOffsets, orderedSplits } from '../options/plan-options.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { operatorOptions, positiveNumberUpTo } from '../options/options.ts';
+import { parseOffsets, parseSplits } from '../options/plan-options.ts';
 import { withDistrict } from '../options/reach-district.ts';
-import { planText, releasedText } from '../output/plan-text.ts';
+import { formatPlanResult, formatPlanRelease } from '../output/plan-text.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
@@ -42,18 +42,18 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
     'district file (default: FILE if it is a district file, otherwise districts/arterial.json)',
   )
   .option('--plan <id>', 'plan to use from a district file (default: the first)')
-  .option('--cycle <seconds>', 'change the common cycle length of the active plan', positive(600))
+  .option('--cycle <seconds>', 'change the common cycle length of the active plan', positiveNumberUpTo(600))
   .option(
     '--offset <list>',
     'change offsets of the active plan (start of the first ' +
       'stage in the cycle): INTERSECTION=SECONDS,…',
-    orderedOffsets,
+    parseOffsets,
   )
   .option(
     '--split <list>',
     'change splits of the active plan (including amber and ' +
       'red clearance): INTERSECTION:STAGE=SECONDS,…',
-    orderedSplits,
+    parseSplits,
   )
   .option('--automatic', 'release the operator plan and return to automatic plan selection')
   .addOptions(operatorOptions())
@@ -96,23 +96,23 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
     exits: {
       0: 'the plan was committed and all lamps follow it',
       1: 'the plan was committed, but not all lamps followed it in time',
-      2: NOT_DONE,
+      2: USAGE_OR_DISTRICT_ERROR,
     },
   })
-  .action(async (file: string | undefined, other: string | undefined, options: Options) => {
+  .action(async (file: string | undefined, districtFile: string | undefined, options: Options) => {
     const { offset: offsets = [], split: splits = [], cycle: cycleS, automatic } = options;
     const isChange = cycleS !== undefined || offsets.length + splits.length > 0;
-    if (!isChange && !automatic) return adoptFile(file, other, options);
-    requireAlone(isChange, other, options);
+    if (!isChange && !automatic) return adoptFile(file, districtFile, options);
+    assertNoConflicts(isChange, districtFile, options);
     const district = readDistrict(file ?? shippedDistrict);
     if (automatic) {
       const result = await withDistrict(district, options, releasePlan);
-      printResult(result, options, releasedText);
+      printResult(result, options, formatPlanRelease);
       process.exit(0);
     }
     const result = await withDistrict(district, options, (observer) => {
-      const plan = orderPlan(observer.state(), { cycleS, offsets, splits });
-      return adopt(observer, plan, (problems) => changeError(plan, problems));
+      const plan = buildOperatorPlan(observer.state(), { cycleS, offsets, splits });
+      return adoptPlan(observer, plan, (problems) => planChangeError(plan, problems));
     });
     finish(result, options);
   });
@@ -120,31 +120,31 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
 /**
  * Rejects arguments that conflict with changing or releasing the active plan, such as a plan file.
  */
-const requireAlone = (isChange: boolean, other: string | undefined, options: Options): void => {
+const assertNoConflicts = (isChange: boolean, districtFile: string | undefined, options: Options): void => {
   if (isChange && options.automatic) {
     throw new OperatorError('--automatic cannot be combined with --cycle, --offset or --split');
   }
-  if (other !== undefined || options.plan !== undefined) {
-    const needless = options.plan === undefined ? other : `--plan ${options.plan}`;
-    throw new OperatorError(`these options apply to the active plan; remove "${needless}"`);
+  if (districtFile !== undefined || options.plan !== undefined) {
+    const extraArgument = options.plan === undefined ? districtFile : `--plan ${options.plan}`;
+    throw new OperatorError(`these options apply to the active plan; remove "${extraArgument}"`);
   }
 };
 
 /** Prints the result and exits the process. */
 const finish = (result: PlanResult, options: Options): never => {
-  printResult(result, options, planText);
+  printResult(result, options, formatPlanResult);
   process.exit(result.nodes.every(({ litMs, onCall }) => litMs !== null || onCall) ? 0 : 1);
 };
 
-const adoptFile = async (file: string | undefined, other: string | undefined, options: Options) => {
+const adoptFile = async (file: string | undefined, districtFile: string | undefined, options: Options) => {
   if (file === undefined) {
     throw new OperatorError(
       'specify a plan file, a change (--cycle, --offset or --split), or --automatic',
     );
   }
-  const { plan, hours, list, district } = readPlanFile(file, other, options);
+  const { plan, hours, list, district } = readPlanFile(file, districtFile, options);
   const result = await withDistrict(district, options, (observer) =>
-    adopt(observer, plan, (problems) =>
+    adoptPlan(observer, plan, (problems) =>
       problemsError(file, list(problems), 'nothing was proposed'),
     ),
   );

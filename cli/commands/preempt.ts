@@ -10,17 +10,17 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { agreedLegs, readRoute } from '../../runtime/operator/command-targets.ts';
+import { resolveLegs, parseRoute } from '../../runtime/operator/command-targets.ts';
 import type { DistrictClient } from '../../runtime/operator/district-client.ts';
-import { followCalls } from '../../runtime/operator/follow-preemption.ts';
+import { trackCalls } from '../../runtime/operator/follow-preemption.ts';
 import { clearCalls, preemptLocally } from '../../runtime/operator/preemption.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { operatorOptions, shortDuration } from '../options/options.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { operatorOptions, parseShortDuration } from '../options/options.ts';
 import { withDistrict } from '../options/reach-district.ts';
-import { callText, clearedCallText, localCallText } from '../output/preemption-text.ts';
+import { formatPreemptionCall, formatClearedCall, formatLocalCall } from '../output/preemption-text.ts';
 import { printResult } from '../output/result.ts';
 
-const FOR_S = 60;
+const DEFAULT_DURATION_S = 60;
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly for: number;
@@ -42,8 +42,8 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
   .option(
     '--for <seconds>',
     'maximum duration of the call if it is not cleared',
-    shortDuration,
-    FOR_S,
+    parseShortDuration,
+    DEFAULT_DURATION_S,
   )
   .option(
     '--route <stops>',
@@ -95,11 +95,11 @@ a3 W-sr: committed as entry 49 after 13 ms, starts after 19.2 s, green after 26.
     exits: {
       0: 'the lamps turned green, or the call was cleared',
       1: 'the lamps did not turn green in time',
-      2: NOT_DONE,
+      2: USAGE_OR_DISTRICT_ERROR,
     },
   })
-  .action(async (words: string[], options: Options) => {
-    const { route, file } = readWords(words, options);
+  .action(async (args: string[], options: Options) => {
+    const { route, file } = parseRouteArguments(args, options);
     if (options.local && options.nats !== undefined) {
       throw new OperatorError(
         '--local uses the cabinet on this host and cannot be combined with --nats',
@@ -115,18 +115,18 @@ a3 W-sr: committed as entry 49 after 13 ms, starts after 19.2 s, green after 26.
     process.exit();
   });
 
-const readWords = (words: readonly string[], { route }: Options) => {
+const parseRouteArguments = (args: readonly string[], { route }: Options) => {
   if (route !== undefined) {
-    if (words.length > 1) {
-      const needless = words.slice(0, 2).join(' ');
+    if (args.length > 1) {
+      const extraArguments = args.slice(0, 2).join(' ');
       throw new OperatorError(
-        `--route already specifies the intersections and groups; remove "${needless}"`,
+        `--route already specifies the intersections and groups; remove "${extraArguments}"`,
       );
     }
-    return { route: readRoute(route), file: words[0] ?? shippedDistrict };
+    return { route: parseRoute(route), file: args[0] ?? shippedDistrict };
   }
-  const [intersection, group, file = shippedDistrict, ...more] = words;
-  if (intersection === undefined || group === undefined || more.length > 0) {
+  const [intersection, group, file = shippedDistrict, ...rest] = args;
+  if (intersection === undefined || group === undefined || rest.length > 0) {
     throw new OperatorError(
       'specify an intersection and a signal group, optionally followed by the district file',
     );
@@ -146,7 +146,7 @@ const runLocal = async (
   const active = options.clear !== true;
   const calls = await preemptLocally(district, route, { active, forMs: options.for * 1000 });
   printResult({ local: true, cleared: !active, calls }, options, () =>
-    calls.map((call) => localCallText(call, { district, active })).join('\n'),
+    calls.map((call) => formatLocalCall(call, { district, active })).join('\n'),
   );
   return calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
 };
@@ -160,17 +160,17 @@ const runInDistrict = async (
   route: readonly Stop[],
   options: Options,
 ): Promise<number> => {
-  const legs = agreedLegs(observer.state(), route, options.for);
+  const legs = resolveLegs(observer.state(), route, options.for);
   if (options.clear) {
     const calls = await clearCalls(observer, legs);
     printResult({ local: false, cleared: true, calls }, options, () =>
-      calls.map(clearedCallText).join('\n'),
+      calls.map(formatClearedCall).join('\n'),
     );
     return 0;
   }
-  const calls = await followCalls(observer, legs);
+  const calls = await trackCalls(observer, legs);
   printResult({ local: false, cleared: false, calls }, options, () =>
-    calls.map(callText).join('\n'),
+    calls.map(formatPreemptionCall).join('\n'),
   );
   return calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
 };

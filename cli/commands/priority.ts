@@ -4,17 +4,17 @@
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
-import { duration } from '../../runtime/durations.ts';
+import { formatDuration } from '../../runtime/durations.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
-import { districtArgument, operatorOptions, shortDuration } from '../options/options.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { districtArgument, operatorOptions, parseShortDuration } from '../options/options.ts';
 import { withDistrict } from '../options/reach-district.ts';
 import { printResult } from '../output/result.ts';
 
-const FOR_S = 45;
+const DEFAULT_DURATION_S = 45;
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly for: number;
@@ -26,7 +26,7 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
   .argument('<intersection>', 'intersection id')
   .argument('<group>', 'signal group that serves the vehicle')
   .addArgument(districtArgument())
-  .option('--for <seconds>', 'maximum time until the vehicle arrives', shortDuration, FOR_S)
+  .option('--for <seconds>', 'maximum time until the vehicle arrives', parseShortDuration, DEFAULT_DURATION_S)
   .addOptions(operatorOptions())
   .document({
     notes: [
@@ -48,7 +48,7 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
     exits: {
       0: 'the signal group got its green',
       1: 'the request expired without a green',
-      2: NOT_DONE,
+      2: USAGE_OR_DISTRICT_ERROR,
     },
   })
   .action(async (intersection: string, group: string, file: string, options: Options) => {
@@ -57,11 +57,11 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
       requestPriority(observer, call),
     );
     const { index, commitMs, greenMs } = result;
-    const what =
+    const outcome =
       greenMs === null
         ? `no green within ${options.for} s`
-        : `green started or extended after ${duration(greenMs)}`;
-    const text = `${intersection} ${group}: committed as entry ${index} after ${duration(commitMs)}, ${what}`;
+        : `green started or extended after ${formatDuration(greenMs)}`;
+    const text = `${intersection} ${group}: committed as entry ${index} after ${formatDuration(commitMs)}, ${outcome}`;
     printResult({ ...call, ...result }, options, () => text);
     process.exit(greenMs === null ? 1 : 0);
   });

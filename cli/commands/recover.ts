@@ -7,12 +7,12 @@
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { namedKeyring } from '../../runtime/keys/keyring.ts';
-import { assertOperatorOf } from '../../runtime/store/operator-key-pin.ts';
-import { recover } from '../../runtime/store/recovery.ts';
+import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
+import { assertCanRecover } from '../../runtime/store/operator-key-pin.ts';
+import { recoverStore } from '../../runtime/store/recovery.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { keyFileOption } from '../options/options.ts';
-import { recoveryText } from '../output/recovery-text.ts';
+import { formatRecoveryResult } from '../output/recovery-text.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options {
@@ -63,7 +63,7 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
   .action(async (file: string, node: string, options: Options) => {
     const district = readDistrict(file);
     if (!intersectionOf(district, node)) throw new OperatorError(`${file} has no node ${node}`);
-    if (options.yes) assertOperatorOf(options.data, namedKeyring(district.name, options), options);
-    const result = await recover(node, options);
-    printResult(result, options, () => recoveryText(node, result, options.data));
+    if (options.yes) assertCanRecover(options.data, loadOptionalKeyring(district.name, options), options);
+    const result = await recoverStore(node, options);
+    printResult(result, options, () => formatRecoveryResult(node, result, options.data));
   });

@@ -6,12 +6,12 @@
 import { createInterface } from 'node:readline';
 import { serveSupervisor } from '../../integrations/rsmp/supervisor-server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { livePrinter } from '../../runtime/io/live-output.ts';
-import { stopSignal } from '../../runtime/io/process-io.ts';
-import { absence } from '../../transport/host-addresses.ts';
+import { createLivePrinter } from '../../runtime/io/live-output.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
+import { validateLocalAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { interfaceOption, seconds, wholeNumber } from '../options/options.ts';
-import { siteMessageText } from '../output/rsmp-text.ts';
+import { interfaceOption, parseSeconds, integerInRange } from '../options/options.ts';
+import { formatSiteMessage } from '../output/rsmp-text.ts';
 
 const PORT = 13_111;
 
@@ -25,13 +25,13 @@ interface Options {
   readonly json?: true;
 }
 
-const collected = (text: string, before: readonly string[] = []) => [...before, text];
+const collect = (text: string, previous: readonly string[] = []) => [...previous, text];
 
 export const rsmpSupervisorCommand: DocumentedCommand = new DocumentedCommand('rsmp-supervisor')
-  .option('--port <number>', 'port to listen on', wholeNumber(1, 65_535), PORT)
+  .option('--port <number>', 'port to listen on', integerInRange(1, 65_535), PORT)
   .addOption(interfaceOption())
-  .option('--do <request>', 'send this request to each site that connects (repeatable)', collected)
-  .option('--for <seconds>', 'exit after this time', seconds)
+  .option('--do <request>', 'send this request to each site that connects (repeatable)', collect)
+  .option('--for <seconds>', 'exit after this time', parseSeconds)
   .option('--cert <file>', 'enable TLS with this certificate')
   .option('--cert-key <file>', 'private key of the TLS certificate')
   .option('--json', 'print the messages from the sites as JSON lines')
@@ -56,16 +56,16 @@ export const rsmpSupervisorCommand: DocumentedCommand = new DocumentedCommand('r
   })
   .action(async (options: Options) => {
     const { interface: host, port, json, do: initialLines = [] } = options;
-    const absent = absence(host);
-    if (absent !== undefined) throw new OperatorError(absent);
-    const print = livePrinter();
-    const stopped = stopSignal();
+    const interfaceError = validateLocalAddress(host);
+    if (interfaceError !== undefined) throw new OperatorError(interfaceError);
+    const print = createLivePrinter();
+    const stopped = waitForStopSignal();
     const server = await serveSupervisor({
       ...options,
       host,
       initialLines,
       onMessage: (site, message) =>
-        print(json ? JSON.stringify(message) : siteMessageText(site, message)),
+        print(json ? JSON.stringify(message) : formatSiteMessage(site, message)),
       onNotice: (site, text) => print(json ? JSON.stringify({ site, text }) : text),
     });
     if (!json) print(`listening on ${host}:${port}`);

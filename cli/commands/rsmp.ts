@@ -12,24 +12,24 @@ import { runRsmpGateway } from '../../integrations/rsmp/gateway/run-gateway.ts';
 import { SITE_PATTERN } from '../../integrations/rsmp/gateway/site-names.ts';
 import type { SiteEvent } from '../../integrations/rsmp/gateway/site-runner.ts';
 import {
-  ONLY_READS,
+  READ_ONLY_REASON,
   resolveSiteSettings,
   type SiteOptions,
 } from '../../integrations/rsmp/gateway/site-settings.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { complain, livePrinter } from '../../runtime/io/live-output.ts';
-import { stopSignal } from '../../runtime/io/process-io.ts';
-import { followedKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
-import { chosenIntersections } from '../options/chosen-intersections.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
+import { printError, createLivePrinter } from '../../runtime/io/live-output.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
+import { loadAndWatchKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
+import { selectIntersections } from '../options/chosen-intersections.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import {
   districtArgument,
   interfaceOption,
   keyFileOption,
-  wholeNumber,
+  integerInRange,
 } from '../options/options.ts';
-import { supervisorAddress } from '../options/rsmp-options.ts';
-import { listOf } from '../options/word-list.ts';
+import { parseSupervisorAddress } from '../options/rsmp-options.ts';
+import { commaSeparatedList } from '../options/word-list.ts';
 
 interface Options extends KeyOptions, SiteOptions {
   readonly intersection: readonly string[];
@@ -41,10 +41,10 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .addArgument(districtArgument())
   .addOption(
     new Option('--supervisor <host:port>', 'address of the RSMP supervisor')
-      .argParser(supervisorAddress)
+      .argParser(parseSupervisorAddress)
       .makeOptionMandatory(),
   )
-  .option('--intersection <list>', 'connect only these intersections, such as a1,a2', listOf(), [])
+  .option('--intersection <list>', 'connect only these intersections, such as a1,a2', commaSeparatedList(), [])
   .option(
     '--site-id <pattern>',
     'prefix of the RSMP ids; {district}, {intersection} and {number} are substituted',
@@ -59,20 +59,20 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .option(
     '--allow <list>',
     'commands that the supervisor may send, such as M0001,M0002, or all (default: none)',
-    listOf([...Object.keys(commands), 'all']),
+    commaSeparatedList([...Object.keys(commands), 'all']),
     [],
   )
   .option('--codes <file>', 'file with the two security codes; must be readable only by its owner')
   .option(
     '--forced-for <minutes>',
     'time after which forced inputs and detectors are released',
-    wholeNumber(1, 1440),
+    integerInRange(1, 1440),
     60,
   )
   .option(
     '--keep <list>',
     'statuses to buffer for the supervisor while the connection is down',
-    listOf([...Object.keys(statuses), 'all']),
+    commaSeparatedList([...Object.keys(statuses), 'all']),
     [],
   )
   .option(
@@ -82,17 +82,17 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .option('--ca <file>', 'enable TLS and trust the CA certificates in this file')
   .option('--cert <file>', 'TLS client certificate of this gateway')
   .option('--cert-key <file>', 'private key of the TLS client certificate')
-  .option('--watchdog <seconds>', 'interval between watchdog messages', wholeNumber(1, 3600), 60)
+  .option('--watchdog <seconds>', 'interval between watchdog messages', integerInRange(1, 3600), 60)
   .option(
     '--acknowledge <seconds>',
     'timeout for the supervisor to acknowledge a message',
-    wholeNumber(1, 600),
+    integerInRange(1, 600),
     30,
   )
   .option(
     '--reconnect <seconds>',
     'maximum delay between connection attempts',
-    wholeNumber(1, 3600),
+    integerInRange(1, 3600),
     30,
   )
   .addOption(interfaceOption())
@@ -121,34 +121,34 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
         isEndless: true,
       },
     ],
-    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
-    const chosen = chosenIntersections(file, district, options.intersection);
+    const selected = selectIntersections(file, district, options.intersection);
     const { keyFile, insecure, interface: address, json } = options;
     const settings = resolveSiteSettings(district, options, () =>
-      complain(insecure ? pc.yellow(OPEN) : `greenwave: ${ONLY_READS}: use --ca or --insecure`),
+      printError(insecure ? pc.yellow(INSECURE_WARNING) : `greenwave: ${READ_ONLY_REASON}: use --ca or --insecure`),
     );
-    const print = livePrinter();
-    const tell = (intersection: string, event: SiteEvent) =>
-      print(json ? jsonOf(intersection, event) : `${intersection} ${event.event}: ${event.text}`);
-    const stopped = stopSignal();
+    const print = createLivePrinter();
+    const logEvent = (intersection: string, event: SiteEvent) =>
+      print(json ? formatJson(intersection, event) : `${intersection} ${event.event}: ${event.text}`);
+    const stopped = waitForStopSignal();
     // With a key file, --insecure applies only to the RSMP connection.
     const keys = keyFile === undefined ? insecure && { insecure } : { keyFile };
     await runRsmpGateway(district, {
       interface: address,
       ...keys,
-      keyring: followedKeyring(district.name, address, { ...keys }, complain),
-      intersections: chosen,
-      settings: { ...settings, tell },
+      keyring: loadAndWatchKeyring(district.name, address, { ...keys }, printError),
+      intersections: selected,
+      settings: { ...settings, onEvent: logEvent },
       stopped,
     });
     process.exit();
   });
 
-const OPEN =
+const INSECURE_WARNING =
   'WARNING: accepting commands without TLS (--insecure); anyone on the network path can send them';
 
-const jsonOf = (intersection: string, event: SiteEvent): string =>
+const formatJson = (intersection: string, event: SiteEvent): string =>
   JSON.stringify({ t: Date.now(), intersection, ...event });

@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
-import { schemaFiles } from '../../runtime/files/schema-files.ts';
+import { buildSchemaFiles } from '../../runtime/files/schema-files.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 
@@ -20,7 +20,7 @@ export const schemaCommand: DocumentedCommand = new DocumentedCommand('schema')
     },
   })
   .action(({ output, check }: { output: string; check?: true }) => {
-    const files = new Map([...schemaFiles()].map(([name, text]) => [join(output, name), text]));
+    const files = new Map([...buildSchemaFiles()].map(([name, text]) => [join(output, name), text]));
     if (check) return assertUpToDate(files, 'run npm run schema');
     makeFolder(output);
     writeFiles(files);

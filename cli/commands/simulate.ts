@@ -8,31 +8,31 @@ import { Option } from 'commander';
 import pc from 'picocolors';
 import { simulateCity } from '../../integrations/nats/scenarios/simulate-city.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { jsonPrinter, printer, rerunWith } from '../../runtime/io/process-io.ts';
+import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { faultLevels } from '../../simulation/scenarios/fault-schedule.ts';
-import { faultsOf, type Outcome, simulate } from '../../simulation/scenarios/run-seed.ts';
-import { totalOf } from '../../simulation/scenarios/run-totals.ts';
+import { generateFaults, type Outcome, simulate } from '../../simulation/scenarios/run-seed.ts';
+import { sumOutcomes } from '../../simulation/scenarios/run-totals.ts';
 import { shrinkSchedule } from '../../simulation/scenarios/shrink-schedule.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   jobsOption,
-  positionList,
-  positive,
+  parseIndexList,
+  positiveNumberUpTo,
   referenceOption,
-  seedRange,
-  sharerCount,
-  wholeNumber,
+  parseSeedRange,
+  parseSharerCount,
+  integerInRange,
 } from '../options/options.ts';
 import {
-  durationMsOf,
+  computeDurationMs,
   replayCommand,
-  runOptionsOf,
+  toSimulateOptions,
   type SimulateArguments,
   workerArguments,
 } from '../options/simulate-arguments.ts';
-import { progress } from '../output/progress.ts';
-import { cityTotalsText, hoursText, totalsText } from '../output/simulation-text.ts';
+import { createProgressReporter } from '../output/progress.ts';
+import { formatCityTotals, formatHours, formatRunTotals } from '../output/simulation-text.ts';
 
 const NODES_MAX = 1000;
 const DISTRICTS_MAX = 1000;
@@ -41,23 +41,23 @@ const HOURS_MAX = 24 * 365;
  * Maximum number of seeds per child process. Seeds are batched because starting a process costs as
  * much as a short run.
  */
-const SEEDS_A_PROCESS = 4;
+const SEEDS_PER_PROCESS_MAX = 4;
 /**
  * V8 flags for simulations, which allocate many short-lived objects: a larger young generation and
  * single-threaded garbage collection. Node.js reads these flags only at startup, so the command
  * re-executes itself with them. `NODE_OPTIONS` is not used, because users would have to set it.
  */
-export const CITY_FLAGS = ['--max-semi-space-size=64', '--single-threaded-gc'];
+export const SIMULATION_V8_FLAGS = ['--max-semi-space-size=64', '--single-threaded-gc'];
 
 export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulate')
   .option(
     '--seed <number>',
     'random seed, which determines the whole run',
-    wholeNumber(0, Number.MAX_SAFE_INTEGER),
+    integerInRange(0, Number.MAX_SAFE_INTEGER),
     1,
   )
-  .option('--seeds <range>', 'run a range of seeds, such as 1..200', seedRange)
-  .option('--nodes <count>', 'number of nodes', wholeNumber(1, NODES_MAX), 9)
+  .option('--seeds <range>', 'run a range of seeds, such as 1..200', parseSeedRange)
+  .option('--nodes <count>', 'number of nodes', integerInRange(1, NODES_MAX), 9)
   .addOption(
     new Option(
       '--district <file>',
@@ -67,9 +67,9 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   .option(
     '--minutes <count>',
     'duration of fault injection, in virtual minutes (default: 10)',
-    positive(HOURS_MAX * 60),
+    positiveNumberUpTo(HOURS_MAX * 60),
   )
-  .option('--hours <count>', 'duration of fault injection, in virtual hours', positive(HOURS_MAX))
+  .option('--hours <count>', 'duration of fault injection, in virtual hours', positiveNumberUpTo(HOURS_MAX))
   .addOption(
     new Option('--faults <level>', 'fault intensity').choices(faultLevels).default('heavy'),
   )
@@ -77,7 +77,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   .option(
     '--sharers <count>',
     'number of nodes (2, 3 or 4) that share each intersection',
-    sharerCount,
+    parseSharerCount,
   )
   .option('--apart', 'start with a partitioned network and without `expect` in the district')
   .option('--orders', 'also issue operator overrides: yellow flash, dark mode and manual control')
@@ -86,13 +86,13 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
       '--city <districts>',
       'simulate this many districts that report to a control centre over unreliable servers',
     )
-      .argParser(wholeNumber(1, DISTRICTS_MAX))
+      .argParser(integerInRange(1, DISTRICTS_MAX))
       .conflicts(['seeds', 'district', 'shared', 'sharers', 'apart', 'orders', 'only', 'shrink']),
   )
   .option(
     '--only <indices>',
     'inject only these faults from the schedule, such as 3,17,21',
-    positionList,
+    parseIndexList,
   )
   .addOption(jobsOption())
   .addOption(referenceOption())
@@ -123,8 +123,8 @@ no violations; converged within 0.1 s of the last fault`,
     if (options.seeds && (options.only || options.shrink)) {
       throw new OperatorError('--only and --shrink require a single --seed');
     }
-    const isHere = !options.seeds || options.jobs === 1;
-    const code = isHere ? await rerunWith(CITY_FLAGS) : undefined;
+    const runsInProcess = !options.seeds || options.jobs === 1;
+    const code = runsInProcess ? await rerunWith(SIMULATION_V8_FLAGS) : undefined;
     process.exitCode = code ?? ((await run(options)) ? 0 : 1);
   });
 
@@ -134,18 +134,18 @@ const run = (options: SimulateArguments): Promise<boolean> => {
 };
 
 const runCity = async (districts: number, options: SimulateArguments): Promise<boolean> => {
-  const report = progress();
+  const report = createProgressReporter();
   const totals = await simulateCity({
     seed: options.seed,
     nodes: options.nodes,
     faults: options.faults,
-    durationMs: durationMsOf(options),
+    durationMs: computeDurationMs(options),
     districts,
     reference: options.reference === true,
     onProgress: (k, nowMs, untilMs) =>
       report(() => `district ${k + 1} of ${districts}: ${Math.round((100 * nowMs) / untilMs)} %`),
   });
-  printer()(options.json ? JSON.stringify({ kind: 'city', ...totals }) : cityTotalsText(totals));
+  createPrinter()(options.json ? JSON.stringify({ kind: 'city', ...totals }) : formatCityTotals(totals));
   return totals.problems.length === 0;
 };
 
@@ -161,28 +161,28 @@ const printViolations = ({ seed, violations }: Outcome, options: SimulateArgumen
 
 const runOne = async (seed: number, options: SimulateArguments): Promise<boolean> => {
   const startedMs = performance.now();
-  const tell = progress();
+  const report = createProgressReporter();
   const outcome = await simulate({
-    ...runOptionsOf(seed, options),
-    ...(options.json && { journal: jsonPrinter() }),
+    ...toSimulateOptions(seed, options),
+    ...(options.json && { journal: createJsonPrinter() }),
     progress: (nowMs, untilMs) =>
-      tell(() => `seed ${seed}: ${hoursText(nowMs)} of ${hoursText(untilMs)}`),
+      report(() => `seed ${seed}: ${formatHours(nowMs)} of ${formatHours(untilMs)}`),
   });
-  const total = totalOf([outcome], performance.now() - startedMs);
-  printer()(options.json ? JSON.stringify({ ...total, seed }) : totalsText(total));
+  const total = sumOutcomes([outcome], performance.now() - startedMs);
+  createPrinter()(options.json ? JSON.stringify({ ...total, seed }) : formatRunTotals(total));
   printViolations(outcome, options);
   if (options.shrink && outcome.violations[0]) await printShrunkSchedule(outcome, options);
   return outcome.violations.length === 0;
 };
 
 const printShrunkSchedule = async (failed: Outcome, options: SimulateArguments): Promise<void> => {
-  const failedRun = runOptionsOf(failed.seed, options);
-  const report = progress();
+  const failedRun = toSimulateOptions(failed.seed, options);
+  const report = createProgressReporter();
   const only = await shrinkSchedule(failedRun, failed, (count) =>
     report(() => `shrinking: trying ${count} faults`),
   );
   log(`${only.length} faults reproduce the failure:`);
-  for (const fault of faultsOf({ ...failedRun, only })) log(`  ${JSON.stringify(fault)}`);
+  for (const fault of generateFaults({ ...failedRun, only })) log(`  ${JSON.stringify(fault)}`);
   log(`  replay: ${replayCommand(failed.seed, options, only)}`);
 };
 
@@ -190,35 +190,35 @@ const printShrunkSchedule = async (failed: Outcome, options: SimulateArguments):
 const runMany = async (seeds: readonly number[], options: SimulateArguments): Promise<boolean> => {
   const startedMs = performance.now();
   const outcomes: Outcome[] = [];
-  const tell = progress();
-  const print = printer();
-  const take = (outcome: Outcome) => {
+  const report = createProgressReporter();
+  const print = createPrinter();
+  const onOutcome = (outcome: Outcome) => {
     outcomes.push(outcome);
     if (options.json) {
       print(JSON.stringify(outcome));
       return;
     }
     printViolations(outcome, options);
-    tell(() => `${outcomes.length} of ${seeds.length} seeds`);
+    report(() => `${outcomes.length} of ${seeds.length} seeds`);
   };
   if (options.jobs === 1) {
-    for (const seed of seeds) take(await simulate(runOptionsOf(seed, options)));
-  } else await inProcesses(seeds, options, take);
-  const total = totalOf(outcomes, performance.now() - startedMs);
-  const last = { ...total, seeds: `${seeds[0]}..${seeds.at(-1)}` };
-  print(options.json ? JSON.stringify(last) : totalsText(total));
-  const untold = seeds.length - outcomes.length;
-  if (untold > 0) log(pc.red(`${untold} seeds did not finish because a worker process failed`));
-  return untold === 0 && total.violations.length === 0;
+    for (const seed of seeds) onOutcome(await simulate(toSimulateOptions(seed, options)));
+  } else await runInChildProcesses(seeds, options, onOutcome);
+  const total = sumOutcomes(outcomes, performance.now() - startedMs);
+  const summary = { ...total, seeds: `${seeds[0]}..${seeds.at(-1)}` };
+  print(options.json ? JSON.stringify(summary) : formatRunTotals(total));
+  const unfinished = seeds.length - outcomes.length;
+  if (unfinished > 0) log(pc.red(`${unfinished} seeds did not finish because a worker process failed`));
+  return unfinished === 0 && total.violations.length === 0;
 };
 
 /** Splits the seeds into ranges, and runs each range in its own process. */
-const inProcesses = (
+const runInChildProcesses = (
   seeds: readonly number[],
   options: SimulateArguments,
   onOutcome: (outcome: Outcome) => void,
 ): Promise<void> => {
-  const size = Math.max(1, Math.min(SEEDS_A_PROCESS, Math.ceil(seeds.length / options.jobs)));
+  const size = Math.max(1, Math.min(SEEDS_PER_PROCESS_MAX, Math.ceil(seeds.length / options.jobs)));
   const commands = Array.from({ length: Math.ceil(seeds.length / size) }, (_, k) =>
     workerArguments(seeds.slice(k * size, (k + 1) * size), options),
   );
@@ -227,5 +227,5 @@ const inProcesses = (
     // Skip the summary line of a child process, which covers only its own seeds.
     if (typeof outcome.seed === 'number') onOutcome(outcome);
   };
-  return runWorkers(commands, { jobs: options.jobs, flags: CITY_FLAGS, onLine });
+  return runWorkers(commands, { jobs: options.jobs, flags: SIMULATION_V8_FLAGS, onLine });
 };

@@ -8,8 +8,8 @@ import { splitCity } from '../../integrations/nats/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { readCity } from '../../runtime/files/city-file.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { wholeNumber } from '../options/options.ts';
-import { type Outlet, standard } from '../output/outlet.ts';
+import { integerInRange } from '../options/options.ts';
+import { type OutputWriter, stdioWriter } from '../output/outlet.ts';
 import { formatSplit, summariseSplit } from '../output/split-text.ts';
 
 interface Options {
@@ -18,15 +18,15 @@ interface Options {
   readonly json?: boolean;
 }
 
-const MOST = 100;
+const DEFAULT_DISTRICT_SIZE_MAX = 100;
 
 export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
   .argument('<city>', 'city file, as written by greenwave import')
   .requiredOption('-o, --output <folder>', 'output directory; one file is written per district')
   .addOption(
     new Option('--most <count>', 'maximum number of intersections per district')
-      .argParser(wholeNumber(1, INTERSECTIONS_MAX))
-      .default(MOST),
+      .argParser(integerInRange(1, INTERSECTIONS_MAX))
+      .default(DEFAULT_DISTRICT_SIZE_MAX),
   )
   .option('--json', 'print the summary as JSON')
   .document({
@@ -54,22 +54,22 @@ arterial: 2 districts of 3 intersections, written to town`,
 /** Runs `greenwave split`. No district file has been written if it throws an `OperatorError`. */
 export const runSplit = (
   file: string,
-  { output, most = MOST, json }: Options,
-  outlet: Outlet = standard,
+  { output, most = DEFAULT_DISTRICT_SIZE_MAX, json }: Options,
+  writer: OutputWriter = stdioWriter,
 ): void => {
   const city = readCity(file);
   const { length: count } = city.intersections;
-  const isLong = count > INTERSECTIONS_MAX;
-  if (isLong) outlet.told(`${file} has ${count} intersections; computing borders …\n`);
+  const showsProgress = count > INTERSECTIONS_MAX;
+  if (showsProgress) writer.writeMessage(`${file} has ${count} intersections; computing borders …\n`);
   const split = splitCity(city, most);
   writeDistrictFiles(split.districts, {
     cityFile: file,
     directory: output,
     onStart: (fileCount) => {
-      if (isLong) outlet.told(`writing ${fileCount} districts …\n`);
+      if (showsProgress) writer.writeMessage(`writing ${fileCount} districts …\n`);
     },
   });
   const summary = summariseSplit(city.name, split);
-  if (json) outlet.text(`${JSON.stringify(summary)}\n`);
-  else outlet.told(formatSplit(summary, output));
+  if (json) writer.writeResult(`${JSON.stringify(summary)}\n`);
+  else writer.writeMessage(formatSplit(summary, output));
 };

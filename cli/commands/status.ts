@@ -11,7 +11,7 @@ import { readDistrict, shippedDistrict } from '../../runtime/files/district-file
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { multicastAdvice } from '../../runtime/multicast-advice.ts';
 import { computeStatus, isIsolated } from '../../runtime/operator/district-status.ts';
-import { HeardNodes } from '../../runtime/operator/heard-nodes.ts';
+import { ReceivedStatuses } from '../../runtime/operator/heard-nodes.ts';
 import { type Survey, surveyNodes } from '../../runtime/operator/status-survey.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { natsOptions } from '../options/nats-options.ts';
@@ -20,10 +20,10 @@ import {
   insecureOption,
   interfaceOption,
   keyFileOption,
-  seconds,
+  parseSeconds,
 } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
-import { statusLines } from '../output/status-text.ts';
+import { formatStatusLines } from '../output/status-text.ts';
 
 /**
  * Default listening time. Nodes send three heartbeats per second and an announcement every five
@@ -46,7 +46,7 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
   .option(
     '--for <seconds>',
     'time to listen on the network; ignored with --nats',
-    seconds,
+    parseSeconds,
     LISTEN_S,
   )
   .option('--json', 'print the status as JSON')
@@ -74,7 +74,7 @@ contract …
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
-    const { known, warnings, rejections } = await survey(district, options);
+    const { received: known, warnings, rejections } = await survey(district, options);
     // If no district file was given, also show other districts that use the same multicast address.
     const status = computeStatus(known, file === shippedDistrict ? undefined : district);
     const isRejected = rejections.length > 0;
@@ -83,7 +83,7 @@ contract …
     printResult({ ...status, warnings: [...warnings, ...rejections, ...advice] }, options, () =>
       [
         ...[...warnings, ...rejections].map((warning) => pc.yellow(warning)),
-        ...statusLines(status, { district, isRejected }),
+        ...formatStatusLines(status, { district, isRejected }),
         ...advice,
       ].join('\n'),
     );
@@ -99,8 +99,8 @@ contract …
 const survey = async (district: District, options: Options): Promise<Survey> => {
   const { nats } = options;
   if (nats === undefined) return surveyNodes(district, { ...options, forMs: options.for * 1000 });
-  const { nodesOver } = await import('../../integrations/nats/client/remote-access.ts');
-  const known = new HeardNodes();
+  const { fetchRemoteNodeStatus: nodesOver } = await import('../../integrations/nats/client/remote-access.ts');
+  const known = new ReceivedStatuses();
   for (const message of await nodesOver(district, { ...options, nats })) known.record(message);
-  return { known, warnings: [], rejections: [] };
+  return { received: known, warnings: [], rejections: [] };
 };

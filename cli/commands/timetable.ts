@@ -4,16 +4,16 @@
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
-import { duration } from '../../runtime/durations.ts';
+import { formatDuration } from '../../runtime/durations.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { LEADER, timetableOf } from '../../runtime/operator/timetable-rows.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
+import { AUTOMATIC_PLAN, parseTimetable } from '../../runtime/operator/timetable-rows.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { withDistrict } from '../options/reach-district.ts';
 import { printResult } from '../output/result.ts';
-import { timetableText } from '../output/timetable-text.ts';
+import { formatTimetable } from '../output/timetable-text.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly set?: readonly string[];
@@ -33,7 +33,7 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
   .addOptions(operatorOptions())
   .document({
     notes: [
-      `Plan names refer to the district file; \`${LEADER}\` lets the leader select ` +
+      `Plan names refer to the district file; \`${AUTOMATIC_PLAN}\` lets the leader select ` +
         'the plan. A plan stays active until the next row starts, even past ' +
         'midnight. The new rows replace all previous rows, and override the hours in ' +
         'the district file on ordinary days. On holidays and special dates listed in ' +
@@ -50,29 +50,29 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
       },
       {
         does: 'Let the leader select the plan at all times, then revert to the district file',
-        run: `greenwave timetable --set "daily 00:00 ${LEADER}"\ngreenwave timetable --from-file`,
+        run: `greenwave timetable --set "daily 00:00 ${AUTOMATIC_PLAN}"\ngreenwave timetable --from-file`,
         prints: 'committed as entry 45 after 12 ms\ncommitted as entry 46 after 12 ms',
       },
     ],
-    exits: { 0: 'the timetable was shown or committed', 2: NOT_DONE },
+    exits: { 0: 'the timetable was shown or committed', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (file: string | undefined, options: Options) => {
     const { set, fromFile } = options;
     if (set && fromFile) throw new OperatorError('--set and --from-file cannot be used together');
     const district = readDistrict(file ?? shippedDistrict);
     if (!set && !fromFile) {
-      const joining = { ...options, onlyWatches: true };
+      const connectOptions = { ...options, onlyWatches: true };
       const timetable = await withDistrict(
         district,
-        joining,
+        connectOptions,
         async (observer) => observer.state().timetable,
       );
       printResult({ timetable: timetable ?? null }, options, () =>
-        timetableText(timetable, district),
+        formatTimetable(timetable, district),
       );
       process.exit(0);
     }
-    const timetable = set && timetableOf(set, district);
+    const timetable = set && parseTimetable(set, district);
     const command = { kind: 'timetable.set' as const, ...(timetable && { timetable }) };
     const { index, ms } = await withDistrict(district, options, (observer) =>
       observer.commit(command),
@@ -80,7 +80,7 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     printResult(
       { timetable: timetable ?? null, index, commitMs: ms },
       options,
-      () => `committed as entry ${index} after ${duration(ms)}`,
+      () => `committed as entry ${index} after ${formatDuration(ms)}`,
     );
     process.exit(0);
   });

@@ -9,8 +9,8 @@ import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
-import { keyringOf } from '../../runtime/keys/keyring.ts';
-import { absence } from '../../transport/host-addresses.ts';
+import { loadKeyring } from '../../runtime/keys/keyring.ts';
+import { validateLocalAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   contentsOption,
@@ -19,12 +19,12 @@ import {
   inspectOption,
   interfaceOption,
   keyFileOption,
-  perHour,
-  seconds,
+  parseVehiclesPerHour,
+  parseSeconds,
   ttlOption,
-  wholeNumber,
+  integerInRange,
 } from '../options/options.ts';
-import { supervisorAddress } from '../options/rsmp-options.ts';
+import { parseSupervisorAddress } from '../options/rsmp-options.ts';
 import { QueueModelTraffic } from '../up/queue-model-traffic.ts';
 import { restartOptions } from '../up/restart-policy.ts';
 import { type DistrictSetup, Supervisor, type UpOptions } from '../up/supervisor.ts';
@@ -44,7 +44,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     '[district]',
     'district file (default: districts/arterial.json, or imported from the SUMO scenario)',
   )
-  .option('--for <seconds>', 'stop after this time and print a summary', seconds)
+  .option('--for <seconds>', 'stop after this time and print a summary', parseSeconds)
   .option('--data <dir>', 'data directory for the nodes (default: a temporary directory)')
   .addOption(interfaceOption())
   .addOption(keyFileOption())
@@ -56,12 +56,12 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .option(
     '--demand <vehicles>',
     'traffic demand in vehicles per hour (default: based on the capacity of the greens)',
-    perHour,
+    parseVehiclesPerHour,
   )
   .option(
     '--seed <number>',
     'random seed for the traffic',
-    wholeNumber(0, Number.MAX_SAFE_INTEGER),
+    integerInRange(0, Number.MAX_SAFE_INTEGER),
     1,
   )
   .option('--no-traffic', 'do not simulate traffic')
@@ -80,7 +80,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .option(
     '--page-port <number>',
     'port of the web UI (default: the first free port)',
-    wholeNumber(0, 65_535),
+    integerInRange(0, 65_535),
   )
   .option(
     '--no-page',
@@ -89,7 +89,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .option(
     '--supervisor <host:port>',
     'connect the district read-only to an RSMP supervisor (see greenwave rsmp for more options)',
-    supervisorAddress,
+    parseSupervisorAddress,
   )
   .addOption(inspectOption())
   .option('--json', 'print the journal as JSON lines')
@@ -123,13 +123,13 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     },
   })
   .action(async (file: string | undefined, options: Options) => {
-    const laid = await setUp(file, options);
+    const setup = await setUp(file, options);
     // Validate the keys and the interface here, because otherwise every node would fail separately.
-    keyringOf(laid.district.name, options.interface, options);
-    const absent = absence(options.interface);
-    if (absent !== undefined) throw new OperatorError(absent);
+    loadKeyring(setup.district.name, options.interface, options);
+    const interfaceError = validateLocalAddress(options.interface);
+    if (interfaceError !== undefined) throw new OperatorError(interfaceError);
     warnIfInsecure(options.interface, options);
-    process.exitCode = await new Supervisor(laid, options).run();
+    process.exitCode = await new Supervisor(setup, options).run();
   });
 
 /** Loads the district and prepares its traffic source. A SUMO scenario provides both. */
@@ -138,15 +138,15 @@ const setUp = async (file: string | undefined, options: Options): Promise<Distri
     const { setUpSumo } = await import('../up/sumo-traffic.ts');
     return setUpSumo(options.sumo, file, options);
   }
-  const alone = (['sense', 'gui', 'reach'] as const).filter((name) => options[name] !== undefined);
-  if (alone.length > 0)
-    throw new OperatorError(`--${alone.join(' and --')} can only be used with --sumo`);
-  const named = file ?? shippedDistrict;
-  const district = readDistrict(named);
+  const sumoOptions = (['sense', 'gui', 'reach'] as const).filter((name) => options[name] !== undefined);
+  if (sumoOptions.length > 0)
+    throw new OperatorError(`--${sumoOptions.join(' and --')} can only be used with --sumo`);
+  const districtFile = file ?? shippedDistrict;
+  const district = readDistrict(districtFile);
   return {
-    file: named,
+    file: districtFile,
     district,
-    traffic: ({ tell }) =>
-      options.traffic ? new QueueModelTraffic({ district, ...options, tell }) : undefined,
+    traffic: ({ onJournalLine }) =>
+      options.traffic ? new QueueModelTraffic({ district, ...options, onJournalLine }) : undefined,
   };
 };

@@ -7,19 +7,19 @@
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { complain, journalNotice, livePrinter } from '../../runtime/io/live-output.ts';
-import { stopSignal } from '../../runtime/io/process-io.ts';
-import { followedKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
+import { printError, journalNotice, createLivePrinter } from '../../runtime/io/live-output.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
+import { loadAndWatchKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
 import { watchDistrict } from '../../runtime/operator/watch-district.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
-import { DocumentedCommand, NOT_DONE } from '../options/documented-command.ts';
+import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import {
   districtArgument,
   insecureOption,
   interfaceOption,
   keyFileOption,
-  wholeNumber,
+  integerInRange,
 } from '../options/options.ts';
 
 interface Options extends KeyOptions {
@@ -36,7 +36,7 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
   .option(
     '--page-port <number>',
     'port of the web UI (default: the first free port)',
-    wholeNumber(0, 65_535),
+    integerInRange(0, 65_535),
   )
   .option('--json', 'print the journal as JSON lines, and the URL of the web UI to standard error')
   .document({
@@ -53,22 +53,22 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
         isEndless: true,
       },
     ],
-    exits: { 0: 'stopped by a signal', 2: NOT_DONE },
+    exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
     const stream = new PageStream(district, 'greenwave watch is read-only');
-    const print = livePrinter(options.json && journalNotice(() => 'watch'));
+    const print = createLivePrinter(options.json && journalNotice(() => 'watch'));
     const write = (line: JournalLine) => {
       if (options.json) print(JSON.stringify(line));
-      stream.tell(line);
+      stream.append(line);
     };
     const server = await servePage(stream, { port: options.pagePort });
-    const stopped = stopSignal();
+    const stopped = waitForStopSignal();
     try {
-      const say = options.json ? complain : print;
-      say(`${district.name} is shown at ${pc.underline(server.url)} (press Ctrl-C to stop)`);
-      const keyring = followedKeyring(district.name, options.interface, options, say);
+      const log = options.json ? printError : print;
+      log(`${district.name} is shown at ${pc.underline(server.url)} (press Ctrl-C to stop)`);
+      const keyring = loadAndWatchKeyring(district.name, options.interface, options, log);
       await watchDistrict(district, { ...options, keyring, write, stopped });
     } finally {
       server.close();

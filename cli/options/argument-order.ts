@@ -15,9 +15,9 @@ export const reorderArguments = (
   isFile: (name: string) => boolean,
 ): string[] | undefined => {
   if (extname(missing) !== '') return undefined;
-  const place = args.indexOf(missing);
+  const index = args.indexOf(missing);
   const file = args.find((arg) => isFile(arg));
-  if (place < 0 || file === undefined) return undefined;
+  if (index < 0 || file === undefined) return undefined;
   const others = args.filter((arg) => arg !== file);
-  return [...others.slice(0, place), file, ...others.slice(place)];
+  return [...others.slice(0, index), file, ...others.slice(index)];
 };

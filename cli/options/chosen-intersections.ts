@@ -6,7 +6,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
  * Returns the intersections with the given ids, or all intersections if `ids` is empty. For an
  * unknown id, throws an `OperatorError` that lists the valid ids.
  */
-export const chosenIntersections = (
+export const selectIntersections = (
   file: string,
   { intersections }: District,
   ids: readonly string[],

@@ -4,7 +4,7 @@
  * diverge. A test runs the examples exactly as printed.
  */
 import { Command, type Help, type Option } from 'commander';
-import { similarOptions } from './similar-options.ts';
+import { findSimilarOptions } from './similar-options.ts';
 
 export interface Example {
   /** Description of the example: a short sentence without a full stop. */
@@ -28,7 +28,7 @@ interface Documentation {
 }
 
 /** Exit codes that have the same meaning for every command. */
-export const EXITS: Readonly<Record<number, string>> = {
+export const EXIT_CODE_DESCRIPTIONS: Readonly<Record<number, string>> = {
   0: 'success',
   1: 'the operation failed, or no node responded',
   2: 'invalid arguments or input file; the error message explains how to fix it',
@@ -36,9 +36,9 @@ export const EXITS: Readonly<Record<number, string>> = {
   4: '`node` or `lamps` crashed; the error message contains the path of the crash report',
 };
 
-const MISTAKE = 'invalid arguments or input file; nothing was changed';
+const USAGE_ERROR = 'invalid arguments or input file; nothing was changed';
 /** Description of exit code 2 for commands that require a running district. */
-export const NOT_DONE =
+export const USAGE_OR_DISTRICT_ERROR =
   'invalid arguments or input file, the district rejected the request, or no district was found';
 
 export class DocumentedCommand extends Command {
@@ -52,12 +52,12 @@ export class DocumentedCommand extends Command {
   /** Attaches the documentation and appends it to the help text. Must be called only once. */
   document(documentation: Documentation): this {
     this.documentation = documentation;
-    return this.addHelpText('after', () => this.#helpText());
+    return this.addHelpText('after', () => this.#formatHelp());
   }
 
   /** Returns the exit codes and their descriptions, in ascending order. */
   exits(): [string, string][] {
-    return Object.entries({ 2: MISTAKE, ...this.documentation.exits });
+    return Object.entries({ 2: USAGE_ERROR, ...this.documentation.exits });
   }
 
   /**
@@ -74,26 +74,26 @@ export class DocumentedCommand extends Command {
   /**
    * Overrides the method that Commander calls for an unknown option, to suggest similar options.
    */
-  unknownOption(typed: string): void {
+  unknownOption(flag: string): void {
     const options = this.createHelp()
       .visibleOptions(this)
       .flatMap(({ long }) => long ?? []);
-    const similar = similarOptions(typed.replace(/=.*/s, ''), options);
+    const similar = findSimilarOptions(flag.replace(/=.*/s, ''), options);
     const remedy =
       similar.length > 0
         ? `did you mean ${similar.join(' or ')}?`
         : `see greenwave ${this.name()} --help`;
-    this.error(`error: unknown option ${typed}; ${remedy}`, {
+    this.error(`error: unknown option ${flag}; ${remedy}`, {
       code: 'commander.unknownOption',
     });
   }
 
-  #helpText(): string {
+  #formatHelp(): string {
     const { notes = [], examples } = this.documentation;
     const help = this.createHelp();
     help.helpWidth = process.stdout.columns ?? 80;
     const wrap = (text: string) => help.boxWrap(text, help.helpWidth ?? 80);
-    const typed = examples.map(({ does, run, needs }) =>
+    const exampleTexts = examples.map(({ does, run, needs }) =>
       [`  ${does}${needs === undefined ? '' : ` (needs ${needs})`}:`, ...run.split('\n')].join(
         '\n    ',
       ),
@@ -102,7 +102,7 @@ export class DocumentedCommand extends Command {
     return [
       ...notes.map((note) => `\n${wrap(note)}`),
       '\nExamples:',
-      ...typed,
+      ...exampleTexts,
       '\nExit codes:',
       ...codes,
     ].join('\n');

@@ -4,9 +4,9 @@
  */
 import { InvalidArgumentError, Option } from 'commander';
 
-const serverAddress = (text: string): string => {
-  const isKnown = /^(nats|tls):\/\/[^\s/@]+$/.test(text) && URL.canParse(text);
-  if (isKnown) return text;
+const parseServerUrl = (text: string): string => {
+  const isValid = /^(nats|tls):\/\/[^\s/@]+$/.test(text) && URL.canParse(text);
+  if (isValid) return text;
   throw new InvalidArgumentError(
     'It must have the form nats://HOST:4222 or tls://HOST:4222. ' +
       'Pass credentials in a file with --nats-creds.',
@@ -17,15 +17,15 @@ const serverAddress = (text: string): string => {
  * Creates `--nats` and its credential options. If `isRequired` is false, `--nats` is optional and
  * selects remote access to a district through its gateway.
  */
-export const natsOptions = (isNeeded = true): Option[] => [
+export const natsOptions = (isRequired = true): Option[] => [
   new Option(
     '--nats <url>',
-    isNeeded
+    isRequired
       ? 'URL of the NATS server, such as nats://127.0.0.1:4222'
       : 'connect through this NATS server and the district’s gateway (greenwave city)',
   )
-    .argParser(serverAddress)
-    .makeOptionMandatory(isNeeded),
+    .argParser(parseServerUrl)
+    .makeOptionMandatory(isRequired),
   new Option('--nats-creds <file>', 'NATS credentials file, as written by the NATS tools'),
   new Option('--nats-ca <file>', 'enable TLS and trust the CA certificates in this file'),
   new Option('--nats-cert <file>', 'TLS client certificate'),
@@ -36,7 +36,7 @@ export const natsOptions = (isNeeded = true): Option[] => [
  * Parses a corridor name. Its length is limited because it becomes part of plan ids, which have at
  * most 64 characters.
  */
-export const corridorName = (text: string): string => {
+export const parseCorridorName = (text: string): string => {
   if (/^[\w.-]{1,40}$/.test(text)) return text;
   throw new InvalidArgumentError(
     'It must consist of 1 to 40 letters, digits, dots, hyphens or underscores.',

@@ -10,25 +10,25 @@ import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { INSPECTOR_URL } from '../../runtime/inspector-client.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { LampsKind } from '../../runtime/lamp-hardware.ts';
-import { type Sharers, sharerCounts } from '../../simulation/district/shared-town.ts';
-import { addressFault } from '../../transport/host-addresses.ts';
+import { type NodesPerIntersection, nodesPerIntersectionChoices } from '../../simulation/district/shared-town.ts';
+import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { natsOptions } from './nats-options.ts';
 
 const JOBS_MAX = 64;
 
 /** Returns a parser for an integer between `min` and `max`, inclusive. */
-export const wholeNumber =
-  (least: number, most: number) =>
+export const integerInRange =
+  (min: number, max: number) =>
   (text: string): number => {
     const value = Number(text);
-    if (!Number.isInteger(value) || value < least || value > most) {
-      throw new InvalidArgumentError(`It must be an integer between ${least} and ${most}.`);
+    if (!Number.isInteger(value) || value < min || value > max) {
+      throw new InvalidArgumentError(`It must be an integer between ${min} and ${max}.`);
     }
     return value;
   };
 
 /** Parses a number of seconds, from 0 to one day. */
-export const seconds = (text: string): number => {
+export const parseSeconds = (text: string): number => {
   const value = Number(text);
   if (text.trim() === '' || !(value >= 0 && value <= 86_400)) {
     throw new InvalidArgumentError('It must be a number of seconds between 0 and 86400 (one day).');
@@ -42,21 +42,21 @@ export const seconds = (text: string): number => {
  */
 export type RedClearance = number | 'network';
 
-export const redClearance = (text: string): RedClearance =>
-  text === 'network' ? text : seconds(text);
+export const parseRedClearance = (text: string): RedClearance =>
+  text === 'network' ? text : parseSeconds(text);
 
 /** Parses a traffic demand in vehicles per hour. */
-export const perHour = wholeNumber(0, 100_000);
+export const parseVehiclesPerHour = integerInRange(0, 100_000);
 
 /** Parses the lamp output: `terminal`, `memory` or `files:DIR`. */
-export const lampsKind = (text: string): LampsKind => {
+export const parseLampsKind = (text: string): LampsKind => {
   if (text === 'terminal' || text === 'memory') return { kind: text };
   if (/^files:./.test(text)) return { kind: 'files', folder: text.slice('files:'.length) };
   throw new InvalidArgumentError('It must be terminal, memory or files:DIR.');
 };
 
 /** Parses a duration in seconds that is greater than zero and at most ten minutes. */
-export const shortDuration = (text: string): number => {
+export const parseShortDuration = (text: string): number => {
   const value = Number(text);
   if (text.trim() === '' || !(value > 0 && value <= 600)) {
     throw new InvalidArgumentError(
@@ -66,22 +66,22 @@ export const shortDuration = (text: string): number => {
   return value;
 };
 
-const urlOf = (text: string, schemes: readonly string[], remedy: string): URL => {
+const parseUrl = (text: string, schemes: readonly string[], remedy: string): URL => {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url && schemes.includes(url.protocol)) return url;
   throw new InvalidArgumentError(remedy);
 };
 
 /** Parses the WebSocket URL of an inspector. */
-const webSocket = (text: string): string =>
-  urlOf(
+const parseWebSocketUrl = (text: string): string =>
+  parseUrl(
     text,
     ['ws:', 'wss:'],
     'It must begin with ws:// or wss://. To use the default URL, put the option last.',
   ).href;
 
-export const webPage = (text: string): URL =>
-  urlOf(text, ['http:', 'https:'], 'It must begin with http:// or https://.');
+export const parseHttpUrl = (text: string): URL =>
+  parseUrl(text, ['http:', 'https:'], 'It must begin with http:// or https://.');
 
 /** Creates `--inspect [url]`, for commands that run nodes. */
 export const inspectOption = (): Option =>
@@ -90,7 +90,7 @@ export const inspectOption = (): Option =>
     `stream statechart events to an inspector (${INSPECTOR_URL} if no URL is given)`,
   )
     .preset(INSPECTOR_URL)
-    .argParser(webSocket);
+    .argParser(parseWebSocketUrl);
 
 /**
  * Creates `--reference`, which runs a simulation on the XState interpreter instead of the stepper.
@@ -105,14 +105,14 @@ export const referenceOption = (): Option =>
 export const districtArgument = (description = 'district file'): Argument =>
   new Argument('[district]', description).default(shippedDistrict, 'districts/arterial.json');
 
-export const interfaceAddress = (text: string): string => {
+export const parseIpv4Address = (text: string): string => {
   if (isIP(text) !== 4) throw new InvalidArgumentError('It must be an IPv4 address of this host.');
   return text;
 };
 
-const ownAddress = (text: string): string => {
-  const fault = addressFault(interfaceAddress(text));
-  if (fault !== undefined) throw new InvalidArgumentError(fault);
+const parseLocalAddress = (text: string): string => {
+  const problem = validateUnicastAddress(parseIpv4Address(text));
+  if (problem !== undefined) throw new InvalidArgumentError(problem);
   return text;
 };
 
@@ -122,19 +122,19 @@ export const interfaceOption = (): Option =>
     '--interface <ip>',
     'address of the network interface to use; 127.0.0.1 keeps all traffic on this machine',
   )
-    .argParser(ownAddress)
+    .argParser(parseLocalAddress)
     .default('127.0.0.1', '127.0.0.1');
 
 /** Creates `--ttl`, for commands that run nodes. */
 export const ttlOption = (): Option =>
   new Option('--ttl <hops>', 'multicast TTL; 1 keeps packets within the local network')
-    .argParser(wholeNumber(0, 255))
+    .argParser(integerInRange(0, 255))
     .default(1);
 
 /** Creates `--jobs`, for commands that can run in parallel on all cores. */
 export const jobsOption = (): Option =>
   new Option('--jobs <count>', 'number of parallel processes')
-    .argParser(wholeNumber(1, JOBS_MAX))
+    .argParser(integerInRange(1, JOBS_MAX))
     .default(availableParallelism(), 'one per core');
 
 /** Creates `--contents`, for commands that print node journals. */
@@ -179,18 +179,18 @@ export const eventLogOption = (): Option =>
 const SEEDS_MAX = 100_000;
 
 /** Returns a parser for a number that is greater than 0 and at most `max`. */
-export const positive =
-  (most: number) =>
+export const positiveNumberUpTo =
+  (max: number) =>
   (text: string): number => {
     const value = Number(text);
-    if (text.trim() === '' || !(value > 0 && value <= most)) {
-      throw new InvalidArgumentError(`It must be a number greater than 0 and at most ${most}.`);
+    if (text.trim() === '' || !(value > 0 && value <= max)) {
+      throw new InvalidArgumentError(`It must be a number greater than 0 and at most ${max}.`);
     }
     return value;
   };
 
 /** Parses an inclusive range of seeds, such as `1..200`. */
-export const seedRange = (text: string): number[] => {
+export const parseSeedRange = (text: string): number[] => {
   const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
   const [from, to] = [Number(first), Number(last)];
   if (first === undefined || from > to || to - from >= SEEDS_MAX) {
@@ -200,14 +200,14 @@ export const seedRange = (text: string): number[] => {
 };
 
 /** Parses the number of nodes that share each intersection. */
-export const sharerCount = (text: string): Sharers => {
-  const sharers = sharerCounts.find((known) => `${known}` === text);
+export const parseSharerCount = (text: string): NodesPerIntersection => {
+  const sharers = nodesPerIntersectionChoices.find((known) => `${known}` === text);
   if (sharers) return sharers;
-  throw new InvalidArgumentError(`It must be one of ${sharerCounts.join(', ')}.`);
+  throw new InvalidArgumentError(`It must be one of ${nodesPerIntersectionChoices.join(', ')}.`);
 };
 
 /** Parses a list of indices into a fault schedule, such as `3,17,21`. */
-export const positionList = (text: string): number[] => {
+export const parseIndexList = (text: string): number[] => {
   if (!/^(\d+(,\d+)*)?$/.test(text))
     throw new InvalidArgumentError('It must be a list such as 3,17,21.');
   return text === '' ? [] : text.split(',').map(Number);

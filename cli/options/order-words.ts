@@ -6,18 +6,18 @@
 import { extname } from 'node:path';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { Wish } from '../../runtime/operator/order-commands.ts';
+import type { OrderSpec } from '../../runtime/operator/order-commands.ts';
 
-export interface OrderWords {
+export interface OrderArguments {
   /** The target intersection, or undefined for all intersections. */
   readonly intersection?: string;
   /** The requested override, or undefined to list the active overrides. */
-  readonly wish?: Wish;
+  readonly wish?: OrderSpec;
   readonly file: string;
 }
 
 /** The arguments that each order takes, as shown in error messages. */
-const FORMS: Readonly<Record<string, readonly string[]>> = {
+const ORDER_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
   flash: [],
   dark: [],
   fixed: [],
@@ -39,43 +39,43 @@ interface Flags {
 }
 
 /** True if the argument looks like the name of a district file. */
-const isFile = (word: string): boolean => extname(word) === '.json';
+const isFile = (arg: string): boolean => extname(arg) === '.json';
 
-export const readOrderWords = (words: readonly string[], { all, next }: Flags): OrderWords => {
-  const [first, ...others] = words;
+export const parseOrderArguments = (args: readonly string[], { all, next }: Flags): OrderArguments => {
+  const [first, ...others] = args;
   const isList = !all && others.length === 0 && (first === undefined || isFile(first));
   if (isList) return { file: first ?? shippedDistrict };
-  const [given, ...rest] = all ? words : others;
-  const order = given !== undefined && isFile(given) ? undefined : given;
-  const form = order !== undefined && Object.hasOwn(FORMS, order) ? FORMS[order] : undefined;
-  if (order === undefined || !form) {
-    const orders = Object.keys(FORMS).join(', ');
-    const what = order === undefined ? 'missing order' : `unknown order ${order}`;
-    throw new OperatorError(`${what}; expected one of ${orders}`);
+  const [orderName, ...rest] = all ? args : others;
+  const order = orderName !== undefined && isFile(orderName) ? undefined : orderName;
+  const parameters = order !== undefined && Object.hasOwn(ORDER_PARAMETERS, order) ? ORDER_PARAMETERS[order] : undefined;
+  if (order === undefined || !parameters) {
+    const orders = Object.keys(ORDER_PARAMETERS).join(', ');
+    const problem = order === undefined ? 'missing order' : `unknown order ${order}`;
+    throw new OperatorError(`${problem}; expected one of ${orders}`);
   }
   if (next && order !== 'stage') throw new OperatorError('--next can only be used with stage');
-  const needed = next ? [] : form;
-  if (all && form.length > 0) {
+  const required = next ? [] : parameters;
+  if (all && parameters.length > 0) {
     throw new OperatorError(
       `${order} applies to a single intersection; specify the intersection and remove --all`,
     );
   }
-  const named = rest.slice(0, needed.length);
-  const [file = shippedDistrict, ...more] = rest.slice(needed.length);
-  if (named.length < needed.length || named.some(isFile) || more.length > 0) {
+  const operands = rest.slice(0, required.length);
+  const [file = shippedDistrict, ...extra] = rest.slice(required.length);
+  if (operands.length < required.length || operands.some(isFile) || extra.length > 0) {
     const remedy = order === 'stage' ? ', or --next' : '';
     throw new OperatorError(
-      `${order} expects ${[...needed, 'an optional district file'].join(', then ')}${remedy}`,
+      `${order} expects ${[...required, 'an optional district file'].join(', then ')}${remedy}`,
     );
   }
   return {
     ...(!all && first !== undefined && { intersection: first }),
-    wish: wishOf(order as Wish['order'], named),
+    wish: parseRequest(order as OrderSpec['order'], operands),
     file,
   };
 };
 
-const wishOf = (order: Wish['order'], [of, value]: readonly string[]): Wish => {
+const parseRequest = (order: OrderSpec['order'], [of, value]: readonly string[]): OrderSpec => {
   const values = VALUES[order];
   if (!values || value === undefined) return { order, ...(of !== undefined && { of }) };
   if (!Object.hasOwn(values, value)) {

@@ -7,7 +7,7 @@ type Offsets = PlanChanges['offsets'];
 type Splits = PlanChanges['splits'];
 
 /** Parses a list of the form `NAME=SECONDS,NAME=SECONDS`. */
-const readSeconds = (text: string, form: string) =>
+const parseNamedSeconds = (text: string, form: string) =>
   text.split(',').map((part) => {
     const at = part.lastIndexOf('=');
     const [name, digits] = [part.slice(0, Math.max(0, at)), part.slice(at + 1)];
@@ -21,9 +21,9 @@ const readSeconds = (text: string, form: string) =>
   });
 
 /** Parses the value of `--offset`, which is repeatable. */
-export const orderedOffsets = (text: string, before: Offsets = []): Offsets => [
-  ...before,
-  ...readSeconds(text, 'INTERSECTION=SECONDS').map(({ name, seconds }) => ({
+export const parseOffsets = (text: string, previous: Offsets = []): Offsets => [
+  ...previous,
+  ...parseNamedSeconds(text, 'INTERSECTION=SECONDS').map(({ name, seconds }) => ({
     intersection: name,
     offsetS: seconds,
   })),
@@ -33,9 +33,9 @@ export const orderedOffsets = (text: string, before: Offsets = []): Offsets => [
  * Parses the value of `--split`. As in routes, the last colon separates the intersection from the
  * stage.
  */
-export const orderedSplits = (text: string, before: Splits = []): Splits => [
-  ...before,
-  ...readSeconds(text, 'INTERSECTION:STAGE=SECONDS').map(({ name, seconds }) => {
+export const parseSplits = (text: string, previous: Splits = []): Splits => [
+  ...previous,
+  ...parseNamedSeconds(text, 'INTERSECTION:STAGE=SECONDS').map(({ name, seconds }) => {
     const at = name.lastIndexOf(':');
     if (at <= 0 || at === name.length - 1) {
       throw new InvalidArgumentError(`"${name}" must have the form INTERSECTION:STAGE.`);

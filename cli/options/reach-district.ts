@@ -6,18 +6,18 @@
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { DistrictClient } from '../../runtime/operator/district-client.ts';
-import { type Joining, withObserver } from '../../runtime/operator/observer.ts';
+import { type JoinOptions, withObserver } from '../../runtime/operator/observer.ts';
 
-export type Reaching = Joining & Partial<NatsOptions>;
+export type DistrictConnectionOptions = JoinOptions & Partial<NatsOptions>;
 
 /** Connects to the district, runs `callback`, and disconnects even if `callback` throws. */
 export const withDistrict = async <T>(
   district: District,
-  reaching: Reaching,
-  act: (access: DistrictClient) => Promise<T>,
+  options: DistrictConnectionOptions,
+  callback: (client: DistrictClient) => Promise<T>,
 ): Promise<T> => {
-  const { nats } = reaching;
-  if (nats === undefined) return withObserver(district, reaching, act);
+  const { nats } = options;
+  if (nats === undefined) return withObserver(district, options, callback);
   const { withRemote } = await import('../../integrations/nats/client/remote-access.ts');
-  return withRemote(district, { ...reaching, nats }, act);
+  return withRemote(district, { ...options, nats }, callback);
 };

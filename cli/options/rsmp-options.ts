@@ -7,7 +7,7 @@ export interface SocketAddress {
 }
 
 /** Parses `HOST:PORT`. An IPv6 address must be enclosed in brackets. */
-export const supervisorAddress = (text: string): SocketAddress => {
+export const parseSupervisorAddress = (text: string): SocketAddress => {
   const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:\s]+)):(\d{1,5})$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits);

@@ -7,26 +7,26 @@
  * Returns the options that share a hyphen-separated part with `typed`. If there are none, returns
  * the options that are one typo away.
  */
-export const similarOptions = (typed: string, options: readonly string[]): string[] => {
-  const words = wordsIn(typed);
-  const related = options.filter((option) => wordsIn(option).some((word) => words.includes(word)));
+export const findSimilarOptions = (typed: string, options: readonly string[]): string[] => {
+  const parts = splitOptionName(typed);
+  const related = options.filter((option) => splitOptionName(option).some((part) => parts.includes(part)));
   return related.length > 0 ? related : options.filter((option) => isMistyped(typed, option));
 };
 
 /** Splits an option name into its parts, without `no`: `--no-page` gives `page`. */
-const wordsIn = (option: string): string[] =>
-  option.split('-').filter((word) => word !== '' && word !== 'no');
+const splitOptionName = (option: string): string[] =>
+  option.split('-').filter((part) => part !== '' && part !== 'no');
 
 /** True if the strings differ by at most one substitution, deletion, insertion or transposition. */
-const isMistyped = (typed: string, meant: string): boolean => {
+const isMistyped = (typed: string, intended: string): boolean => {
   let start = 0;
-  while (start < typed.length && typed[start] === meant[start]) start += 1;
-  let [end, meantEnd] = [typed.length, meant.length];
-  while (end > start && meantEnd > start && typed[end - 1] === meant[meantEnd - 1]) {
+  while (start < typed.length && typed[start] === intended[start]) start += 1;
+  let [end, intendedEnd] = [typed.length, intended.length];
+  while (end > start && intendedEnd > start && typed[end - 1] === intended[intendedEnd - 1]) {
     end -= 1;
-    meantEnd -= 1;
+    intendedEnd -= 1;
   }
-  const [wrong, right] = [typed.slice(start, end), meant.slice(start, meantEnd)];
-  const isExchanged = wrong.length === 2 && wrong === [...right].reverse().join('');
-  return isExchanged || (wrong.length <= 1 && right.length <= 1);
+  const [wrong, right] = [typed.slice(start, end), intended.slice(start, intendedEnd)];
+  const isTransposed = wrong.length === 2 && wrong === [...right].reverse().join('');
+  return isTransposed || (wrong.length <= 1 && right.length <= 1);
 };

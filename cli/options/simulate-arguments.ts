@@ -4,7 +4,7 @@
  */
 
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import type { Sharers } from '../../simulation/district/shared-town.ts';
+import type { NodesPerIntersection } from '../../simulation/district/shared-town.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
 import type { SimulateOptions } from '../../simulation/scenarios/run-seed.ts';
 
@@ -20,7 +20,7 @@ export interface SimulateArguments {
   readonly orders?: true;
   readonly city?: number;
   readonly shared?: true;
-  readonly sharers?: Sharers;
+  readonly sharers?: NodesPerIntersection;
   readonly only?: readonly number[];
   readonly jobs: number;
   readonly shrink?: true;
@@ -28,14 +28,14 @@ export interface SimulateArguments {
   readonly json?: true;
 }
 
-export const durationMsOf = ({ minutes = 10, hours }: SimulateArguments): number =>
+export const computeDurationMs = ({ minutes = 10, hours }: SimulateArguments): number =>
   Math.round((hours === undefined ? minutes * 60 : hours * 3600) * 1000);
 
-export const runOptionsOf = (seed: number, options: SimulateArguments): SimulateOptions => ({
+export const toSimulateOptions = (seed: number, options: SimulateArguments): SimulateOptions => ({
   seed,
   nodes: options.nodes,
   ...(options.district !== undefined && { district: readDistrict(options.district) }),
-  durationMs: durationMsOf(options),
+  durationMs: computeDurationMs(options),
   faults: options.faults,
   ...(options.apart && { apart: true }),
   ...(options.orders && { orders: true }),
@@ -45,13 +45,13 @@ export const runOptionsOf = (seed: number, options: SimulateArguments): Simulate
 });
 
 /** Returns the command-line arguments that set the duration of a run. */
-const lengthArgs = ({ minutes, hours }: SimulateArguments) =>
+const durationArgs = ({ minutes, hours }: SimulateArguments) =>
   hours === undefined ? ['--minutes', `${minutes ?? 10}`] : ['--hours', `${hours}`];
 
-const placeArgs = ({ district, nodes }: SimulateArguments) =>
+const districtArgs = ({ district, nodes }: SimulateArguments) =>
   district === undefined ? ['--nodes', `${nodes}`] : ['--district', district];
 
-const kindArgs = ({ shared, sharers, apart, orders, reference }: SimulateArguments) => [
+const modeArgs = ({ shared, sharers, apart, orders, reference }: SimulateArguments) => [
   ...(sharers ? ['--sharers', `${sharers}`] : shared ? ['--shared'] : []),
   ...(apart ? ['--apart'] : []),
   ...(orders ? ['--orders'] : []),
@@ -65,15 +65,15 @@ export const replayCommand = (
 ): string =>
   [
     `greenwave simulate --seed ${seed}`,
-    ...placeArgs(options),
-    ...lengthArgs(options),
-    ['--faults', options.faults, ...kindArgs(options)].join(' '),
+    ...districtArgs(options),
+    ...durationArgs(options),
+    ['--faults', options.faults, ...modeArgs(options)].join(' '),
     ...(only ? [`--only ${only.join(',') || "''"}`] : []),
   ].join(' ');
 
 /** The arguments of a child process that runs a consecutive range of seeds. */
 export const workerArguments = (seeds: readonly number[], options: SimulateArguments): string[] => {
-  const range = ['--seeds', `${seeds[0]}..${seeds.at(-1)}`, ...placeArgs(options)];
-  const faults = ['--faults', options.faults, ...kindArgs(options)];
-  return ['simulate', ...range, ...lengthArgs(options), ...faults, '--jobs', '1', '--json'];
+  const range = ['--seeds', `${seeds[0]}..${seeds.at(-1)}`, ...districtArgs(options)];
+  const faults = ['--faults', options.faults, ...modeArgs(options)];
+  return ['simulate', ...range, ...durationArgs(options), ...faults, '--jobs', '1', '--json'];
 };

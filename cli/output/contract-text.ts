@@ -1,12 +1,12 @@
 /** Formats the progress and the result of `greenwave contract`. */
 
 import Table from 'cli-table3';
-import { duration } from '../../runtime/durations.ts';
+import { formatDuration } from '../../runtime/durations.ts';
 import type { ContractResult, ContractStep } from '../../runtime/operator/contract-change.ts';
-import { nodeTimesText, optionalDuration } from './node-times.ts';
+import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
-const outcomeText = ({ outcome, changes, nodes }: ContractResult): string => {
-  const late = nodes.filter(({ readyMs }) => readyMs === null).map(({ node }) => node);
+const formatOutcome = ({ outcome, changes, nodes }: ContractResult): string => {
+  const notReady = nodes.filter(({ readyMs }) => readyMs === null).map(({ node }) => node);
   switch (outcome) {
     case 'same':
       return 'the district already uses this configuration';
@@ -15,7 +15,7 @@ const outcomeText = ({ outcome, changes, nodes }: ContractResult): string => {
     case 'half-way':
       return (
         'the change is pending (not ready: ' +
-        `${late.join(', ') || 'the leader is still waiting'}). The previous configuration ` +
+        `${notReady.join(', ') || 'the leader is still waiting'}). The previous configuration ` +
         'remains in effect. The change completes automatically once all nodes are ready or ' +
         'have left; use --withdraw to roll it back'
       );
@@ -26,9 +26,9 @@ const outcomeText = ({ outcome, changes, nodes }: ContractResult): string => {
   }
 };
 
-export const contractText = (result: ContractResult): string => {
+export const formatContractResult = (result: ContractResult): string => {
   const { nodes, absent } = result;
-  if (nodes.length === 0) return outcomeText(result);
+  if (nodes.length === 0) return formatOutcome(result);
   const table = new Table({
     head: ['node', 'ready after', 'in effect after'],
     style: { head: [], border: [] },
@@ -37,19 +37,19 @@ export const contractText = (result: ContractResult): string => {
     const isAbsent = absent.includes(node);
     table.push([
       node,
-      isAbsent ? 'absent' : optionalDuration(readyMs),
-      optionalDuration(inEffectMs),
+      isAbsent ? 'absent' : formatOptionalDuration(readyMs),
+      formatOptionalDuration(inEffectMs),
     ]);
   }
   return [
-    `  ready         ${nodeTimesText(nodes.map(({ readyMs }) => readyMs))}`,
-    `  in effect at  ${nodeTimesText(nodes.map(({ inEffectMs }) => inEffectMs))}`,
+    `  ready         ${formatNodeTimes(nodes.map(({ readyMs }) => readyMs))}`,
+    `  in effect at  ${formatNodeTimes(nodes.map(({ inEffectMs }) => inEffectMs))}`,
     String(table),
-    outcomeText(result),
+    formatOutcome(result),
   ].join('\n');
 };
 
-export const stepLines = (step: ContractStep): string[] => {
+export const formatContractStep = (step: ContractStep): string[] => {
   switch (step.kind) {
     case 'validated':
       return step.changes.map(({ text, when }) => `  ${text}: ${when}`);
@@ -57,11 +57,11 @@ export const stepLines = (step: ContractStep): string[] => {
       return ['step 1 was already committed; resuming'];
     case 'prepared':
       return [
-        `step 1 committed as entry ${step.index} of term ${step.term}, after ${duration(step.ms)}`,
+        `step 1 committed as entry ${step.index} of term ${step.term}, after ${formatDuration(step.ms)}`,
       ];
     case 'switched': {
       const absent = step.absent.length > 0 ? `; absent: ${step.absent.join(', ')}` : '';
-      return [`step 2 committed after ${duration(step.ms)}: the change is in effect${absent}`];
+      return [`step 2 committed after ${formatDuration(step.ms)}: the change is in effect${absent}`];
     }
   }
 };

@@ -1,3 +1,3 @@
 /** Formats a count with a regular English noun: `1 link`, `2 links`. */
-export const counted = (count: number, noun: string): string =>
+export const pluralise = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? '' : 's'}`;

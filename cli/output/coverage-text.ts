@@ -7,45 +7,45 @@ import type { Generated } from '../../simulation/test-generator/generate.ts';
 
 const KINDS: readonly ElementKind[] = ['state', 'transition', 'guard'];
 
-const countOf = ({ covered, uncovered }: Coverage, kind: ElementKind): string => {
-  const here = covered.filter((place) => place.kind === kind).length;
-  const excused = uncovered.filter((place) => place.kind === kind && place.reason).length;
-  const all = uncovered.filter((place) => place.kind === kind).length + here;
-  const text = `${here}${excused > 0 ? ` + ${excused}` : ''} of ${all}`;
-  return here + excused === all ? pc.green(text) : pc.red(text);
+const formatCoveredCount = ({ covered, uncovered }: Coverage, kind: ElementKind): string => {
+  const coveredCount = covered.filter((element) => element.kind === kind).length;
+  const declaredUnreachable = uncovered.filter((element) => element.kind === kind && element.reason).length;
+  const total = uncovered.filter((element) => element.kind === kind).length + coveredCount;
+  const text = `${coveredCount}${declaredUnreachable > 0 ? ` + ${declaredUnreachable}` : ''} of ${total}`;
+  return coveredCount + declaredUnreachable === total ? pc.green(text) : pc.red(text);
 };
 
-export const coverageTable = (all: readonly Generated[]): string => {
+export const formatCoverageTable = (all: readonly Generated[]): string => {
   const table = new Table({
     head: ['machine', 'states', 'transitions', 'guard outcomes', 'rows', 'steps explored'],
     style: { head: [], border: [] },
   });
   for (const { coverage, suite } of all) {
-    const counts = KINDS.map((kind) => countOf(coverage, kind));
+    const counts = KINDS.map((kind) => formatCoveredCount(coverage, kind));
     const { steps, depth } = coverage;
-    const tried = `${steps.toLocaleString('en')}, max depth ${depth}`;
-    table.push([coverage.machine, ...counts, String(suite.steps), tried]);
+    const explored = `${steps.toLocaleString('en')}, max depth ${depth}`;
+    table.push([coverage.machine, ...counts, String(suite.steps), explored]);
   }
-  const notes = all.flatMap(({ coverage }) => notesOn(coverage));
+  const notes = all.flatMap(({ coverage }) => formatNotes(coverage));
   return [table.toString(), ...notes].join('\n');
 };
 
-const notesOn = ({ machine, uncovered, needless, isExhausted }: Coverage): string[] => [
+const formatNotes = ({ machine, uncovered, needless, isExhausted }: Coverage): string[] => [
   ...uncovered.map(({ kind, name, reason }) => {
-    const bound = isExhausted ? 'unreachable within the search bound' : 'not reached';
-    const line = `${machine}, ${kind} ${name}: ${reason ?? bound}`;
+    const defaultReason = isExhausted ? 'unreachable within the search bound' : 'not reached';
+    const line = `${machine}, ${kind} ${name}: ${reason ?? defaultReason}`;
     return reason === undefined ? pc.red(line) : pc.yellow(line);
   }),
   ...needless.map((name) => pc.red(`${machine}: ${name} is declared unreachable, but was reached`)),
 ];
 
-export const coverageLines = (all: readonly Generated[]): object[] =>
+export const toCoverageLines = (all: readonly Generated[]): object[] =>
   all.map(({ suite, coverage: { covered, uncovered, ...rest } }) => ({
     kind: 'coverage',
     ...rest,
     rows: suite.steps,
     covered: Object.fromEntries(
-      KINDS.map((kind) => [kind, covered.filter((place) => place.kind === kind).length]),
+      KINDS.map((kind) => [kind, covered.filter((element) => element.kind === kind).length]),
     ),
     uncovered,
   }));

@@ -17,11 +17,11 @@ export interface DriveSettings {
   readonly most?: number;
 }
 
-export const timeText = (seconds: number | string): string =>
+export const formatTimeSetting = (seconds: number | string): string =>
   typeof seconds === 'number' ? `${seconds} s` : 'from the network';
 
 /** Returns the settings of a run in the form that is printed with its results. */
-export const settingsOf = ({
+export const summariseDriveSettings = ({
   control,
   sense,
   seed,
@@ -44,7 +44,7 @@ export const settingsOf = ({
 });
 
 /** Rounds all numeric fields to two decimals, because further digits would be noise. */
-export const rounded = <T extends object>(figures: T): T =>
+export const roundNumbers = <T extends object>(figures: T): T =>
   Object.fromEntries(
     Object.entries(figures).map(([key, value]) => [
       key,
@@ -53,11 +53,11 @@ export const rounded = <T extends object>(figures: T): T =>
   ) as T;
 
 /** Returns the results that `--json` prints, with the diagram paths instead of the recording. */
-export const jsonFigures = (
+export const toJsonResults = (
   { findings, ...figures }: DriveOutcome,
   diagrams: readonly string[],
 ): object =>
-  rounded(
+  roundNumbers(
     Object.fromEntries(
       Object.entries(figures).map(([key, value]) =>
         key === 'recording' ? ['diagrams', diagrams] : [key, value],
@@ -67,17 +67,17 @@ export const jsonFigures = (
 
 const s = (value: number): string => value.toFixed(1);
 
-export const textOf = (
+export const formatDriveOutcome = (
   outcome: DriveOutcome,
-  settings: ReturnType<typeof settingsOf>,
+  settings: ReturnType<typeof summariseDriveSettings>,
   diagrams: readonly string[],
 ): string => {
   const { meanDelayS, meanTripS, meanWaitingS, meanStops, vehicles, arrived } = outcome;
   const { control, sense, seed, amberS, redClearanceS, minGreenS } = settings;
-  const deaf = settings.forecasts ? '' : ', without forecasts from neighbours';
+  const forecastNote = settings.forecasts ? '' : ', without forecasts from neighbours';
   return [
-    `${control}, sensing ${sense}, seed ${seed}${deaf}: amber ${timeText(amberS)}, red ` +
-      `clearance ${timeText(redClearanceS)}, minimum green ${minGreenS} s`,
+    `${control}, sensing ${sense}, seed ${seed}${forecastNote}: amber ${formatTimeSetting(amberS)}, red ` +
+      `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${minGreenS} s`,
     `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
       `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,
     `${vehicles} vehicles, ${arrived} arrived, ${outcome.waitingOutside} could not ` +
@@ -101,15 +101,15 @@ export const textOf = (
             `to ${s(outcome.longestInLineS)} s (${outcome.longestInLineAt})`,
         ]
       : []),
-    ...deedsIn(outcome),
+    ...formatFaults(outcome),
     ...diagrams.map((file) => `diagram: ${file}`),
-    planningIn(outcome),
+    formatPlanning(outcome),
     `safety violations: ${outcome.unsafe}; run time ${s(outcome.wallS)} s, including ` +
       `${s(outcome.sumoS)} s in SUMO; ${outcome.memoryMB.toFixed(0)} MB`,
   ].join('\n');
 };
 
-const planningIn = ({ planning }: DriveOutcome): string => {
+const formatPlanning = ({ planning }: DriveOutcome): string => {
   const { steps, wallPercent, medianMs, p99Ms, maxMs } = planning;
   const ms = [medianMs, p99Ms, maxMs].map((value) => value.toFixed(2));
   return (
@@ -122,15 +122,15 @@ const planningIn = ({ planning }: DriveOutcome): string => {
  * Formats the injected faults, leader changes and flashing periods. Returns no lines if there were
  * none.
  */
-const deedsIn = ({ deeds, leaders, leaderlessS, flashing }: DriveOutcome): string[] => {
-  const led = leaders.map(({ atS, leader, term, district }) => {
-    const place = district === undefined ? '' : ` of ${district}`;
-    return `${leader}${place} from ${s(atS)} s (term ${term})`;
+const formatFaults = ({ deeds: faults, leaders, leaderlessS, flashing }: DriveOutcome): string[] => {
+  const leaderTexts = leaders.map(({ atS, leader, term, district }) => {
+    const districtSuffix = district === undefined ? '' : ` of ${district}`;
+    return `${leader}${districtSuffix} from ${s(atS)} s (term ${term})`;
   });
-  const hasMoved = deeds.length > 0 || leaders.length !== 1 || leaderlessS > 0;
+  const showsLeaders = faults.length > 0 || leaders.length !== 1 || leaderlessS > 0;
   return [
-    ...deeds.map(({ atS, what }) => `at ${s(atS)} s: ${what}`),
-    ...(hasMoved ? [`leaders: ${led.join(', ')}; no leader for ${s(leaderlessS)} s`] : []),
+    ...faults.map(({ atS, what }) => `at ${s(atS)} s: ${what}`),
+    ...(showsLeaders ? [`leaders: ${leaderTexts.join(', ')}; no leader for ${s(leaderlessS)} s`] : []),
     ...flashing.map(
       ({ intersection, atS, forS }) => `${intersection} flashed for ${s(forS)} s from ${s(atS)} s`,
     ),

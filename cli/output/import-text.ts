@@ -1,7 +1,7 @@
 /** Formats the result of `greenwave import`. */
 import Table from 'cli-table3';
 import type { ImportResult } from '../../runtime/import/import-result.ts';
-import { counted } from './counted-noun.ts';
+import { pluralise } from './counted-noun.ts';
 
 /** Builds the summary that `--json` prints. */
 export const summariseImport = ({ district, warnings }: ImportResult) => {
@@ -58,22 +58,22 @@ export const formatImport = (result: ImportResult, output: string): string => {
     table.push([shown, row.node ?? '', ...columns.map((column) => `${row[column]}`)]);
   }
   const hidden = Math.max(0, intersections.length - ROWS_SHOWN_MAX);
-  const more = hidden > 0 ? `and ${counted(hidden, 'more intersection')}\n` : '';
-  const notes = warnings.map(({ place, message }) => `warning: ${place}: ${message}\n`);
+  const more = hidden > 0 ? `and ${pluralise(hidden, 'more intersection')}\n` : '';
+  const notes = warnings.map(({ place: location, message }) => `warning: ${location}: ${message}\n`);
   for (const { id, cycleS, intersections: count } of plans) {
-    const next =
+    const hint =
       count < intersections.length
         ? 'add the remaining intersections before scheduling it'
         : 'not scheduled yet';
     notes.push(
-      `plan ${id}: cycle ${cycleS} s, ${count} of ${counted(intersections.length, 'intersection')}; ${next}\n`,
+      `plan ${id}: cycle ${cycleS} s, ${count} of ${pluralise(intersections.length, 'intersection')}; ${hint}\n`,
     );
   }
   const counts = [
-    counted(intersections.length, 'intersection'),
-    counted(links, 'link'),
-    counted(warnings.length, 'warning'),
+    pluralise(intersections.length, 'intersection'),
+    pluralise(links, 'link'),
+    pluralise(warnings.length, 'warning'),
   ];
-  const where = output === '-' ? '' : `, written to ${output}`;
-  return `${table.toString()}\n${more}${notes.join('')}${name}: ${counts.join(', ')}${where}\n`;
+  const destination = output === '-' ? '' : `, written to ${output}`;
+  return `${table.toString()}\n${more}${notes.join('')}${name}: ${counts.join(', ')}${destination}\n`;
 };

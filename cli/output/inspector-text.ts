@@ -1,29 +1,29 @@
 /** Formats the log lines of `greenwave inspect`. */
 import pc from 'picocolors';
-import type { News } from '../../integrations/inspector/server.ts';
-import { timeOfDay } from './journal-text.ts';
+import type { InspectorEvent } from '../../integrations/inspector/server.ts';
+import { formatLogTime } from './journal-text.ts';
 
-export const listeningText = (page: string, stream: string, frame: URL): string =>
+export const formatInspectorAddresses = (page: string, stream: string, frame: URL): string =>
   [
     `${pc.bold(page)}  embeds ${frame.href}`,
     `${pc.bold(stream)}    for createWebSocketReceiver from @statelyai/inspect, and for nodes:`,
     pc.dim(`  greenwave up --inspect ${stream}`),
   ].join('\n');
 
-export const inspectorText = (news: News): string => {
-  const time = pc.dim(timeOfDay(Date.now()));
-  switch (news.kind) {
+export const formatInspectorEvent = (event: InspectorEvent): string => {
+  const time = pc.dim(formatLogTime(Date.now()));
+  switch (event.kind) {
     case 'nodeCame':
-      return `${time} ${pc.bold(news.node)} connected`;
+      return `${time} ${pc.bold(event.node)} connected`;
     case 'nodeWent':
-      return `${time} ${pc.bold(news.node)} disconnected`;
+      return `${time} ${pc.bold(event.node)} disconnected`;
     case 'viewerCame':
-      return `${time} viewer ${news.viewer} connected`;
+      return `${time} viewer ${event.viewer} connected`;
     case 'viewerWent':
-      return `${time} viewer ${news.viewer} disconnected${news.reason ? `: ${news.reason}` : ''}`;
+      return `${time} viewer ${event.viewer} disconnected${event.reason ? `: ${event.reason}` : ''}`;
     case 'dropped':
-      return `${time} viewer ${news.viewer} is too slow: ${news.count} messages dropped`;
+      return `${time} viewer ${event.viewer} is too slow: ${event.count} messages dropped`;
     case 'refused':
-      return `${time} rejected: ${news.reason}`;
+      return `${time} rejected: ${event.reason}`;
   }
 };

@@ -3,18 +3,18 @@
  * omitted.
  */
 import pc from 'picocolors';
-import { commandText } from '../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { orderText } from '../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
-const orderWithEnd = (order: Order): string => {
-  const end = order.untilMs === undefined ? '' : ` until ${timeOfDay(order.untilMs)}`;
-  return `${orderText(order)}${end}`;
+const formatOrderWithEnd = (order: Order): string => {
+  const end = order.untilMs === undefined ? '' : ` until ${formatLogTime(order.untilMs)}`;
+  return `${formatOverride(order)}${end}`;
 };
 
-const factText = (event: Fact): string | undefined => {
+const formatLocalEvent = (event: Fact): string | undefined => {
   switch (event.type) {
     case 'wire.opened':
       return `listening on ${event.host}:${event.port}`;
@@ -39,11 +39,11 @@ const factText = (event: Fact): string | undefined => {
     case 'election.lost':
       return pc.yellow(`lost the leader of term ${event.term}: ${event.reason}`);
     case 'replica.committed':
-      return `#${event.index} ${commandText(event.command)}`;
+      return `#${event.index} ${formatLogCommand(event.command)}`;
     case 'orders.changed':
       return pc.cyan(
         event.orders.length > 0
-          ? `active overrides: ${event.orders.map(orderWithEnd).join(', ')}`
+          ? `active overrides: ${event.orders.map(formatOrderWithEnd).join(', ')}`
           : 'all overrides have ended',
       );
     case 'phases.changed':
@@ -71,10 +71,10 @@ const remedyOf = (code: string | undefined): string =>
   code === 'contractMismatch' ? ' (both nodes must use the same district file)' : '';
 
 /** Formats a journal line without its timestamp. Returns undefined if the line is not shown. */
-export const textOf = (line: JournalLine): string | undefined => {
+export const formatJournalLine = (line: JournalLine): string | undefined => {
   switch (line.kind) {
     case 'fact':
-      return factText(line.event);
+      return formatLocalEvent(line.event);
     case 'refused':
       return pc.red(
         `rejected${line.peer === undefined ? '' : ` ${line.peer}`}: ${line.reason}${remedyOf(line.code)}`,
@@ -96,10 +96,10 @@ export const textOf = (line: JournalLine): string | undefined => {
  * `18:03:21.120Z` on a host that uses UTC. Every line includes the offset, because log lines are
  * read in isolation and because one hour repeats when daylight saving time ends.
  */
-export const timeOfDay = (t: number, offsetM = -new Date(t).getTimezoneOffset()): string => {
-  const time = new Date(t + offsetM * 60_000).toISOString().slice(11, 23);
-  if (offsetM === 0) return `${time}Z`;
-  const parts = [Math.floor(Math.abs(offsetM) / 60), Math.abs(offsetM) % 60];
+export const formatLogTime = (t: number, offsetMinutes = -new Date(t).getTimezoneOffset()): string => {
+  const time = new Date(t + offsetMinutes * 60_000).toISOString().slice(11, 23);
+  if (offsetMinutes === 0) return `${time}Z`;
+  const parts = [Math.floor(Math.abs(offsetMinutes) / 60), Math.abs(offsetMinutes) % 60];
   const offset = parts.map((part) => String(part).padStart(2, '0')).join(':');
-  return `${time}${offsetM < 0 ? '-' : '+'}${offset}`;
+  return `${time}${offsetMinutes < 0 ? '-' : '+'}${offset}`;
 };

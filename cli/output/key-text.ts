@@ -2,7 +2,7 @@
 import type { CreatedKeys } from '../../runtime/keys/key-creation.ts';
 import type { RotationResult } from '../../runtime/keys/key-rotation.ts';
 
-export const madeText = ({ files: [file = '', operator], key }: CreatedKeys): string =>
+export const formatCreatedKeys = ({ files: [file = '', operator], key }: CreatedKeys): string =>
   [
     `Created key ${key}.`,
     `  ${file}  for nodes (--key-file)`,
@@ -11,20 +11,20 @@ export const madeText = ({ files: [file = '', operator], key }: CreatedKeys): st
       : `  ${operator}  for operators: plan, order, contract, preempt, priority, clear, recover`,
   ].join('\n');
 
-export const rotatedText = ({ step, files, seals, accepts }: RotationResult): string => {
-  const give = `Copy ${files.join(' and ')} to all hosts that use them`;
+export const formatRotationResult = ({ step, files, seals, accepts }: RotationResult): string => {
+  const copyInstruction = `Copy ${files.join(' and ')} to all hosts that use them`;
   switch (step) {
     case 1:
       return (
         `Step 1 of 3: ${accepts[0]} is now accepted, and messages are still signed with ` +
-        `${seals}. ${give}, wait until all nodes have reloaded the keys, then rotate again.`
+        `${seals}. ${copyInstruction}, wait until all nodes have reloaded the keys, then rotate again.`
       );
     case 2:
       return (
         `Step 2 of 3: messages are now signed with ${seals}, and ${accepts[0]} is still ` +
-        `accepted. ${give}, wait until all nodes have reloaded the keys, then rotate again.`
+        `accepted. ${copyInstruction}, wait until all nodes have reloaded the keys, then rotate again.`
       );
     case 3:
-      return `Step 3 of 3: only ${seals} remains. ${give}; anyone who has only the old key is locked out.`;
+      return `Step 3 of 3: only ${seals} remains. ${copyInstruction}; anyone who has only the old key is locked out.`;
   }
 };

@@ -1,14 +1,14 @@
 /** Writes the lamp changes and reports of `greenwave lamps` as journal lines or as text. */
 
 import pc from 'picocolors';
-import { hostStamp } from '../../cabinet/host-clock.ts';
+import { hostTimestamp } from '../../cabinet/host-clock.ts';
 import type { Report } from '../../cabinet/server.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { complain } from '../../runtime/io/live-output.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import type { LampsKind } from '../../runtime/lamp-hardware.ts';
 import type { Shown } from '../../runtime/run-lamp-driver.ts';
-import { timeOfDay } from './journal-text.ts';
+import { formatLogTime } from './journal-text.ts';
 
 /** Destination for the lamp changes and reports of a lamp driver. */
 interface LineWriter {
@@ -16,18 +16,18 @@ interface LineWriter {
   report(report: Report, node: string): void;
 }
 
-export const writeToBoth = (some: LineWriter, others: LineWriter): LineWriter => ({
-  lamps: (...what) => {
-    some.lamps(...what);
-    others.lamps(...what);
+export const writeToBoth = (first: LineWriter, second: LineWriter): LineWriter => ({
+  lamps: (...args) => {
+    first.lamps(...args);
+    second.lamps(...args);
   },
-  report: (...what) => {
-    some.report(...what);
-    others.report(...what);
+  report: (...args) => {
+    first.report(...args);
+    second.report(...args);
   },
 });
 
-export const jsonJournal = (print: (line: JournalLine) => void): LineWriter => ({
+export const createJsonWriter = (print: (line: JournalLine) => void): LineWriter => ({
   lamps: ({ t, nowMs, intersection, lamps, byOrder }, node) =>
     print({
       t,
@@ -39,12 +39,12 @@ export const jsonJournal = (print: (line: JournalLine) => void): LineWriter => (
       ...(byOrder && { byOrder }),
     }),
   report: ({ kind, message }, node) => {
-    const common = { t: hostStamp(), node };
+    const common = { t: hostTimestamp(), node };
     print(kind === 'error' ? { ...common, kind, message } : { ...common, kind, reason: message });
   },
 });
 
-const PAINTS: Record<Lamp, (text: string) => string> = {
+const LAMP_COLOURS: Record<Lamp, (text: string) => string> = {
   red: pc.red,
   redAmber: pc.yellow,
   green: pc.green,
@@ -55,13 +55,13 @@ const PAINTS: Record<Lamp, (text: string) => string> = {
   dark: pc.dim,
 };
 
-export const plainJournal = (print: (line: string) => void, { kind }: LampsKind): LineWriter => ({
+export const createTextWriter = (print: (line: string) => void, { kind }: LampsKind): LineWriter => ({
   lamps: ({ t, intersection, lamps }) => {
     if (kind !== 'terminal') return;
-    const heads = Object.entries(lamps).map(([group, lamp]) => PAINTS[lamp](`${group} ${lamp}`));
-    print(`${pc.dim(timeOfDay(t))} ${pc.bold(intersection)}  ${heads.join('  ')}`);
+    const heads = Object.entries(lamps).map(([group, lamp]) => LAMP_COLOURS[lamp](`${group} ${lamp}`));
+    print(`${pc.dim(formatLogTime(t))} ${pc.bold(intersection)}  ${heads.join('  ')}`);
   },
   report: ({ kind, intersection = '', message }) => {
-    complain(`${timeOfDay(hostStamp())} ${intersection}: ${kind}: ${message}`);
+    printError(`${formatLogTime(hostTimestamp())} ${intersection}: ${kind}: ${message}`);
   },
 });

@@ -10,45 +10,45 @@ import {
 
 const count = (number: number): string => number.toLocaleString('en');
 
-export const titleText = ({
+export const formatModelTitle = ({
   name,
   title,
   bounds,
   limits,
 }: Pick<Model, 'name' | 'title' | 'bounds' | 'limits'>): string => {
-  const most = Object.entries(bounds).map(([what, most]) => `${most} ${what}`);
-  return [`${pc.bold(name)}: ${title}`, `  bounds: ${most.join(', ')}`, ...limits.map(item)].join(
+  const most = Object.entries(bounds).map(([name, most]) => `${most} ${name}`);
+  return [`${pc.bold(name)}: ${title}`, `  bounds: ${most.join(', ')}`, ...limits.map(formatLimit)].join(
     '\n',
   );
 };
 
-const item = (text: string): string => `  limit: ${text}`;
+const formatLimit = (text: string): string => `  limit: ${text}`;
 
-export const progressText = ({ name, states, depth, statesPerCpuSecond }: SearchProgress): string =>
+export const formatSearchProgress = ({ name, states, depth, statesPerCpuSecond }: SearchProgress): string =>
   `${name}: ${count(states)} states, depth ${depth}, ` +
   `${count(statesPerCpuSecond)} states per CPU-second`;
 
-export const resultText = (checked: ModelResult): string => {
-  const { verdict, states, transitions, depth, cpuSeconds, statesPerCpuSecond } = checked;
+export const formatModelResult = (result: ModelResult): string => {
+  const { verdict, states, transitions, depth, cpuSeconds, statesPerCpuSecond } = result;
   const figures =
     `${count(states)} states, ${count(transitions)} transitions, depth ${depth}, ` +
     `in ${cpuSeconds} CPU-seconds (${count(statesPerCpuSecond)} states per CPU-second)`;
-  const colour = isVerified(checked) ? pc.green : pc.red;
-  const sometimes = Object.entries(checked.sometimes).map(([what, isReached]) =>
-    isReached ? `  reached: ${what}` : pc.red(`  never reached: ${what}`),
+  const colour = isVerified(result) ? pc.green : pc.red;
+  const sometimes = Object.entries(result.sometimes).map(([condition, isReached]) =>
+    isReached ? `  reached: ${condition}` : pc.red(`  never reached: ${condition}`),
   );
-  const { known } = checked;
-  const isKnown = !known || (states === known.states && transitions === known.transitions);
-  if (verdict === 'exhausted' && !isKnown) {
-    const before = `${count(known.states)} states and ${count(known.transitions)} transitions`;
-    sometimes.unshift(pc.yellow(`  expected ${before}: a machine or the model has changed`));
+  const { known } = result;
+  const matchesExpected = !known || (states === known.states && transitions === known.transitions);
+  if (verdict === 'exhausted' && !matchesExpected) {
+    const expected = `${count(known.states)} states and ${count(known.transitions)} transitions`;
+    sometimes.unshift(pc.yellow(`  expected ${expected}: a machine or the model has changed`));
   }
   // If there is a counterexample, show it instead of the reachability conditions.
-  const rest = checked.diagram === undefined ? sometimes : ['', checked.diagram];
+  const rest = result.diagram === undefined ? sometimes : ['', result.diagram];
   return [colour(`  ${verdict}: ${figures}`), ...rest].join('\n');
 };
 
-export const totalText = ({
+export const formatCheckSummary = ({
   models: count,
   states,
   failed,

@@ -2,22 +2,22 @@
 
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { textOf, timeOfDay } from './journal-text.ts';
+import { formatJournalLine, formatLogTime } from './journal-text.ts';
 
 /**
  * Creates a function that prints journal lines as text. `isStarting` returns true if this process
  * started the lamp driver. In that case, an initial `lamps.lost` event is expected and is not
  * printed.
  */
-export const plainPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
+export const createJournalPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
   let isFirst = true;
   return (line: JournalLine) => {
     if (line.kind === 'fact' && line.event.type.startsWith('lamps.')) {
-      const isNoLoss = isFirst && isStarting() && line.event.type === 'lamps.lost';
+      const isExpectedLoss = isFirst && isStarting() && line.event.type === 'lamps.lost';
       isFirst = false;
-      if (isNoLoss) return;
+      if (isExpectedLoss) return;
     }
-    const text = textOf(line);
-    if (text !== undefined) print(`${pc.dim(timeOfDay(line.t))} ${pc.bold(line.node)} ${text}`);
+    const text = formatJournalLine(line);
+    if (text !== undefined) print(`${pc.dim(formatLogTime(line.t))} ${pc.bold(line.node)} ${text}`);
   };
 };

@@ -1,38 +1,38 @@
 /** Formats the results of `greenwave order`. */
 
-import { orderText } from '../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { duration } from '../../runtime/durations.ts';
+import { formatDuration } from '../../runtime/durations.ts';
 import type { OrderResult } from '../../runtime/operator/give-order.ts';
 import { isForcing } from '../../runtime/operator/order-commands.ts';
-import { ordersTable, untilText } from './orders-table.ts';
+import { formatOrdersTable, formatExpiry } from './orders-table.ts';
 
-export const orderListText = (orders: readonly Order[], timeZone: string | undefined): string =>
+export const formatOrderList = (orders: readonly Order[], timeZone: string | undefined): string =>
   orders.length === 0
     ? 'No active overrides: all intersections are under normal control.'
-    : ordersTable(orders, timeZone);
+    : formatOrdersTable(orders, timeZone);
 
-export const orderResultText = (result: OrderResult, { timeZone }: District): string => {
+export const formatOrderResult = (result: OrderResult, { timeZone }: District): string => {
   const { intersection, order, of, on, untilMs, index, commitMs, knownMs, lampsMs } = result;
   const isEnded = order !== 'normal' && isForcing(result) && on === undefined;
-  const what =
+  const description =
     order === 'normal'
       ? order
       : isEnded
         ? `${order} ${of} normal`
-        : orderText({ ...result, order });
-  const agreed = `${intersection} ${what}: committed as entry ${index} after ${duration(commitMs)}`;
+        : formatOverride({ ...result, order });
+  const committed = `${intersection} ${description}: committed as entry ${index} after ${formatDuration(commitMs)}`;
   if (knownMs === null) {
     return (
-      `${agreed}, but ${intersection} did not respond. It may be disconnected from the ` +
+      `${committed}, but ${intersection} did not respond. It may be disconnected from the ` +
       'district and may not have received the override; check it on site'
     );
   }
-  if (lampsMs === null) return `${agreed}, but the lamps do not show it yet`;
-  const done = isForcing(result)
-    ? `received after ${duration(knownMs)}`
-    : `shown after ${duration(lampsMs)}`;
-  const end = order === 'normal' || isEnded ? '' : `, until ${untilText(untilMs, timeZone)}`;
-  return `${agreed}, ${done}${end}`;
+  if (lampsMs === null) return `${committed}, but the lamps do not show it yet`;
+  const effect = isForcing(result)
+    ? `received after ${formatDuration(knownMs)}`
+    : `shown after ${formatDuration(lampsMs)}`;
+  const end = order === 'normal' || isEnded ? '' : `, until ${formatExpiry(untilMs, timeZone)}`;
+  return `${committed}, ${effect}${end}`;
 };

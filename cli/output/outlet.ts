@@ -4,12 +4,12 @@
  * `writeResult` receives the result, such as file contents or a JSON line. `writeMessage` receives
  * human-readable diagnostics.
  */
-export interface Outlet {
-  text(text: string): void;
-  told(text: string): void;
+export interface OutputWriter {
+  writeResult(text: string): void;
+  writeMessage(text: string): void;
 }
 
-export const standard: Outlet = {
-  text: (text) => process.stdout.write(text),
-  told: (text) => process.stderr.write(text),
+export const stdioWriter: OutputWriter = {
+  writeResult: (text) => process.stdout.write(text),
+  writeMessage: (text) => process.stderr.write(text),
 };

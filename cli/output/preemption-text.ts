@@ -3,21 +3,21 @@
 import Table from 'cli-table3';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { duration } from '../../runtime/durations.ts';
-import { type CallOutcome, GREEN_MS_MAX } from '../../runtime/operator/follow-preemption.ts';
+import { formatDuration } from '../../runtime/durations.ts';
+import { type CallOutcome, GREEN_TIMEOUT_MS } from '../../runtime/operator/follow-preemption.ts';
 import type { ClearedCall, LocalCall } from '../../runtime/operator/preemption.ts';
-import { optionalDuration } from './node-times.ts';
+import { formatOptionalDuration } from './node-times.ts';
 
 /**
  * Formats the outcome of a preemption call. For a shared intersection, adds a table with one row
  * per node.
  */
-export const callText = (call: CallOutcome): string => {
+export const formatPreemptionCall = (call: CallOutcome): string => {
   const { intersection, group, index, commitMs, afterS, nodes } = call;
   const when = afterS > 0 ? ` starts after ${afterS} s,` : '';
   const line =
     `${intersection} ${group}: committed as entry ${index} after ` +
-    `${duration(commitMs)},${when} ${outcomeText(call)}`;
+    `${formatDuration(commitMs)},${when} ${formatOutcome(call)}`;
   if (nodes.length < 2) return line;
   const table = new Table({
     head: ['node', 'received after', 'gave way after', 'green after'],
@@ -26,22 +26,22 @@ export const callText = (call: CallOutcome): string => {
   for (const { node, takenMs, gaveMs, litMs } of nodes) {
     table.push([
       node,
-      optionalDuration(takenMs),
-      optionalDuration(gaveMs),
-      optionalDuration(litMs),
+      formatOptionalDuration(takenMs),
+      formatOptionalDuration(gaveMs),
+      formatOptionalDuration(litMs),
     ]);
   }
-  return `${line}\n${conflictText(call)}\n${table}`;
+  return `${line}\n${formatConflicts(call)}\n${table}`;
 };
 
-const outcomeText = ({ greenMs, isCleared, group }: CallOutcome): string => {
+const formatOutcome = ({ greenMs, isCleared, group }: CallOutcome): string => {
   if (isCleared)
     return `then cleared: no node that controls ${group} is available, or an operator cleared the call`;
-  return greenText(greenMs);
+  return formatGreenDelay(greenMs);
 };
 
 /** Describes whether any node had to give up a conflicting green, and whether it responded. */
-const conflictText = ({ waitedFor: waited, nodes }: CallOutcome): string => {
+const formatConflicts = ({ waitedFor: waited, nodes }: CallOutcome): string => {
   if (waited.length > 0) {
     const whose = waited.length === 1 ? 'its right' : 'their rights';
     return (
@@ -49,33 +49,33 @@ const conflictText = ({ waitedFor: waited, nodes }: CallOutcome): string => {
       `respond; waited for ${whose} of way to expire`
     );
   }
-  const isWay = nodes.some(({ gaveMs }) => gaveMs !== null);
-  return isWay
+  const hadConflict = nodes.some(({ gaveMs }) => gaveMs !== null);
+  return hadConflict
     ? '  all nodes with a conflicting green responded'
     : '  no node held a conflicting green';
 };
 
-export const greenText = (greenMs: number | null): string =>
+export const formatGreenDelay = (greenMs: number | null): string =>
   greenMs === null
-    ? `no green within ${GREEN_MS_MAX / 1000} s`
-    : `green after ${duration(greenMs)}`;
+    ? `no green within ${GREEN_TIMEOUT_MS / 1000} s`
+    : `green after ${formatDuration(greenMs)}`;
 
-export const clearedCallText = ({ intersection, group, index, commitMs }: ClearedCall): string =>
-  `${intersection} ${group}: cleared as entry ${index} after ${duration(commitMs)}`;
+export const formatClearedCall = ({ intersection, group, index, commitMs }: ClearedCall): string =>
+  `${intersection} ${group}: cleared as entry ${index} after ${formatDuration(commitMs)}`;
 
-export const localCallText = (
+export const formatLocalCall = (
   { intersection, group, greenMs }: LocalCall,
   { district, active }: { district: District; active: boolean },
 ): string => {
-  const outcome = active ? greenText(greenMs) : 'input released';
-  return `${intersection} ${group}: ${outcome}${howText(district, intersection)}`;
+  const outcome = active ? formatGreenDelay(greenMs) : 'input released';
+  return `${intersection} ${group}: ${outcome}${formatSharedNote(district, intersection)}`;
 };
 
 /**
  * Returns a note for shared intersections, where a local call needs consensus because other nodes
  * must give way.
  */
-const howText = ({ intersections }: District, intersection: string): string => {
+const formatSharedNote = ({ intersections }: District, intersection: string): string => {
   const found = intersections.find(({ id }) => id === intersection);
   return found && isShared(found) ? ' (shared intersection: requested through the district)' : '';
 };

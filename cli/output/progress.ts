@@ -4,20 +4,20 @@ import pc from 'picocolors';
 /**
  * Minimum interval between progress reports. The interval grows in proportion to the elapsed time.
  */
-const PAUSE_MS = 2_000;
-const PAUSE_SHARE = 0.05;
+const INTERVAL_MS_MIN = 2_000;
+const INTERVAL_RATIO = 0.05;
 
 /**
  * Creates a throttled progress reporter, which prints often at first and rarely once the work has
  * run for hours.
  */
-export const progress = (): ((text: () => string) => void) => {
+export const createProgressReporter = (): ((text: () => string) => void) => {
   const startedMs = performance.now();
-  let dueMs = startedMs + PAUSE_MS;
+  let dueMs = startedMs + INTERVAL_MS_MIN;
   return (text) => {
     const nowMs = performance.now();
     if (nowMs < dueMs) return;
-    dueMs = nowMs + Math.max(PAUSE_MS, PAUSE_SHARE * (nowMs - startedMs));
+    dueMs = nowMs + Math.max(INTERVAL_MS_MIN, INTERVAL_RATIO * (nowMs - startedMs));
     process.stderr.write(`${pc.dim(text())}\n`);
   };
 };

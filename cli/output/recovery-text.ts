@@ -1,18 +1,18 @@
 /** Formats the result of `greenwave recover`. */
 import type { RecoveryResult } from '../../runtime/store/recovery.ts';
 
-export const recoveryText = (node: string, result: RecoveryResult, data: string): string => {
+export const formatRecoveryResult = (node: string, result: RecoveryResult, data: string): string => {
   const { group, generation, lastTerm, lastIndex, snapshotIndex, voters, members, plan } = result;
-  const names = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(' '));
-  const held = [
+  const formatList = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(' '));
+  const contents = [
     `Contents of ${data} (node ${node}):`,
     '  cluster  ' +
       `${group === '' ? 'none; a bootstrap ballot was in progress' : group} ` +
       `(generation ${generation})`,
     `  log      up to entry ${lastIndex} of term ${lastTerm}; ` +
       `known to be committed up to ${snapshotIndex}`,
-    `  voters   ${names(voters.map((voter) => voter.node))}`,
-    `  members  ${names(members)}`,
+    `  voters   ${formatList(voters.map((voter) => voter.node))}`,
+    `  members  ${formatList(members)}`,
     `  plan     ${plan ?? 'none'}`,
   ];
   const next = result.recovered
@@ -20,5 +20,5 @@ export const recoveryText = (node: string, result: RecoveryResult, data: string)
       `only voter. Start ${node}, then the other nodes.`
     : 'Nothing was changed. Use --yes to start generation ' +
       `${generation + 1} with ${node} as its only voter.`;
-  return [...held, next].join('\n');
+  return [...contents, next].join('\n');
 };

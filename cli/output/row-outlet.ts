@@ -6,32 +6,32 @@ import { join } from 'node:path';
 import type { MeasureRow } from '../../integrations/event-log/measures/compute-measures.ts';
 import type { MeasureInfo, Row } from '../../integrations/event-log/measures/measure.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { makeWritableFolder, writeFailure } from '../../runtime/files/system-errors.ts';
-import { csvHeader, csvLine, jsonLine, tableOf } from './row-text.ts';
+import { makeWritableFolder, formatWriteError } from '../../runtime/files/system-errors.ts';
+import { formatCsvHeader, formatCsvRow, formatJsonRow, formatMeasureTable } from './row-text.ts';
 
-export interface RowOutlet {
+export interface RowWriter {
   readonly write: (row: MeasureRow) => void;
   /** Finishes the output. Must be called after the last row. */
   readonly end: () => void;
 }
 
 /** Writes one file per measure. A CSV file gets its header even if the measure has no rows. */
-export const toFiles = (
+export const createFileWriter = (
   folder: string,
   measures: readonly MeasureInfo[],
   isJson: boolean,
-): RowOutlet => {
+): RowWriter => {
   makeWritableFolder(folder);
-  const fileOf = (measure: MeasureInfo): LineFile => {
+  const openFile = (measure: MeasureInfo): LineFile => {
     const file = new LineFile(join(folder, `${measure.name}.${isJson ? 'jsonl' : 'csv'}`));
-    if (!isJson) file.write(csvHeader(measure));
+    if (!isJson) file.write(formatCsvHeader(measure));
     return file;
   };
-  const files = new Map(measures.map((info) => [info.name, { info, file: fileOf(info) }]));
+  const files = new Map(measures.map((info) => [info.name, { info, file: openFile(info) }]));
   return {
     write: ({ measure, values }) => {
       const target = files.get(measure);
-      target?.file.write(isJson ? jsonLine(values) : csvLine(target.info, values));
+      target?.file.write(isJson ? formatJsonRow(values) : formatCsvRow(target.info, values));
     },
     end: () => {
       for (const { file } of files.values()) file.end();
@@ -40,12 +40,12 @@ export const toFiles = (
 };
 
 /** Number of characters that are buffered before they are written to the file. */
-const PIECE_LENGTH = 64 * 1024;
+const BUFFER_LENGTH = 64 * 1024;
 
 class LineFile {
   readonly #path: string;
   readonly #file: number;
-  #text = '';
+  #buffer = '';
 
   constructor(path: string) {
     this.#path = path;
@@ -53,8 +53,8 @@ class LineFile {
   }
 
   write(line: string): void {
-    this.#text += `${line}\n`;
-    if (this.#text.length > PIECE_LENGTH) this.#flush();
+    this.#buffer += `${line}\n`;
+    if (this.#buffer.length > BUFFER_LENGTH) this.#flush();
   }
 
   end(): void {
@@ -64,19 +64,19 @@ class LineFile {
 
   #flush(): void {
     try {
-      appendFileSync(this.#file, this.#text);
+      appendFileSync(this.#file, this.#buffer);
     } catch (error) {
-      throw new OperatorError(writeFailure(this.#path, error));
+      throw new OperatorError(formatWriteError(this.#path, error));
     }
-    this.#text = '';
+    this.#buffer = '';
   }
 }
 
 type Print = (line: string) => void;
 
 /** Prints each row as a JSON line that includes the name of its measure. */
-export const toJsonLines = (print: Print): RowOutlet => ({
-  write: ({ measure, values }) => print(jsonLine({ measure, ...values })),
+export const createJsonLinesWriter = (print: Print): RowWriter => ({
+  write: ({ measure, values }) => print(formatJsonRow({ measure, ...values })),
   end: () => {},
 });
 
@@ -84,33 +84,33 @@ export const toJsonLines = (print: Print): RowOutlet => ({
  * Prints the rows as CSV. With several measures, each table is preceded by its name, and tables are
  * separated by a blank line.
  */
-export const toCsv = (print: Print, measures: readonly MeasureInfo[]): RowOutlet => {
+export const createCsvWriter = (print: Print, measures: readonly MeasureInfo[]): RowWriter => {
   const [only, ...others] = measures;
   let last: MeasureInfo | undefined;
   if (only && others.length === 0) {
     last = only;
-    print(csvHeader(only));
+    print(formatCsvHeader(only));
   }
   return {
     write: (row) => {
       const measure = measures.find(({ name }) => name === row.measure);
       if (!measure) return;
       if (measure !== last) {
-        print(`${last ? '\n' : ''}${measure.name}\n${csvHeader(measure)}`);
+        print(`${last ? '\n' : ''}${measure.name}\n${formatCsvHeader(measure)}`);
         last = measure;
       }
-      print(csvLine(measure, row.values));
+      print(formatCsvRow(measure, row.values));
     },
     end: () => {},
   };
 };
 
 /** Prints human-readable tables, each limited to the first `rowsMax` rows. */
-export const toTables = (
+export const createTableWriter = (
   print: Print,
   measures: readonly MeasureInfo[],
   rowsMax: number,
-): RowOutlet => {
+): RowWriter => {
   const tables = new Map(
     measures.map((measure) => [measure.name, { measure, rows: [] as Row[], count: 0 }]),
   );
@@ -122,14 +122,14 @@ export const toTables = (
       if (table.count <= rowsMax) table.rows.push(values);
     },
     end: () => {
-      let isShortened = false;
+      let isTruncated = false;
       for (const { measure, rows, count } of tables.values()) {
-        isShortened ||= count > rows.length;
+        isTruncated ||= count > rows.length;
         const title = `${measure.name}: ${measure.title}`;
         const more = count > rows.length ? `\n  and ${count - rows.length} more rows` : '';
-        print(count === 0 ? `${title}: none\n` : `${title}\n${tableOf(measure, rows)}${more}\n`);
+        print(count === 0 ? `${title}: none\n` : `${title}\n${formatMeasureTable(measure, rows)}${more}\n`);
       }
-      if (isShortened) print('Use --csv, --json or --output to get all rows.');
+      if (isTruncated) print('Use --csv, --json or --output to get all rows.');
     },
   };
 };

@@ -3,7 +3,7 @@ import Table from 'cli-table3';
 import type { MeasureInfo, Row, Value } from '../../integrations/event-log/measures/measure.ts';
 
 /** Formats a timestamp in the cabinet's local time, without a UTC offset. */
-const timeText = (time: Date): string =>
+const formatTimestamp = (time: Date): string =>
   time
     .toISOString()
     .replace('T', ' ')
@@ -13,42 +13,42 @@ const timeText = (time: Date): string =>
  * Formats a number with nine significant digits, enough to distinguish the 32-bit floats in Oregon
  * DOT's tables.
  */
-const numberText = (value: number): string => `${Number(value.toPrecision(9))}`;
+const formatNumber = (value: number): string => `${Number(value.toPrecision(9))}`;
 
 /** Matches text that a spreadsheet would interpret as a formula (CSV injection). */
 const FORMULA = /^[=+@\t\r-]/;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 
-const fieldText = (value: Value): string => {
+const formatCsvField = (value: Value): string => {
   if (value === null) return '';
-  if (value instanceof Date) return timeText(value);
-  if (typeof value !== 'string') return typeof value === 'number' ? numberText(value) : `${value}`;
+  if (value instanceof Date) return formatTimestamp(value);
+  if (typeof value !== 'string') return typeof value === 'number' ? formatNumber(value) : `${value}`;
   const text = FORMULA.test(value) && !NUMBER.test(value) ? `'${value}` : value;
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 };
 
-export const csvHeader = ({ columns }: MeasureInfo): string => columns.join(',');
+export const formatCsvHeader = ({ columns }: MeasureInfo): string => columns.join(',');
 
-export const csvLine = ({ columns }: MeasureInfo, row: Row): string =>
-  columns.map((column) => fieldText(row[column] ?? null)).join(',');
+export const formatCsvRow = ({ columns }: MeasureInfo, row: Row): string =>
+  columns.map((column) => formatCsvField(row[column] ?? null)).join(',');
 
 /** Converts a value for JSON output. Numeric device ids become numbers, as in the event logs. */
-const jsonValue = (value: Value): Value => {
-  if (value instanceof Date) return timeText(value).replace(' ', 'T');
-  if (typeof value === 'number') return Number(numberText(value));
+const toJsonValue = (value: Value): Value => {
+  if (value instanceof Date) return formatTimestamp(value).replace(' ', 'T');
+  if (typeof value === 'number') return Number(formatNumber(value));
   return typeof value === 'string' && /^(0|[1-9]\d{0,14})$/.test(value) ? Number(value) : value;
 };
 
-export const jsonLine = (row: Row): string =>
+export const formatJsonRow = (row: Row): string =>
   JSON.stringify(
-    Object.fromEntries(Object.entries(row).map(([column, value]) => [column, jsonValue(value)])),
+    Object.fromEntries(Object.entries(row).map(([column, value]) => [column, toJsonValue(value)])),
   );
 
-const cellText = (value: Value): string =>
-  typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : fieldText(value);
+const formatCell = (value: Value): string =>
+  typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : formatCsvField(value);
 
-export const tableOf = ({ columns }: MeasureInfo, rows: readonly Row[]): string => {
+export const formatMeasureTable = ({ columns }: MeasureInfo, rows: readonly Row[]): string => {
   const table = new Table({ head: [...columns], style: { head: [], border: [], compact: true } });
-  for (const row of rows) table.push(columns.map((column) => cellText(row[column] ?? null)));
+  for (const row of rows) table.push(columns.map((column) => formatCell(row[column] ?? null)));
   return table.toString();
 };

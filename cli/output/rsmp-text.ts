@@ -1,7 +1,7 @@
 /** Formats the RSMP messages that `greenwave rsmp-supervisor` receives. */
-import type { Told } from '../../integrations/rsmp/session/supervisor.ts';
+import type { SiteReport } from '../../integrations/rsmp/session/supervisor.ts';
 
-const BITS = [
+const STATUS_BIT_LABELS = [
   'manual control',
   'no communication',
   'failure',
@@ -12,17 +12,17 @@ const BITS = [
   'not connected',
 ];
 
-export const siteMessageText = (site: string, message: Told): string => {
-  const at = message.cId === site ? site : `${site} ${message.cId}`;
+export const formatSiteMessage = (site: string, message: SiteReport): string => {
+  const source = message.cId === site ? site : `${site} ${message.cId}`;
   switch (message.type) {
     case 'AggregatedStatus':
-      return `${at}: ${BITS.filter((_, k) => message.se[k]).join(', ') || 'no state'}`;
+      return `${source}: ${STATUS_BIT_LABELS.filter((_, k) => message.se[k]).join(', ') || 'no state'}`;
     case 'Alarm':
-      return `${at}: alarm ${message.aCId} ${message.aS ?? message.aSp}`;
+      return `${source}: alarm ${message.aCId} ${message.aS ?? message.aSp}`;
     case 'CommandResponse':
-      return `${at}: ${itemsText(message.rvs.map(({ cCI, n, v }) => ({ code: cCI, n, value: v })))}`;
+      return `${source}: ${formatItems(message.rvs.map(({ cCI, n, v }) => ({ code: cCI, n, value: v })))}`;
     default:
-      return `${at}: ${itemsText(message.sS.map(({ sCI, n, s }) => ({ code: sCI, n, value: s })))}`;
+      return `${source}: ${formatItems(message.sS.map(({ sCI, n, s }) => ({ code: sCI, n, value: s })))}`;
   }
 };
 
@@ -32,7 +32,7 @@ interface Item {
   readonly value: unknown;
 }
 
-const itemsText = (items: readonly Item[]): string =>
+const formatItems = (items: readonly Item[]): string =>
   items
     // Omit security codes from the output.
     .filter(({ n }) => !/securityCode/i.test(n))

@@ -4,13 +4,13 @@ import pc from 'picocolors';
 import type { CityTotals } from '../../integrations/nats/scenarios/simulate-city.ts';
 import type { RunTotals } from '../../simulation/scenarios/run-totals.ts';
 
-export const hoursText = (ms: number) => `${(ms / 3_600_000).toFixed(2)} h`;
+export const formatHours = (ms: number) => `${(ms / 3_600_000).toFixed(2)} h`;
 
-export const totalsText = (total: RunTotals): string => {
+export const formatRunTotals = (total: RunTotals): string => {
   const { nodes, virtualSeconds, wallSeconds, speed, violations } = total;
-  const what = [
+  const statistics = [
     `${total.runs} ${total.runs === 1 ? 'run' : 'runs'} of ${nodes} nodes`,
-    `${hoursText(virtualSeconds * 1000)} of virtual time in ${wallSeconds} s (${speed} × real time)`,
+    `${formatHours(virtualSeconds * 1000)} of virtual time in ${wallSeconds} s (${speed} × real time)`,
     `${total.leaderChanges} leader changes, ${total.crashes} crashes, ${total.wipes} lost disks`,
     `${total.partitions} partitions, ${total.cuts} link cuts`,
     `${total.stalls} stalls, ${total.suspensions} host suspensions`,
@@ -24,14 +24,14 @@ export const totalsText = (total: RunTotals): string => {
         ]
       : []),
   ].join('\n');
-  const verdict =
+  const result =
     violations.length === 0
       ? pc.green(`no violations; converged within ${total.settledSecondsMax} s of the last fault`)
       : pc.red(`${violations.length} violations; failed seeds: ${total.failedSeeds.join(', ')}`);
-  return `${what}\n${verdict}`;
+  return `${statistics}\n${result}`;
 };
 
-export const cityTotalsText = ({
+export const formatCityTotals = ({
   districts,
   virtualSeconds,
   events,

@@ -25,14 +25,14 @@ export const formatSplit = (summary: ReturnType<typeof summariseSplit>, output: 
     head: ['district', 'intersections', 'nodes', 'links', 'borders', 'neighbours'],
     style: { head: [], border: [], compact: true },
   });
-  for (const one of districts.slice(0, ROWS_SHOWN_MAX)) {
-    const counts = [one.intersections, one.nodes, one.links, one.borders, one.neighbours.length];
-    table.push([one.name, ...counts.map(String)]);
+  for (const district of districts.slice(0, ROWS_SHOWN_MAX)) {
+    const counts = [district.intersections, district.nodes, district.links, district.borders, district.neighbours.length];
+    table.push([district.name, ...counts.map(String)]);
   }
   const hidden = districts.length - ROWS_SHOWN_MAX;
   const sizes = districts.map(({ intersections }) => intersections);
-  const [least, most] = [Math.min(...sizes), Math.max(...sizes)];
-  const range = least === most ? `${most}` : `${least} to ${most}`;
+  const [min, max] = [Math.min(...sizes), Math.max(...sizes)];
+  const range = min === max ? `${max}` : `${min} to ${max}`;
   return [
     `${table}`,
     ...(hidden > 0 ? [`and ${hidden} more`] : []),

@@ -2,7 +2,7 @@
 
 import Table from 'cli-table3';
 import pc from 'picocolors';
-import { isUrgent, type SharedAlarm } from '../../protocol/alarm-rows.ts';
+import { isUrgent, type MergedAlarm } from '../../protocol/alarm-rows.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type {
@@ -11,41 +11,41 @@ import type {
   NodeForecast,
   NodeStatus,
 } from '../../runtime/operator/district-status.ts';
-import { placeOf, streetsOf } from '../../visualizer/model/district-view.ts';
-import { timeOfDay } from './journal-text.ts';
-import { ordersTable } from './orders-table.ts';
-import { timesToGreen } from './times-to-green.ts';
+import { formatIntersection, extractStreets } from '../../visualizer/model/district-view.ts';
+import { formatLogTime } from './journal-text.ts';
+import { formatOrdersTable } from './orders-table.ts';
+import { formatTimesToGreen } from './times-to-green.ts';
 
 /**
  * Formats all sections of the status output. `isRejected` is true if messages were rejected; the
  * caller prints those warnings.
  */
-export const statusLines = (
+export const formatStatusLines = (
   status: DistrictStatus,
   { district, isRejected }: { district: District; isRejected: boolean },
 ): string[] => [
-  ...clusterTables(status, { isRejected, district }),
-  ...forecastText(status.forecasts, district),
-  ...alarmText(status.alarms),
-  ...orderTable(status.orders, district),
+  ...formatClusterTables(status, { isRejected, district }),
+  ...formatForecasts(status.forecasts, district),
+  ...formatAlarms(status.alarms),
+  ...formatOrders(status.orders, district),
 ];
 
 /**
  * Formats one table of nodes per cluster. The "no nodes found" message is omitted if messages were
  * rejected, because the rejection warnings are more specific.
  */
-const clusterTables = (
+const formatClusterTables = (
   { nodes, groups }: DistrictStatus,
-  { isRejected, district: read }: { isRejected: boolean; district: District },
+  { isRejected, district: localDistrict }: { isRejected: boolean; district: District },
 ): string[] => {
   if (nodes.length === 0) {
     return isRejected
       ? []
       : ['No nodes found. Check that a district is running on this interface.'];
   }
-  const streets = streetsOf(read);
-  const placeText = ({ intersection, district }: NodeStatus) =>
-    intersection && district === read.name ? placeOf(streets, intersection) : (intersection ?? '?');
+  const streets = extractStreets(localDistrict);
+  const formatIntersectionCell = ({ intersection, district }: NodeStatus) =>
+    intersection && district === localDistrict.name ? formatIntersection(streets, intersection) : (intersection ?? '?');
   const tables = groups
     .map((one) => {
       const { group, district, view, leader, term, commit } = one;
@@ -56,7 +56,7 @@ const clusterTables = (
       for (const node of nodes.filter((one) => one.group === group)) {
         table.push([
           node.node,
-          placeText(node),
+          formatIntersectionCell(node),
           node.role,
           node.term,
           node.commit,
@@ -66,36 +66,36 @@ const clusterTables = (
       }
       const title =
         group === '' ? 'Nodes without a cluster' : `Cluster ${group} of ${district ?? '?'}`;
-      return `${title}: ${view.length} nodes, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${contractText(one)}${table}`;
+      return `${title}: ${view.length} nodes, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one)}${table}`;
     })
     .join('\n\n');
   return [tables];
 };
 
-const contractText = ({ contract, nextContract }: ClusterStatus) => {
-  const inForce = Object.entries(contract);
+const formatContract = ({ contract, nextContract }: ClusterStatus) => {
+  const active = Object.entries(contract);
   const result =
-    inForce.length > 1
-      ? inForce.map(([digest, nodes]) => `${digest} (${nodes.join(', ')})`)
-      : inForce.map(([digest]) => digest);
-  const coming = Object.entries(nextContract).map(
+    active.length > 1
+      ? active.map(([digest, nodes]) => `${digest} (${nodes.join(', ')})`)
+      : active.map(([digest]) => digest);
+  const pending = Object.entries(nextContract).map(
     ([digest, nodes]) => `; pending change to ${digest}, accepted by ${nodes.length} nodes`,
   );
-  return result.length > 0 ? `contract ${result.join(', ')}${coming.join('')}\n` : '';
+  return result.length > 0 ? `contract ${result.join(', ')}${pending.join('')}\n` : '';
 };
 
 /** Formats the predicted time to green of the waiting signal groups, with one row per node. */
-const forecastText = (forecasts: readonly NodeForecast[], district: District): string[] => {
-  const streets = streetsOf(district);
+const formatForecasts = (forecasts: readonly NodeForecast[], district: District): string[] => {
+  const streets = extractStreets(district);
   const rows = forecasts.flatMap(({ intersection, groups }) => {
-    const text = timesToGreen(groups);
-    return text === '' ? [] : [`${placeOf(streets, intersection)}: ${text}`];
+    const text = formatTimesToGreen(groups);
+    return text === '' ? [] : [`${formatIntersection(streets, intersection)}: ${text}`];
   });
   return rows.length > 0 ? [`\nTime to green\n${rows.join('\n')}`] : [];
 };
 
 /** Formats the active alarms as a table. Returns no lines if no alarm is active. */
-const alarmText = (alarms: readonly SharedAlarm[]): string[] => {
+const formatAlarms = (alarms: readonly MergedAlarm[]): string[] => {
   if (alarms.length === 0) return [];
   const table = new Table({
     head: ['alarm', 'about', 'since', 'reported by', 'acknowledged by', 'reason'],
@@ -103,10 +103,10 @@ const alarmText = (alarms: readonly SharedAlarm[]): string[] => {
   });
   for (const { alarm, about = '', sinceMs, nodes, by = '', reason = '' } of alarms) {
     const name = isUrgent(alarm) ? pc.red(alarm) : alarm;
-    table.push([name, about, timeOfDay(sinceMs), nodes.join(', '), by, reason]);
+    table.push([name, about, formatLogTime(sinceMs), nodes.join(', '), by, reason]);
   }
   return [`\nActive alarms\n${table}`];
 };
 
-const orderTable = (orders: readonly Order[], { timeZone }: District): string[] =>
-  orders.length === 0 ? [] : [`\nActive overrides\n${ordersTable(orders, timeZone)}`];
+const formatOrders = (orders: readonly Order[], { timeZone }: District): string[] =>
+  orders.length === 0 ? [] : [`\nActive overrides\n${formatOrdersTable(orders, timeZone)}`];

@@ -1,15 +1,15 @@
 /** Formats the predicted times at which the signal groups of an intersection turn green. */
-import { changeText, type GroupForecast } from '../../protocol/signal-forecast.ts';
+import { formatExpectedChange, type GroupForecast } from '../../protocol/signal-forecast.ts';
 
 /**
  * Lists the signal groups that are waiting for green, earliest first: `E-l W-l 9 s, S after 12 s, N
  * about 24 s`.
  */
-export const timesToGreen = (groups: readonly GroupForecast[]): string => {
+export const formatTimesToGreen = (groups: readonly GroupForecast[]): string => {
   const waiting = groups.flatMap(({ group, isGreen, greenStart }) => {
     if (isGreen || !greenStart) return [];
     const inMs = greenStart.likelyMs ?? greenStart.earliestMs;
-    return [{ group, inMs, text: changeText(greenStart) }];
+    return [{ group, inMs, text: formatExpectedChange(greenStart) }];
   });
   const texts = new Map<string, string[]>();
   for (const { group, text } of waiting.sort((a, b) => a.inMs - b.inMs)) {

@@ -10,7 +10,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { supervisedEnvironment } from '../../runtime/io/supervised.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { isPageWanted } from '../../visualizer/server/page-server.ts';
+import { isWebUiEnabled } from '../../visualizer/server/page-server.ts';
 import { keyFileArguments } from '../options/options.ts';
 
 /** Options of `greenwave up` that are passed through to its nodes. */
@@ -25,7 +25,7 @@ export interface NodeOptions extends KeyOptions {
   readonly pagePort?: number;
 }
 
-export interface Place {
+export interface DistrictFiles {
   readonly file: string;
   readonly district: District;
   /** Parent directory of the data directories of all nodes. */
@@ -33,8 +33,8 @@ export interface Place {
 }
 
 /** Returns the `greenwave` arguments that start one node of the district. */
-export const nodeArguments = (node: string, where: Place, options: NodeOptions): string[] => {
-  const { file, district, data } = where;
+export const nodeArguments = (node: string, files: DistrictFiles, options: NodeOptions): string[] => {
+  const { file, district, data } = files;
   const intersection = district.intersections.find((one) => nodesOf(one).includes(node));
   const { interface: address, ttl, inspect, contents, insecure } = options;
   return [
@@ -52,7 +52,7 @@ export const nodeArguments = (node: string, where: Place, options: NodeOptions):
     cabinetSocket(district, intersection?.id ?? ''),
     ...(inspect === undefined ? [] : ['--inspect', inspect]),
     // The web UI needs message payloads.
-    ...(contents === true || isPageWanted(options) ? ['--contents'] : []),
+    ...(contents === true || isWebUiEnabled(options) ? ['--contents'] : []),
     ...keyFileArguments(options),
     ...(insecure ? ['--insecure'] : []),
     ...crashArguments(options),
@@ -64,7 +64,7 @@ export const crashArguments = ({ crashes }: Pick<NodeOptions, 'crashes'>): strin
   crashes === undefined ? [] : ['--crashes', crashes];
 
 /** Returns the `greenwave` arguments that start the lamp driver for the whole district. */
-export const lampsArguments = ({ file, data }: Place, options: NodeOptions): string[] => [
+export const lampsArguments = ({ file, data }: DistrictFiles, options: NodeOptions): string[] => [
   'lamps',
   file,
   '--latch',
@@ -88,35 +88,35 @@ export const childEnvironment = ({ inspect }: NodeOptions): NodeJS.ProcessEnv =>
 const STDERR_LINES_MAX = 20;
 
 /** The exit status of a child process, with the last lines of its standard error. */
-export interface Ended {
+export interface ChildExit {
   readonly name: string;
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  readonly complaints: readonly string[];
+  readonly stderrLines: readonly string[];
 }
 
 /**
  * Captures the last lines of a child's standard error. The returned array is updated as lines
  * arrive.
  */
-export const stderrOf = ({ stderr }: ChildProcess): readonly string[] => {
-  const complaints: string[] = [];
+export const captureStderr = ({ stderr }: ChildProcess): readonly string[] => {
+  const lines: string[] = [];
   if (stderr) {
     createInterface({ input: stderr }).on('line', (text) => {
-      complaints.push(text);
-      if (complaints.length > STDERR_LINES_MAX) complaints.shift();
+      lines.push(text);
+      if (lines.length > STDERR_LINES_MAX) lines.shift();
     });
   }
-  return complaints;
+  return lines;
 };
 
 /** Sends SIGTERM to the child, and SIGKILL if it has not exited within `timeoutMs`. */
-export const stopChild = (child: ChildProcess | undefined, limitMs: number): Promise<void> =>
+export const stopChild = (child: ChildProcess | undefined, timeoutMs: number): Promise<void> =>
   new Promise((resolve) => {
     if (!child) return resolve();
-    const limit = setTimeout(() => child.kill('SIGKILL'), limitMs);
+    const timeout = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     child.on('close', () => {
-      clearTimeout(limit);
+      clearTimeout(timeout);
       resolve();
     });
     child.kill('SIGTERM');

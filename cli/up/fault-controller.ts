@@ -30,21 +30,21 @@ export interface FaultControllerOptions {
   readonly nodes: readonly string[];
   readonly running: (node: string) => ChildProcess | undefined;
   /** Called with a journal line for each fault that is injected or removed. */
-  readonly tell: (line: JournalLine) => void;
+  readonly onJournalLine: (line: JournalLine) => void;
 }
 
 /** Returns a key that identifies the link between two nodes in either direction. */
-const linkOf = (a: string, b: string): string => JSON.stringify([a, b].sort());
+const linkKey = (a: string, b: string): string => JSON.stringify([a, b].sort());
 
 export class FaultController {
   readonly #options: FaultControllerOptions;
   readonly #addresses = new Map<string, Address>();
   readonly #cuts = new Set<string>();
   /** Added delay per link, in milliseconds. */
-  readonly #slow = new Map<string, number>();
+  readonly #delaysMs = new Map<string, number>();
   readonly #drifts = new Map<string, number>();
   #sides: readonly (readonly string[])[] = [];
-  #weather = { lossRatio: 0, latencyMsMax: 0 };
+  #networkConditions = { lossRatio: 0, latencyMsMax: 0 };
 
   constructor(options: FaultControllerOptions) {
     this.#options = options;
@@ -53,13 +53,13 @@ export class FaultController {
   /**
    * Sends the active faults to a node process that has just started, before it opens its sockets.
    */
-  started(node: string): void {
+  onNodeStarted(node: string): void {
     this.#addresses.delete(node);
     this.#send(node);
   }
 
   /** Records a node's listening address from its journal. The port may change after a restart. */
-  hear(line: JournalLine): void {
+  handleJournalLine(line: JournalLine): void {
     if (line.kind !== 'fact' || line.event.type !== 'wire.opened') return;
     const { host, port } = line.event;
     this.#addresses.set(line.node, { host, port });
@@ -68,28 +68,28 @@ export class FaultController {
 
   /** Injects or removes a fault. Throws if the action refers to invalid nodes. */
   act(action: NetworkAction): void {
-    this.#demandNodes(action);
-    for (const message of this.#do(action)) {
-      this.#options.tell({ t: Date.now(), node: 'city', kind: 'error', message });
+    this.#validateNodes(action);
+    for (const message of this.#apply(action)) {
+      this.#options.onJournalLine({ t: Date.now(), node: 'city', kind: 'error', message });
     }
     this.#sendAll();
   }
 
   /** Updates the active faults and returns the messages for the journal. */
-  #do(action: NetworkAction): string[] {
+  #apply(action: NetworkAction): string[] {
     switch (action.kind) {
       case 'cut':
-        this.#cuts.add(linkOf(action.from, action.to));
-        return bothWays(action, faultNotes.cut);
+        this.#cuts.add(linkKey(action.from, action.to));
+        return formatBothDirections(action, faultNotes.cut);
       case 'slow':
-        this.#slow.set(linkOf(action.from, action.to), action.byMs);
-        return bothWays(action, (from, to) => faultNotes.slow(from, to, action.byMs));
+        this.#delaysMs.set(linkKey(action.from, action.to), action.byMs);
+        return formatBothDirections(action, (from, to) => faultNotes.slow(from, to, action.byMs));
       case 'mend':
-        this.#cuts.delete(linkOf(action.from, action.to));
-        this.#slow.delete(linkOf(action.from, action.to));
+        this.#cuts.delete(linkKey(action.from, action.to));
+        this.#delaysMs.delete(linkKey(action.from, action.to));
         return [
-          ...bothWays(action, faultNotes.mend),
-          ...bothWays(action, (from, to) => faultNotes.slow(from, to, 0)),
+          ...formatBothDirections(action, faultNotes.mend),
+          ...formatBothDirections(action, (from, to) => faultNotes.slow(from, to, 0)),
         ];
       case 'partition':
         this.#sides = action.sides;
@@ -97,13 +97,13 @@ export class FaultController {
       case 'heal':
         this.#sides = [];
         this.#cuts.clear();
-        this.#slow.clear();
+        this.#delaysMs.clear();
         return [faultNotes.heal()];
       case 'weather': {
         const { lossRatio, latencyMsMax } = action;
         // Treat a latency of up to 1 ms as no added delay, because real networks already have that
         // much.
-        this.#weather = { lossRatio, latencyMsMax: latencyMsMax > 1 ? latencyMsMax : 0 };
+        this.#networkConditions = { lossRatio, latencyMsMax: latencyMsMax > 1 ? latencyMsMax : 0 };
         return [faultNotes.weather({ lossRatio, latencyMsMax })];
       }
       case 'drift':
@@ -112,15 +112,15 @@ export class FaultController {
     }
   }
 
-  #demandNodes(action: NetworkAction): void {
+  #validateNodes(action: NetworkAction): void {
     const named = [
       ...('node' in action ? [action.node] : []),
       ...('from' in action ? [action.from, action.to] : []),
       ...('sides' in action ? action.sides.flat() : []),
     ];
-    const strange = named.filter((node) => !this.#options.nodes.includes(node));
-    if (strange.length > 0)
-      throw new Error(`node ${strange.join(', ')} is not managed by this process`);
+    const unknown = named.filter((node) => !this.#options.nodes.includes(node));
+    if (unknown.length > 0)
+      throw new Error(`node ${unknown.join(', ')} is not managed by this process`);
     if ('from' in action && action.from === action.to)
       throw new Error('a link requires two different nodes');
     if (new Set(named).size < named.length)
@@ -134,19 +134,19 @@ export class FaultController {
   #send(node: string): void {
     const child = this.#options.running(node);
     // Ignore send errors: a node that has just exited receives its faults when it restarts.
-    if (child?.connected) child.send(this.#wordFor(node), () => {});
+    if (child?.connected) child.send(this.#computeFaults(node), () => {});
   }
 
-  #wordFor(node: string): InjectedFaults {
+  #computeFaults(node: string): InjectedFaults {
     const peers = this.#options.nodes.flatMap((peer) => {
-      const link = linkOf(node, peer);
+      const link = linkKey(node, peer);
       const isCut = this.#cuts.has(link) || this.#sideOf(node) !== this.#sideOf(peer);
-      const slowMs = this.#slow.get(link) ?? 0;
+      const slowMs = this.#delaysMs.get(link) ?? 0;
       const address = this.#addresses.get(peer);
       if (peer === node || (!isCut && slowMs === 0)) return [];
       return [{ node: peer, ...(address && { address }), isCut, slowMs }];
     });
-    return { peers, ...this.#weather, driftPpm: this.#drifts.get(node) ?? 0 };
+    return { peers, ...this.#networkConditions, driftPpm: this.#drifts.get(node) ?? 0 };
   }
 
   #sideOf(node: string): number {
@@ -154,7 +154,7 @@ export class FaultController {
   }
 }
 
-const bothWays = (
+const formatBothDirections = (
   { from, to }: { from: string; to: string },
-  say: (from: string, to: string) => string,
-): string[] => [say(from, to), say(to, from)];
+  format: (from: string, to: string) => string,
+): string[] => [format(from, to), format(to, from)];

@@ -13,14 +13,14 @@ export const PROCESS_ACTIONS: readonly ActionKind[] = [
   ...NETWORK_ACTIONS,
 ];
 
-export interface Supervised {
+export interface ActionHandlerOptions {
   /** The ids of all nodes, including those that are not running. */
   readonly nodes: ReadonlySet<string>;
   /** Returns the node's process, or undefined if it is not running. */
   readonly running: (node: string) => ChildProcess | undefined;
   readonly start: (node: string) => void;
   /** Records in the journal that a process was paused (SIGSTOP) or resumed (SIGCONT). */
-  readonly say: (node: string, standing: 'stopped' | 'continued') => void;
+  readonly reportStatus: (node: string, status: 'stopped' | 'continued') => void;
   /** Preempts the intersections along a route. Rejects if the district rejects the call. */
   readonly preempt: (route: readonly Stop[], forS: number) => Promise<void>;
   readonly network: FaultController;
@@ -29,15 +29,15 @@ export interface Supervised {
 }
 
 /** Creates the handler for web UI actions. The handler throws if an action cannot be performed. */
-export const processActions = ({
+export const createActionHandler = ({
   nodes,
   running,
   start,
-  say,
+  reportStatus,
   preempt,
   network,
   demand,
-}: Supervised) => {
+}: ActionHandlerOptions) => {
   const signal = (child: ChildProcess, name: NodeJS.Signals) => {
     if (!child.kill(name)) throw new Error('the process has already exited');
   };
@@ -67,13 +67,13 @@ export const processActions = ({
         return;
       case 'stall': {
         signal(child, 'SIGSTOP');
-        say(node, 'stopped');
-        const goOn = () => {
+        reportStatus(node, 'stopped');
+        const resume = () => {
           // The process may have been killed and restarted during the stall.
           if (running(node) !== child || !child.kill('SIGCONT')) return;
-          say(node, 'continued');
+          reportStatus(node, 'continued');
         };
-        setTimeout(goOn, action.forS * 1000);
+        setTimeout(resume, action.forS * 1000);
         return;
       }
     }

@@ -7,73 +7,73 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { SensorSockets } from '../../runtime/sensor-socket.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
-import { random } from '../../simulation/district/random.ts';
-import { DistrictTraffic, stamped } from '../../simulation/traffic/district-traffic.ts';
+import { createRandom } from '../../simulation/district/random.ts';
+import { DistrictTraffic, stampTrafficLine } from '../../simulation/traffic/district-traffic.ts';
 import type { TrafficSource } from './traffic-source.ts';
 
 /** Interval at which the model checks whether its next one-second step is due. */
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 export interface QueueModelTrafficOptions {
   readonly district: District;
   readonly seed: number;
   /** Traffic demand in vehicles per hour. Defaults to the district's normal demand. */
   readonly demand?: number | undefined;
-  readonly tell: (line: JournalLine) => void;
+  readonly onJournalLine: (line: JournalLine) => void;
 }
 
 export class QueueModelTraffic implements TrafficSource {
-  readonly #life: DistrictTraffic;
-  readonly #tell: (line: JournalLine) => void;
-  readonly #doors: SensorSockets;
+  readonly #model: DistrictTraffic;
+  readonly #onJournalLine: (line: JournalLine) => void;
+  readonly #sensorSockets: SensorSockets;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor({ district, seed, demand, tell }: QueueModelTrafficOptions) {
-    this.#tell = tell;
-    this.#doors = new SensorSockets(district, (message) =>
-      tell({ t: Date.now(), node: 'traffic', kind: 'error', message }),
+  constructor({ district, seed, demand, onJournalLine }: QueueModelTrafficOptions) {
+    this.#onJournalLine = onJournalLine;
+    this.#sensorSockets = new SensorSockets(district, (message) =>
+      onJournalLine({ t: Date.now(), node: 'traffic', kind: 'error', message }),
     );
-    this.#life = new DistrictTraffic({
+    this.#model = new DistrictTraffic({
       district,
       perHour: demand,
-      sense: this.#doors.tell,
-      chance: (name) => random(seed, name).next,
+      onSensorFrame: this.#sensorSockets.publish,
+      random: (name) => createRandom(seed, name).next,
       startMs: performance.now(),
       sensing: 'vehicles',
-      tell: (line) => tell(stamped(line, Date.now())),
+      onJournalLine: (line) => onJournalLine(stampTrafficLine(line, Date.now())),
     });
   }
 
   open(): Promise<void> {
-    return this.#doors.open();
+    return this.#sensorSockets.open();
   }
 
   begin(): void {
-    this.#life.begin();
-    this.#timer = setInterval(() => this.#life.passTo(performance.now()), LOOK_MS);
+    this.#model.emitRoads();
+    this.#timer = setInterval(() => this.#model.advanceTo(performance.now()), POLL_INTERVAL_MS);
   }
 
   async end(): Promise<void> {
     clearInterval(this.#timer);
-    this.#doors.close();
+    this.#sensorSockets.close();
   }
 
-  hear(line: JournalLine): void {
-    if (line.kind === 'lamps') this.#life.show(line.intersection, line.lamps, performance.now());
+  handleJournalLine(line: JournalLine): void {
+    if (line.kind === 'lamps') this.#model.setLamps(line.intersection, line.lamps, performance.now());
   }
 
   demand = (perHour: number): void => {
-    this.#life.demand(perHour);
+    this.#model.setDemand(perHour);
     const message = faultNotes.demand(perHour);
-    this.#tell({ t: Date.now(), node: 'city', kind: 'error', message });
+    this.#onJournalLine({ t: Date.now(), node: 'city', kind: 'error', message });
   };
 
   summary() {
-    const { came, left, inside, outside, meanDelayS } = this.#life.figures;
+    const { came, left, inside, outside, meanDelayS } = this.#model.statistics;
     const delayS = meanDelayS === undefined ? null : Math.round(meanDelayS * 10) / 10;
     return {
       by: 'a queue model',
-      perHour: this.#life.perHour,
+      perHour: this.#model.perHour,
       came,
       left,
       inside,

@@ -3,22 +3,22 @@
  * limit. A node that was stopped deliberately is not restarted unless `--restart` is given.
  */
 import { Option } from 'commander';
-import { seconds } from '../options/options.ts';
-import type { Ended } from './child-process.ts';
+import { parseSeconds } from '../options/options.ts';
+import type { ChildExit } from './child-process.ts';
 
 /** Restart delay after the first crash. The delay doubles with each consecutive crash. */
-const FIRST_MS = 500;
+const INITIAL_DELAY_MS = 500;
 /** Maximum restart delay. */
-const MOST_MS = 30_000;
+const DELAY_MS_MAX = 30_000;
 /** The backoff is reset once a node has run for this long. */
-const STEADY_MS = 60_000;
+const STABLE_UPTIME_MS = 60_000;
 
 /** Signals that operators and the web UI use to stop a process deliberately. */
-const ON_PURPOSE: readonly (NodeJS.Signals | null)[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
+const STOP_SIGNALS: readonly (NodeJS.Signals | null)[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
 /**
  * Exit codes for a usage error and for a duplicate node id. A restart would fail in the same way.
  */
-const IN_VAIN = [2, 3];
+const FATAL_EXIT_CODES = [2, 3];
 
 /**
  * Restart mode. A number restarts every exited node after that many seconds, `false` disables
@@ -31,7 +31,7 @@ export const restartOptions = (): readonly [Option, Option] => [
     '--restart <seconds>',
     'restart a node this long after it exits, even if it was killed ' +
       '(default: restart only after a crash, with exponential backoff)',
-  ).argParser(seconds),
+  ).argParser(parseSeconds),
   new Option('--no-restart', 'do not restart crashed nodes'),
 ];
 
@@ -41,7 +41,7 @@ export interface RestartPolicyOptions {
   /** Returns a random number in the range [0, 1). */
   readonly random: () => number;
   readonly now: () => number;
-  readonly later: (act: () => void, ms: number) => void;
+  readonly later: (callback: () => void, ms: number) => void;
 }
 
 /**
@@ -50,7 +50,7 @@ export interface RestartPolicyOptions {
 export const hostTimers: Pick<RestartPolicyOptions, 'random' | 'now' | 'later'> = {
   random: Math.random,
   now: () => performance.now(),
-  later: (act, ms) => void setTimeout(act, ms).unref(),
+  later: (callback, ms) => void setTimeout(callback, ms).unref(),
 };
 
 export class RestartPolicy {
@@ -58,13 +58,13 @@ export class RestartPolicy {
   readonly #startedMs = new Map<string, number>();
   /** Number of consecutive crashes per node since its last stable run. */
   readonly #crashes = new Map<string, number>();
-  #isOver = false;
+  #isStopped = false;
 
   constructor(options: RestartPolicyOptions) {
     this.#options = options;
   }
 
-  started(node: string): void {
+  onNodeStarted(node: string): void {
     this.#startedMs.set(node, this.#options.now());
   }
 
@@ -72,30 +72,30 @@ export class RestartPolicy {
    * Schedules the restart of an exited node and returns a message for the log. Returns undefined if
    * the node will not be restarted.
    */
-  ended(end: Ended): string | undefined {
-    const waitMs = this.#isOver ? undefined : this.#waitMs(end);
-    if (waitMs === undefined) return undefined;
+  onNodeExited(exit: ChildExit): string | undefined {
+    const delayMs = this.#isStopped ? undefined : this.#computeDelayMs(exit);
+    if (delayMs === undefined) return undefined;
     const start = () => {
-      if (!this.#isOver) this.#options.start(end.name);
+      if (!this.#isStopped) this.#options.start(exit.name);
     };
-    this.#options.later(start, waitMs);
-    return `restarting in ${(waitMs / 1000).toFixed(1)} s`;
+    this.#options.later(start, delayMs);
+    return `restarting in ${(delayMs / 1000).toFixed(1)} s`;
   }
 
   /** Disables all further restarts, including pending ones. */
   stop(): void {
-    this.#isOver = true;
+    this.#isStopped = true;
   }
 
-  #waitMs({ name, code, signal }: Ended): number | undefined {
+  #computeDelayMs({ name, code, signal }: ChildExit): number | undefined {
     const { after, now, random } = this.#options;
-    if (after === false || (code !== null && IN_VAIN.includes(code))) return undefined;
+    if (after === false || (code !== null && FATAL_EXIT_CODES.includes(code))) return undefined;
     if (after !== undefined) return after * 1000;
-    if (code === 0 || ON_PURPOSE.includes(signal)) return undefined;
-    const ranMs = now() - (this.#startedMs.get(name) ?? 0);
-    const crashes = (ranMs >= STEADY_MS ? 0 : (this.#crashes.get(name) ?? 0)) + 1;
+    if (code === 0 || STOP_SIGNALS.includes(signal)) return undefined;
+    const uptimeMs = now() - (this.#startedMs.get(name) ?? 0);
+    const crashes = (uptimeMs >= STABLE_UPTIME_MS ? 0 : (this.#crashes.get(name) ?? 0)) + 1;
     this.#crashes.set(name, crashes);
     // Apply up to 50 % jitter, so that nodes that crashed together do not restart together.
-    return Math.min(MOST_MS, FIRST_MS * 2 ** (crashes - 1)) * (1 - random() / 2);
+    return Math.min(DELAY_MS_MAX, INITIAL_DELAY_MS * 2 ** (crashes - 1)) * (1 - random() / 2);
   }
 }

@@ -7,28 +7,28 @@ import { startGreenwave } from '../../runtime/io/process-io.ts';
 import { supervisedEnvironment } from '../../runtime/io/supervised.ts';
 import { keyFileArguments } from '../options/options.ts';
 import type { SocketAddress } from '../options/rsmp-options.ts';
-import { type NodeOptions, type Place, stderrOf, stopChild } from './child-process.ts';
+import { type NodeOptions, type DistrictFiles, captureStderr, stopChild } from './child-process.ts';
 
 /**
  * Delay before restarting a gateway process that has exited. A running gateway reconnects by
  * itself.
  */
-const AGAIN_MS = 10_000;
-const STOP_MS_MAX = 4_000;
+const RESTART_DELAY_MS = 10_000;
+const STOP_TIMEOUT_MS = 4_000;
 
 export interface GatewayOptions extends Pick<NodeOptions, 'interface' | 'keyFile' | 'insecure'> {
   /** Address of the RSMP supervisor. */
   readonly supervisor: SocketAddress;
 }
 
-const addressText = ({ host, port }: GatewayOptions['supervisor']): string =>
+const formatHostPort = ({ host, port }: GatewayOptions['supervisor']): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
 const gatewayArguments = (file: string, options: GatewayOptions): string[] => [
   'rsmp',
   file,
   '--supervisor',
-  addressText(options.supervisor),
+  formatHostPort(options.supervisor),
   '--interface',
   options.interface,
   ...keyFileArguments(options),
@@ -37,9 +37,9 @@ const gatewayArguments = (file: string, options: GatewayOptions): string[] => [
 
 export class RsmpGateway {
   readonly #args: readonly string[];
-  readonly #tell: (message: string) => void;
+  readonly #onExit: (message: string) => void;
   #child: ChildProcess | undefined;
-  #again: NodeJS.Timeout | undefined;
+  #restartTimer: NodeJS.Timeout | undefined;
   #isStopping = false;
 
   /**
@@ -47,12 +47,12 @@ export class RsmpGateway {
    * the district keeps running.
    */
   constructor(
-    { file }: Pick<Place, 'file'>,
+    { file }: Pick<DistrictFiles, 'file'>,
     options: GatewayOptions,
-    tell: (message: string) => void,
+    onExit: (message: string) => void,
   ) {
     this.#args = gatewayArguments(file, options);
-    this.#tell = tell;
+    this.#onExit = onExit;
     this.#start();
   }
 
@@ -62,18 +62,18 @@ export class RsmpGateway {
       env: supervisedEnvironment(),
     });
     this.#child = child;
-    const complaints = stderrOf(child);
+    const stderrLines = captureStderr(child);
     child.on('close', () => {
       this.#child = undefined;
       if (this.#isStopping) return;
-      this.#tell(['the RSMP gateway exited', ...complaints].join('\n  '));
-      this.#again = setTimeout(() => this.#start(), AGAIN_MS);
+      this.#onExit(['the RSMP gateway exited', ...stderrLines].join('\n  '));
+      this.#restartTimer = setTimeout(() => this.#start(), RESTART_DELAY_MS);
     });
   }
 
   async stop(): Promise<void> {
     this.#isStopping = true;
-    clearTimeout(this.#again);
-    await stopChild(this.#child, STOP_MS_MAX);
+    clearTimeout(this.#restartTimer);
+    await stopChild(this.#child, STOP_TIMEOUT_MS);
   }
 }

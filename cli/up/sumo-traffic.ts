@@ -31,9 +31,9 @@ import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-r
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { districtText } from '../../runtime/files/district-text.ts';
+import { formatDistrict } from '../../runtime/files/district-text.ts';
 import { SensorSockets } from '../../runtime/sensor-socket.ts';
-import { stamped } from '../../simulation/traffic/district-traffic.ts';
+import { stampTrafficLine } from '../../simulation/traffic/district-traffic.ts';
 import type { DistrictSetup } from './supervisor.ts';
 import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 
@@ -51,7 +51,7 @@ interface Options {
  */
 export const setUpSumo = async (
   sumocfg: string,
-  named: string | undefined,
+  districtFile: string | undefined,
   { seed, sense = 'vehicles', gui, reach }: Options,
 ): Promise<DistrictSetup> => {
   const scenario = await asOperatorError(async () => {
@@ -59,24 +59,24 @@ export const setUpSumo = async (
     findSumo(gui ? 'sumo-gui' : 'sumo', process.env);
     return readScenario(sumocfg, { reach });
   });
-  const file = named ?? (await asOperatorError(async () => written(scenario)));
+  const file = districtFile ?? (await asOperatorError(async () => writeTemporaryDistrict(scenario)));
   const district = readDistrict(file);
-  const how = { scenario, district, sensing: sense, seed, gui: gui === true };
-  return { file, district, traffic: (heard) => new SumoTraffic({ ...how, ...heard }) };
+  const options = { scenario, district, sensing: sense, seed, gui: gui === true };
+  return { file, district, traffic: (listener) => new SumoTraffic({ ...options, ...listener }) };
 };
 
 /**
  * Imports the scenario's network into a temporary district file and returns its path. The file is
  * deleted when this process exits.
  */
-const written = ({ file, roads }: SumoScenario): string => {
+const writeTemporaryDistrict = ({ file, roads }: SumoScenario): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-sumo-'));
   // Prepend this listener, because the `exit` listener in `program.ts` terminates the process
   // immediately.
   process.prependOnceListener('exit', () => rmSync(folder, { recursive: true, force: true }));
   const name = basename(file, '.sumocfg').replaceAll(/\s/g, '-');
   const path = join(folder, `${name}.json`);
-  writeFileSync(path, districtText(importNetwork(roads, { name }).district));
+  writeFileSync(path, formatDistrict(importNetwork(roads, { name }).district));
   return path;
 };
 
@@ -94,38 +94,38 @@ export interface SumoTrafficOptions extends TrafficListener {
  */
 const GAP_MS_MAX = 10_000;
 /** A vehicle below this speed counts as stopped. */
-const STANDING_MPS = 0.5;
+const STOPPED_SPEED_MPS = 0.5;
 
 export class SumoTraffic implements TrafficSource {
   readonly #options: SumoTrafficOptions;
-  readonly #doors: SensorSockets;
+  readonly #sensorSockets: SensorSockets;
   #folder = '';
-  #street: RunningScenario | undefined;
-  #driving: Promise<void> = Promise.resolve();
+  #simulation: RunningScenario | undefined;
+  #stepLoop: Promise<void> = Promise.resolve();
   #isEnding = false;
   #results: Results | undefined;
   #trips: Trips | undefined;
-  #came = 0;
-  #left = 0;
-  #drivenS = 0;
+  #departed = 0;
+  #arrived = 0;
+  #simulatedS = 0;
 
   constructor(options: SumoTrafficOptions) {
     this.#options = options;
-    this.#doors = new SensorSockets(options.district, (message) =>
-      options.tell({ t: Date.now(), node: 'traffic', kind: 'error', message }),
+    this.#sensorSockets = new SensorSockets(options.district, (message) =>
+      options.onJournalLine({ t: Date.now(), node: 'traffic', kind: 'error', message }),
     );
   }
 
   /** Starts SUMO, which then waits for the first step. Rejects with an `OperatorError`. */
   async open(): Promise<void> {
     const { scenario, district, sensing, seed, gui } = this.#options;
-    await this.#doors.open();
+    await this.#sensorSockets.open();
     this.#folder = await mkdtemp(join(tmpdir(), 'greenwave-up-'));
     const args = ['--seed', `${seed}`, '--no-warnings', 'true', '--time-to-teleport', '300'];
     try {
       const results = await asOperatorError(() => Results.in(this.#folder, scenario));
       this.#results = results;
-      this.#street = await asOperatorError(() =>
+      this.#simulation = await asOperatorError(() =>
         startScenario({
           scenario,
           sensing,
@@ -142,19 +142,19 @@ export class SumoTraffic implements TrafficSource {
   }
 
   begin(): void {
-    const street = this.#street;
-    if (street) this.#driving = this.#drive(street);
+    const simulation = this.#simulation;
+    if (simulation) this.#stepLoop = this.#drive(simulation);
   }
 
-  hear(line: JournalLine): void {
-    if (line.kind === 'lamps') this.#street?.show(line.intersection, line.lamps);
+  handleJournalLine(line: JournalLine): void {
+    if (line.kind === 'lamps') this.#simulation?.show(line.intersection, line.lamps);
   }
 
   async end(): Promise<void> {
     this.#isEnding = true;
-    this.#doors.close();
-    await this.#driving;
-    await this.#street?.close();
+    this.#sensorSockets.close();
+    await this.#stepLoop;
+    await this.#simulation?.close();
     // SUMO writes the trip file when it exits, so the file may be missing or incomplete if SUMO was
     // killed.
     this.#trips = await this.#results?.read().catch(() => undefined);
@@ -170,62 +170,62 @@ export class SumoTraffic implements TrafficSource {
   /**
    * Steps SUMO in real time. Each step uses the lamp states at its midpoint, as in `drive-run.ts`.
    */
-  async #drive(street: RunningScenario): Promise<void> {
-    const stepMs = street.stepS * 1000;
+  async #drive(simulation: RunningScenario): Promise<void> {
+    const stepMs = simulation.stepS * 1000;
     const { endS } = this.#options.scenario;
     let startMs = performance.now();
     try {
       while (!this.#isEnding) {
         if (performance.now() - startMs > GAP_MS_MAX) startMs = performance.now();
-        await until(startMs + stepMs / 2);
-        const step = await street.step();
-        await until(startMs + stepMs);
+        await sleepUntil(startMs + stepMs / 2);
+        const step = await simulation.step();
+        await sleepUntil(startMs + stepMs);
         startMs += stepMs;
-        this.#hearStep(step, street.stepS);
+        this.#handleStep(step, simulation.stepS);
         const isOver = endS === undefined ? step.expected === 0 : step.timeS >= endS;
-        if (isOver) return this.#options.over();
+        if (isOver) return this.#options.onEnd();
       }
     } catch (error) {
       if (this.#isEnding) return;
-      const why = error instanceof Error ? error.message : String(error);
-      this.#options.over(`lost the connection to SUMO: ${why}`);
+      const reason = error instanceof Error ? error.message : String(error);
+      this.#options.onEnd(`lost the connection to SUMO: ${reason}`);
     }
   }
 
-  #hearStep({ readings, reads, departed, arrived }: ScenarioStep, stepS: number): void {
-    const { tell } = this.#options;
-    for (const [id, read] of reads) this.#doors.tell(id, read);
-    this.#came += departed.length;
-    this.#left += arrived.length;
-    this.#drivenS += stepS;
-    const queue = standingIn(readings);
-    const told = { perHour: this.#perHour, ...this.#counts, queue, outside: 0 };
-    tell(stamped({ kind: 'traffic', ...told }, Date.now()));
+  #handleStep({ readings, reads, departed, arrived }: ScenarioStep, stepS: number): void {
+    const { onJournalLine } = this.#options;
+    for (const [id, read] of reads) this.#sensorSockets.publish(id, read);
+    this.#departed += departed.length;
+    this.#arrived += arrived.length;
+    this.#simulatedS += stepS;
+    const queue = countStoppedVehicles(readings);
+    const statistics = { perHour: this.#perHour, ...this.#counts, queue, outside: 0 };
+    onJournalLine(stampTrafficLine({ kind: 'traffic', ...statistics }, Date.now()));
   }
 
   get #counts() {
-    return { came: this.#came, left: this.#left, inside: Math.max(0, this.#came - this.#left) };
+    return { came: this.#departed, left: this.#arrived, inside: Math.max(0, this.#departed - this.#arrived) };
   }
 
   /** The demand measured so far, in vehicles per hour. */
   get #perHour(): number {
-    return Math.round((this.#came * 3600) / Math.max(1, this.#drivenS));
+    return Math.round((this.#departed * 3600) / Math.max(1, this.#simulatedS));
   }
 }
 
-const until = async (atMs: number): Promise<void> => {
+const sleepUntil = async (atMs: number): Promise<void> => {
   const ms = atMs - performance.now();
   if (ms > 0) await wait(ms);
 };
 
 /** Counts the stopped vehicles that the sensors report. */
-const standingIn = (readings: Readings): number =>
-  [...readings.values()].flat().reduce((sum, reading) => sum + standing(reading), 0);
+const countStoppedVehicles = (readings: Readings): number =>
+  [...readings.values()].flat().reduce((sum, reading) => sum + countStopped(reading), 0);
 
-const standing = (reading: Reading): number => {
+const countStopped = (reading: Reading): number => {
   switch (reading.kind) {
     case 'vehicle':
-      return reading.speedMps < STANDING_MPS ? 1 : 0;
+      return reading.speedMps < STOPPED_SPEED_MPS ? 1 : 0;
     case 'lane':
       return reading.queue;
     case 'loop':

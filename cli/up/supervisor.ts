@@ -7,42 +7,42 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
-import { metricsEndpoints } from '../../integrations/prometheus/endpoints.ts';
+import { computeMaxShutdownMs } from '../../cabinet/conflict-table.ts';
+import { createMetricsHandler } from '../../integrations/prometheus/endpoints.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { journalNotice, livePrinter } from '../../runtime/io/live-output.ts';
+import { journalNotice, createLivePrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
 import { releaseChild } from '../../runtime/io/supervised.ts';
-import { newToken, offerPage } from '../../visualizer/server/page-server.ts';
+import { generateToken, startWebUi } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import {
   childEnvironment,
-  type Ended,
+  type ChildExit,
   lampsArguments,
   type NodeOptions,
   nodeArguments,
-  stderrOf,
+  captureStderr,
   stopChild,
   stopWithParent,
 } from './child-process.ts';
 import { FaultController } from './fault-controller.ts';
-import { PROCESS_ACTIONS, processActions } from './page-actions.ts';
+import { PROCESS_ACTIONS, createActionHandler } from './page-actions.ts';
 import { hostTimers, type RestartAfter, RestartPolicy } from './restart-policy.ts';
 import { type GatewayOptions, RsmpGateway } from './rsmp-gateway.ts';
-import { summaryLine, TerminalState } from './terminal-state.ts';
+import { formatSummaryLine, TerminalState } from './terminal-state.ts';
 import { createTerminalView } from './terminal-view.ts';
 import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 
 /** Time that a node has to shut down before it is killed. */
-const NODE_STOP_MS_MAX = 4000;
+const NODE_STOP_TIMEOUT_MS = 4000;
 /**
  * Time that the lamp driver has to shut down before it is killed, in addition to the time needed to
  * end its greens.
  */
-const LAMPS_STOP_LATE_MS_MAX = 15_000;
+const LAMPS_STOP_GRACE_MS = 15_000;
 
 /**
  * Maximum number of nodes that start concurrently with the lamp driver. With more, the CPU load
@@ -62,7 +62,7 @@ export interface UpOptions extends NodeOptions {
 export interface DistrictSetup {
   readonly file: string;
   readonly district: District;
-  readonly traffic: (heard: TrafficListener) => TrafficSource | undefined;
+  readonly traffic: (listener: TrafficListener) => TrafficSource | undefined;
 }
 
 export class Supervisor {
@@ -74,11 +74,11 @@ export class Supervisor {
   readonly #screen: ReturnType<typeof createTerminalView>;
   readonly #data: string;
   readonly #children = new Map<string, ChildProcess>();
-  readonly #token = newToken();
+  readonly #token = generateToken();
   readonly #stream: PageStream;
   readonly #traffic: TrafficSource | undefined;
   readonly #network: FaultController;
-  readonly #revival: RestartPolicy;
+  readonly #restartPolicy: RestartPolicy;
   #hasLamps = false;
   #isStopping = false;
   #failure: string | undefined;
@@ -88,30 +88,30 @@ export class Supervisor {
     this.#file = file;
     this.#district = district;
     this.#options = options;
-    this.#print = livePrinter(options.json && journalNotice(() => 'up'));
+    this.#print = createLivePrinter(options.json && journalNotice(() => 'up'));
     this.#state = new TerminalState(district);
     this.#screen = createTerminalView(this.#state, {
       isQuiet: options.json === true,
       print: this.#print,
     });
-    const tell = (line: JournalLine) => {
+    const onJournalLine = (line: JournalLine) => {
       if (options.json) this.#print(JSON.stringify(line));
-      this.#see(line);
+      this.#display(line);
     };
-    this.#traffic = traffic({ tell, over: (why) => this.#over(why) });
+    this.#traffic = traffic({ onJournalLine, onEnd: (reason) => this.#endRun(reason) });
     const nodes = district.intersections.flatMap(nodesOf);
     this.#network = new FaultController({
       nodes,
       running: (node) => this.#children.get(node),
-      tell,
+      onJournalLine,
     });
     const start = (node: string) => this.#startNode(node);
-    this.#revival = new RestartPolicy({ after: options.restart, start, ...hostTimers });
-    const act = processActions({
+    this.#restartPolicy = new RestartPolicy({ after: options.restart, start, ...hostTimers });
+    const act = createActionHandler({
       nodes: new Set(nodes),
       running: (node) => this.#children.get(node),
       start,
-      say: (node, standing) => this.#say(node, { standing }),
+      reportStatus: (node, status) => this.#reportProcessStatus(node, { standing: status }),
       preempt: async (route, forS) => {
         // Imported on demand, because the preemption module loads all of a node's machines.
         const { preemptRoute } = await import('../../runtime/operator/preemption.ts');
@@ -136,9 +136,9 @@ export class Supervisor {
     onStopSignal(this.#stop);
     stopWithParent(this.#children);
     const nodes = this.#district.intersections.flatMap(nodesOf);
-    const beside = metricsEndpoints(this.#district, nodes);
-    const wanted = { ...this.#options, token: this.#token, print: this.#print, beside };
-    const server = await offerPage(this.#stream, wanted);
+    const beside = createMetricsHandler(this.#district, nodes);
+    const pageOptions = { ...this.#options, token: this.#token, print: this.#print, beside };
+    const server = await startWebUi(this.#stream, pageOptions);
     try {
       await this.#traffic?.open();
     } catch (error) {
@@ -146,14 +146,14 @@ export class Supervisor {
       server?.close();
       throw error;
     }
-    this.#start('lamps', lampsArguments(this.#place(), this.#options));
+    this.#start('lamps', lampsArguments(this.#files(), this.#options));
     for (const node of nodes.slice(0, EARLY_NODES_MAX)) this.#startNode(node);
     const { for: limitS, supervisor } = this.#options;
     const gateway =
       supervisor === undefined
         ? undefined
-        : new RsmpGateway(this.#place(), { ...this.#options, supervisor }, (message) =>
-            this.#complain('rsmp', message),
+        : new RsmpGateway(this.#files(), { ...this.#options, supervisor }, (message) =>
+            this.#reportError('rsmp', message),
           );
     const limit = limitS === undefined ? undefined : setTimeout(this.#stop, limitS * 1000);
     await stopped;
@@ -167,13 +167,13 @@ export class Supervisor {
 
   #startNode(node: string): void {
     if (this.#children.has(node)) return;
-    this.#start(node, nodeArguments(node, this.#place(), this.#options));
+    this.#start(node, nodeArguments(node, this.#files(), this.#options));
     if (this.#hasLamps) releaseChild(this.#children.get(node));
-    this.#network.started(node);
-    this.#revival.started(node);
+    this.#network.onNodeStarted(node);
+    this.#restartPolicy.onNodeStarted(node);
   }
 
-  #place = () => ({ file: this.#file, district: this.#district, data: this.#data });
+  #files = () => ({ file: this.#file, district: this.#district, data: this.#data });
 
   #start(name: string, args: readonly string[]): void {
     const child = startGreenwave(args, {
@@ -182,23 +182,23 @@ export class Supervisor {
     });
     this.#children.set(name, child);
     if (name !== 'lamps') {
-      this.#say(name, { standing: 'started', ...(child.pid !== undefined && { pid: child.pid }) });
+      this.#reportProcessStatus(name, { standing: 'started', ...(child.pid !== undefined && { pid: child.pid }) });
     }
     if (child.stdout) {
-      createInterface({ input: child.stdout }).on('line', (text) => this.#hear(text));
+      createInterface({ input: child.stdout }).on('line', (text) => this.#handleChildOutput(text));
     }
-    const complaints = stderrOf(child);
-    child.on('close', (code, signal) => this.#ended({ name, code, signal, complaints }));
+    const stderrLines = captureStderr(child);
+    child.on('close', (code, signal) => this.#handleChildExit({ name, code, signal, stderrLines }));
   }
 
   /** Records a status change of a node's process in the journal. */
-  #say(node: string, what: Pick<ProcessLine, 'standing' | 'pid' | 'how'>): void {
-    const line: JournalLine = { t: Date.now(), node, kind: 'process', ...what };
+  #reportProcessStatus(node: string, fields: Pick<ProcessLine, 'standing' | 'pid' | 'how'>): void {
+    const line: JournalLine = { t: Date.now(), node, kind: 'process', ...fields };
     if (this.#options.json) this.#print(JSON.stringify(line));
-    this.#see(line);
+    this.#display(line);
   }
 
-  #hear(text: string): void {
+  #handleChildOutput(text: string): void {
     if (this.#options.json) this.#print(text);
     let line: JournalLine;
     try {
@@ -206,9 +206,9 @@ export class Supervisor {
     } catch {
       return; // The process died in the middle of the line.
     }
-    this.#see(line);
-    this.#traffic?.hear(line);
-    this.#network.hear(line);
+    this.#display(line);
+    this.#traffic?.handleJournalLine(line);
+    this.#network.handleJournalLine(line);
     // Nodes load in parallel with the lamp driver, but are held until it is ready. Otherwise they
     // would report a lost connection to the driver.
     if (line.kind === 'lamps' && !this.#hasLamps) {
@@ -220,37 +220,37 @@ export class Supervisor {
     }
   }
 
-  #see(line: JournalLine): void {
+  #display(line: JournalLine): void {
     this.#state.applyLine(line);
-    this.#screen.tell(line);
-    this.#stream.tell(line);
+    this.#screen.handleJournalLine(line);
+    this.#stream.append(line);
   }
 
-  #ended(end: Ended): void {
-    const { name, code, signal, complaints } = end;
+  #handleChildExit(exit: ChildExit): void {
+    const { name, code, signal, stderrLines } = exit;
     this.#children.delete(name);
     if (this.#isStopping) return;
     const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`;
-    const again = name === 'lamps' ? undefined : this.#revival.ended(end);
-    const what = again === undefined ? how : `${how}; ${again}`;
-    const message = [`${name} ${what}`, ...complaints].join('\n  ');
-    this.#complain(name, message);
-    if (name !== 'lamps') return void this.#say(name, { standing: 'ended', how: what });
+    const restartNote = name === 'lamps' ? undefined : this.#restartPolicy.onNodeExited(exit);
+    const description = restartNote === undefined ? how : `${how}; ${restartNote}`;
+    const message = [`${name} ${description}`, ...stderrLines].join('\n  ');
+    this.#reportError(name, message);
+    if (name !== 'lamps') return void this.#reportProcessStatus(name, { standing: 'ended', how: description });
     // End the run: a district cannot operate without its lamp driver, and only an operator can fix
     // the failure.
-    this.#over(message);
+    this.#endRun(message);
   }
 
-  #complain(name: string, message: string): void {
+  #reportError(name: string, message: string): void {
     const line: JournalLine = { t: Date.now(), node: name, kind: 'error', message };
     if (this.#options.json) this.#print(JSON.stringify(line));
     // A lamp driver failure ends the run and is printed then, so do not show it twice.
-    if (name !== 'lamps') this.#screen.tell(line);
-    this.#stream.tell(line);
+    if (name !== 'lamps') this.#screen.handleJournalLine(line);
+    this.#stream.append(line);
   }
 
   /** Ends the run. If `failure` is given, the run fails with that message. */
-  #over(failure?: string): void {
+  #endRun(failure?: string): void {
     if (this.#isStopping) return;
     this.#failure ??= failure;
     this.#stop();
@@ -258,19 +258,19 @@ export class Supervisor {
 
   async #stopAll(): Promise<void> {
     this.#isStopping = true;
-    this.#revival.stop();
+    this.#restartPolicy.stop();
     const nodes = [...this.#children.keys()].filter((name) => name !== 'lamps');
-    await Promise.all(nodes.map((name) => stopChild(this.#children.get(name), NODE_STOP_MS_MAX)));
+    await Promise.all(nodes.map((name) => stopChild(this.#children.get(name), NODE_STOP_TIMEOUT_MS)));
     if (this.#children.has('lamps')) this.#screen.note('waiting for the last lamps to turn red …');
-    const greensMs = Math.max(...this.#district.intersections.map(stopMsMaxOf));
-    await stopChild(this.#children.get('lamps'), greensMs + LAMPS_STOP_LATE_MS_MAX);
+    const greensMs = Math.max(...this.#district.intersections.map(computeMaxShutdownMs));
+    await stopChild(this.#children.get('lamps'), greensMs + LAMPS_STOP_GRACE_MS);
   }
 
   #report(): number {
     if (this.#failure !== undefined) throw new OperatorError(this.#failure);
     const traffic = this.#traffic?.summary();
     const summary = { ...this.#state.summary(), ...(traffic && { traffic }) };
-    this.#print(this.#options.json ? summaryLine(summary) : this.#screen.summary(summary));
+    this.#print(this.#options.json ? formatSummaryLine(summary) : this.#screen.summary(summary));
     return summary.unsafe.length === 0 && summary.lampLines > 0 ? 0 : 1;
   }
 }

@@ -5,18 +5,18 @@
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createJudge, type Unsafe } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type SafetyViolation } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { TrafficTold } from '../../protocol/journal/traffic-lines.ts';
+import type { TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import {
   type DistrictView,
-  emptyView,
+  createEmptyView,
   type NodeView,
-  streetsOf,
+  extractStreets,
 } from '../../visualizer/model/district-view.ts';
 
 export interface Summary {
@@ -31,7 +31,7 @@ export interface Summary {
   readonly lampLines: number;
   readonly refused: number;
   readonly errors: number;
-  readonly unsafe: readonly Unsafe[];
+  readonly unsafe: readonly SafetyViolation[];
 }
 
 /** Statistics of the simulated traffic, for the summary of a run. */
@@ -53,9 +53,9 @@ export class TerminalState {
    * The most recent traffic line. It is stored separately because the district view has traffic
    * statistics only if the journal describes the roads, which is not the case with SUMO.
    */
-  traffic: TrafficTold | undefined;
+  traffic: TrafficRecord | undefined;
   readonly #view: DistrictView;
-  readonly #judge;
+  readonly #safetyChecker;
   readonly #startedMs = performance.now();
   readonly #elections = new Set<string>();
   #lastElection: { readonly leader: string; readonly term: number } | undefined;
@@ -66,8 +66,8 @@ export class TerminalState {
 
   constructor(district: District) {
     this.district = district;
-    this.#judge = createJudge(district.intersections);
-    this.#view = emptyView(district.name, streetsOf(district));
+    this.#safetyChecker = createSafetyChecker(district.intersections);
+    this.#view = createEmptyView(district.name, extractStreets(district));
   }
 
   /**
@@ -89,7 +89,7 @@ export class TerminalState {
     switch (line.kind) {
       case 'lamps':
         this.#lampLines += 1;
-        this.#judge.see(line);
+        this.#safetyChecker.see(line);
         return;
       case 'fact':
         this.#count(line.node, line.event);
@@ -110,7 +110,7 @@ export class TerminalState {
   /**
    * True if all running nodes have each other in their membership views and follow the same leader.
    */
-  isWhole(): boolean {
+  isConverged(): boolean {
     const running = this.nodes.filter(isRunning);
     const [first] = running;
     return (
@@ -135,7 +135,7 @@ export class TerminalState {
       lampLines: this.#lampLines,
       refused: this.#refused,
       errors: this.#errors,
-      unsafe: this.#judge.verdict().unsafe,
+      unsafe: this.#safetyChecker.verdict().unsafe,
     };
   }
 
@@ -152,11 +152,11 @@ export class TerminalState {
 }
 
 /** True if the node's process exists, even if it is paused. */
-export const isRunning = ({ standing }: NodeView): boolean =>
-  standing === 'up' || standing === 'stalled';
+export const isRunning = ({ standing: status }: NodeView): boolean =>
+  status === 'up' || status === 'stalled';
 
 /** Formats the summary that ends the journal of `greenwave up`. */
-export const summaryLine = ({ unsafe, ...summary }: Summary): string => {
+export const formatSummaryLine = ({ unsafe, ...summary }: Summary): string => {
   const common = { t: Date.now(), node: 'up', kind: 'summary' };
   return JSON.stringify({ ...common, ...summary, unsafe: unsafe.length, findings: unsafe });
 };

@@ -9,7 +9,7 @@ import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Screen } from '../../runtime/io/live-output.ts';
 import { type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
-import { textOf, timeOfDay } from '../output/journal-text.ts';
+import { formatJournalLine, formatLogTime } from '../output/journal-text.ts';
 import {
   isRunning,
   type Summary,
@@ -17,12 +17,12 @@ import {
   type TrafficSummary,
 } from './terminal-state.ts';
 
-const REDRAW_MS = 200;
+const REDRAW_INTERVAL_MS = 200;
 const RECENT_LINES = 8;
 /** Identical messages within this time window are printed only once. */
-const REPEATED_MS = 3000;
+const DEDUPLICATION_WINDOW_MS = 3000;
 /** Interval between traffic lines in plain output. */
-const TRAFFIC_MS = 30_000;
+const TRAFFIC_INTERVAL_MS = 30_000;
 
 /**
  * True if two timestamps are more than `ms` apart. Uses the absolute difference, because the wall
@@ -31,7 +31,7 @@ const TRAFFIC_MS = 30_000;
 const isApart = (t: number, other: number, ms: number) => Math.abs(t - other) > ms;
 
 /** Symbol for each lamp state. The shapes differ as well as the colours, for colour-blind users. */
-const HEADS: Record<Lamp, string> = {
+const LAMP_SYMBOLS: Record<Lamp, string> = {
   red: pc.red('■'),
   redAmber: pc.yellow('◪'),
   green: pc.green('●'),
@@ -42,17 +42,17 @@ const HEADS: Record<Lamp, string> = {
   dark: pc.dim('·'),
 };
 
-const LEGEND = Object.entries(HEADS)
-  .map(([lamp, head]) => `${head} ${lamp}`)
+const LEGEND = Object.entries(LAMP_SYMBOLS)
+  .map(([lamp, symbol]) => `${symbol} ${lamp}`)
   .join('  ');
 
-type Told = Summary & { readonly traffic?: TrafficSummary };
+type RunSummary = Summary & { readonly traffic?: TrafficSummary };
 
 export interface TerminalView {
-  tell(line: JournalLine): void;
+  handleJournalLine(line: JournalLine): void;
   /** Shows a status message from `greenwave up` itself. */
   note(text: string): void;
-  summary(summary: Told): string;
+  summary(summary: RunSummary): string;
   close(): Promise<void> | void;
 }
 
@@ -60,34 +60,34 @@ export const createTerminalView = (
   state: TerminalState,
   { isQuiet, print }: { isQuiet: boolean; print: (line: string) => void },
 ): TerminalView => {
-  if (isQuiet) return { tell: () => {}, note: () => {}, summary: summaryText, close: () => {} };
-  return process.stdout.isTTY ? liveScreen(state) : plainScreen(state, print);
+  if (isQuiet) return { handleJournalLine: () => {}, note: () => {}, summary: formatSummary, close: () => {} };
+  return process.stdout.isTTY ? createLiveView(state) : createPlainView(state, print);
 };
 
 /** Creates a view that prints events line by line, omitting individual lamp changes. */
-const plainScreen = (state: TerminalState, print: (line: string) => void): TerminalView => {
-  const lineText = teller();
-  let wasWhole = false;
+const createPlainView = (state: TerminalState, print: (line: string) => void): TerminalView => {
+  const formatLine = createLineFormatter();
+  let wasConverged = false;
   let trafficMs = 0;
   return {
-    tell: (line) => {
-      const text = lineText(line);
+    handleJournalLine: (line) => {
+      const text = formatLine(line);
       if (text !== undefined) print(text);
-      if (line.kind === 'traffic' && isApart(line.t, trafficMs, TRAFFIC_MS)) {
+      if (line.kind === 'traffic' && isApart(line.t, trafficMs, TRAFFIC_INTERVAL_MS)) {
         trafficMs = line.t;
-        print(`${pc.dim(timeOfDay(line.t))} ${trafficText(state)}`);
+        print(`${pc.dim(formatLogTime(line.t))} ${formatTraffic(state)}`);
       }
-      const isWhole = state.isWhole();
-      if (isWhole && !wasWhole) print(pc.green(`${pc.bold('all')} ${wholeText(state)}`));
-      wasWhole = isWhole;
+      const isConverged = state.isConverged();
+      if (isConverged && !wasConverged) print(pc.green(`${pc.bold('all')} ${formatConvergence(state)}`));
+      wasConverged = isConverged;
     },
     note: print,
-    summary: summaryText,
+    summary: formatSummary,
     close: () => {},
   };
 };
 
-const liveScreen = (state: TerminalState): TerminalView => {
+const createLiveView = (state: TerminalState): TerminalView => {
   const screen = new Screen();
   let draw: ReturnType<typeof createLogUpdate> | undefined;
   let loading: Promise<void> | undefined;
@@ -107,24 +107,24 @@ const liveScreen = (state: TerminalState): TerminalView => {
   // immediately.
   process.prependOnceListener('exit', showCursor);
   const recent: string[] = [];
-  const lineText = teller();
+  const formatLine = createLineFormatter();
   const add = (text: string) => {
     loading ??= load();
     recent.push(text);
     if (recent.length > RECENT_LINES) recent.shift();
   };
   const redraw = () => {
-    if (screen.isReady) draw?.([table(state), ...recent, pc.dim(LEGEND)].join('\n'));
+    if (screen.isReady) draw?.([formatNodeTable(state), ...recent, pc.dim(LEGEND)].join('\n'));
   };
-  const timer = setInterval(redraw, REDRAW_MS);
+  const timer = setInterval(redraw, REDRAW_INTERVAL_MS);
   return {
-    tell: (line) => {
+    handleJournalLine: (line) => {
       if (line.kind === 'lamps') loading ??= load();
-      const text = lineText(line);
+      const text = formatLine(line);
       if (text !== undefined) add(text);
     },
     note: add,
-    summary: summaryText,
+    summary: formatSummary,
     close: async () => {
       clearInterval(timer);
       await loading;
@@ -136,33 +136,33 @@ const liveScreen = (state: TerminalState): TerminalView => {
 };
 
 /** Routine events that are not printed as individual lines. */
-const UNTOLD = new Set(['phases.changed', 'membership.joined', 'wire.opened', 'genesis.formed']);
+const HIDDEN_EVENTS = new Set(['phases.changed', 'membership.joined', 'wire.opened', 'genesis.formed']);
 
 /**
  * Creates a formatter that returns the text of a journal line, or undefined if the line should not
  * be printed. If several nodes report the same event within a short time, only the first report is
  * printed.
  */
-const teller = () => {
-  const toldAt = new Map<string, number>();
+const createLineFormatter = () => {
+  const printedAt = new Map<string, number>();
   return (line: JournalLine): string | undefined => {
-    if (line.kind === 'fact' && UNTOLD.has(line.event.type)) return undefined;
-    const text = textOf(line);
+    if (line.kind === 'fact' && HIDDEN_EVENTS.has(line.event.type)) return undefined;
+    const text = formatJournalLine(line);
     if (text === undefined) return undefined;
-    for (const [old, t] of toldAt) if (isApart(line.t, t, REPEATED_MS)) toldAt.delete(old);
-    if (toldAt.has(text)) return undefined;
-    toldAt.set(text, line.t);
-    return `${pc.dim(timeOfDay(line.t))} ${pc.bold(line.node)} ${text}`;
+    for (const [old, t] of printedAt) if (isApart(line.t, t, DEDUPLICATION_WINDOW_MS)) printedAt.delete(old);
+    if (printedAt.has(text)) return undefined;
+    printedAt.set(text, line.t);
+    return `${pc.dim(formatLogTime(line.t))} ${pc.bold(line.node)} ${text}`;
   };
 };
 
-const wholeText = ({ nodes }: TerminalState): string => {
+const formatConvergence = ({ nodes }: TerminalState): string => {
   const up = nodes.filter(isRunning);
   return `${up.length} nodes share one view, leader ${up[0]?.leader}, term ${up[0]?.term}`;
 };
 
-const table = (state: TerminalState): string => {
-  const drawn = new Table({
+const formatNodeTable = (state: TerminalState): string => {
+  const nodeTable = new Table({
     head: [
       'node',
       'process',
@@ -177,19 +177,19 @@ const table = (state: TerminalState): string => {
     ],
     style: { head: [], border: [], compact: true },
   });
-  for (const node of state.nodes) drawn.push(row(state, node));
-  return `${pc.bold(state.district.name)}  ${trafficText(state)}\n${drawn}`;
+  for (const node of state.nodes) nodeTable.push(formatNodeRow(state, node));
+  return `${pc.bold(state.district.name)}  ${formatTraffic(state)}\n${nodeTable}`;
 };
 
-const trafficText = ({ traffic }: TerminalState): string => {
+const formatTraffic = ({ traffic }: TerminalState): string => {
   if (!traffic) return '';
   const { perHour, inside, queue, outside, delayS } = traffic;
-  const lost = delayS === undefined ? '' : `, ${Math.round(delayS)} s mean delay`;
-  const out = outside > 0 ? `, ${outside} waiting to enter` : '';
-  return pc.dim(`${inside} vehicles, ${queue} queued${out}${lost} (${perHour} per hour)`);
+  const delayText = delayS === undefined ? '' : `, ${Math.round(delayS)} s mean delay`;
+  const outsideText = outside > 0 ? `, ${outside} waiting to enter` : '';
+  return pc.dim(`${inside} vehicles, ${queue} queued${outsideText}${delayText} (${perHour} per hour)`);
 };
 
-const row = (state: TerminalState, node: NodeView): string[] => {
+const formatNodeRow = (state: TerminalState, node: NodeView): string[] => {
   const { intersection = '' } = node;
   const role = roleOf(node);
   return [
@@ -204,15 +204,15 @@ const row = (state: TerminalState, node: NodeView): string[] => {
     node.stage ? `${node.stage} (${node.mode})` : '',
     state
       .lampsOf(intersection)
-      .map((lamp) => HEADS[lamp])
+      .map((lamp) => LAMP_SYMBOLS[lamp])
       .join(' '),
   ];
 };
 
-const summaryText = (summary: Told): string => {
+const formatSummary = (summary: RunSummary): string => {
   const { seconds, nodes, leader, term, commit, leaderChanges, largestView, lampLines } = summary;
-  const isJudged = summary.unsafe.length > 0 || lampLines > 0;
-  const verdict = !isJudged
+  const isChecked = summary.unsafe.length > 0 || lampLines > 0;
+  const safetyText = !isChecked
     ? pc.yellow(
         `No lamp was lit within ${seconds} s, so safety could not be ` +
           'checked. Run for longer, for example with --for 60.',
@@ -223,7 +223,7 @@ const summaryText = (summary: Told): string => {
           [
             `${summary.unsafe.length} safety violations:`,
             ...summary.unsafe.map(
-              ({ t, intersection, message }) => `  ${timeOfDay(t)} ${intersection}: ${message}`,
+              ({ t, intersection, message }) => `  ${formatLogTime(t)} ${intersection}: ${message}`,
             ),
           ].join('\n'),
         );
@@ -232,18 +232,18 @@ const summaryText = (summary: Told): string => {
       `${leader ?? 'none'} in term ${term}, ${leaderChanges} leader changes, ` +
       `${commit} commands committed, ${lampLines} lamp changes, ` +
       `${summary.refused} messages rejected, ${summary.errors} errors.`,
-    ...(summary.traffic ? [leftText(summary.traffic)] : []),
-    ...(isJudged && nodes > 1 && largestView < 2
+    ...(summary.traffic ? [formatTrafficSummary(summary.traffic)] : []),
+    ...(isChecked && nodes > 1 && largestView < 2
       ? [pc.yellow('The nodes did not discover each other.')]
       : []),
-    verdict,
+    safetyText,
   ].join('\n');
 };
 
-const leftText = ({ by, came, left, perHour, meanDelayS }: TrafficSummary): string => {
-  const lost = meanDelayS === null ? '' : `, mean delay ${meanDelayS} s`;
+const formatTrafficSummary = ({ by, came, left, perHour, meanDelayS }: TrafficSummary): string => {
+  const delayText = meanDelayS === null ? '' : `, mean delay ${meanDelayS} s`;
   return (
     `Traffic: ${perHour} vehicles per hour (simulated by ` +
-    `${by}); ${came} entered, ${left} left${lost}.`
+    `${by}); ${came} entered, ${left} left${delayText}.`
   );
 };

@@ -4,9 +4,9 @@ import type { TrafficSummary } from './terminal-state.ts';
 
 /** Callbacks through which a traffic source reports events. */
 export interface TrafficListener {
-  readonly tell: (line: JournalLine) => void;
+  readonly onJournalLine: (line: JournalLine) => void;
   /** Called when the traffic simulation has finished or failed, which ends the run. */
-  readonly over: (failure?: string) => void;
+  readonly onEnd: (failure?: string) => void;
 }
 
 export interface TrafficSource {
@@ -15,7 +15,7 @@ export interface TrafficSource {
   /** Starts the traffic. Called once the lamp driver is ready. */
   begin(): void;
   /** Applies the lamp states from a `lamps` journal line. Other lines are ignored. */
-  hear(line: JournalLine): void;
+  handleJournalLine(line: JournalLine): void;
   /** Stops the simulation and removes its temporary files. */
   end(): Promise<void>;
   /** Returns the traffic statistics for the summary of the run. */

@@ -53,7 +53,7 @@ export const OFFSET_CHANGE = 133;
 export const SPLIT_CHANGE_FIRST = 134;
 export const SPLIT_CHANGE_17 = 203;
 /** The part of the cycle length that exceeds 255 s. */
-export const MORE_CYCLE_LENGTH = 156;
+export const ADDITIONAL_CYCLE_LENGTH = 156;
 /** Flash status change. The parameter is an NTCIP 1202 `unitFlashStatus`. */
 export const FLASH_CHANGE = 173;
 export const CLOCK_UPDATED = 181;

@@ -17,23 +17,23 @@ import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import type { SourceOptions } from '../../simulation/test-generator/test-source.ts';
 
 /** A machine under test, together with the import details that its generated test file needs. */
-export interface Origin extends SourceOptions {
+export interface MachineSource extends SourceOptions {
   readonly subject: TestableMachine;
 }
 
-export const isModule = (name: string): boolean => /[./\\]/.test(name);
+export const isModulePath = (name: string): boolean => /[./\\]/.test(name);
 
-const towards = (folder: string, file: string): string => {
-  const path = relative(folder, file).replaceAll('\\', '/');
+const relativeImportPath = (directory: string, file: string): string => {
+  const path = relative(directory, file).replaceAll('\\', '/');
   return path.startsWith('.') ? path : `./${path}`;
 };
 
-export const originOfOwnMachine = (subject: TestableMachine, output: string): Origin => ({
+export const builtInMachineSource = (subject: TestableMachine, output: string): MachineSource => ({
   subject,
   machine: subject.name,
   exported: `${subject.name}Machine`,
-  from: towards(output, fileOfMachine(subject.name)),
-  library: towards(output, 'simulation/test-generator/table.ts'),
+  from: relativeImportPath(output, fileOfMachine(subject.name)),
+  library: relativeImportPath(output, 'simulation/test-generator/table.ts'),
   by: 'npm run generate',
 });
 
@@ -41,7 +41,7 @@ export const originOfOwnMachine = (subject: TestableMachine, output: string): Or
  * Default event domain for a machine whose module exports none: no input, and the default examples
  * for each event type that the machine accepts.
  */
-const plain: EventDomain = { starts: { 'a machine': undefined } };
+const DEFAULT_EVENT_DOMAIN: EventDomain = { starts: { 'a machine': undefined } };
 
 interface MachineModule {
   readonly alphabets?: Readonly<Record<string, EventDomain>>;
@@ -54,9 +54,9 @@ interface MachineModule {
 const isMachine = (value: unknown): value is AnyStateMachine =>
   typeof value === 'object' &&
   value !== null &&
-  ['root', 'provide', 'getInitialSnapshot'].every((part) => part in value);
+  ['root', 'provide', 'getInitialSnapshot'].every((member) => member in value);
 
-export const readMachines = async (path: string, output: string): Promise<Origin[]> => {
+export const loadMachines = async (path: string, output: string): Promise<MachineSource[]> => {
   if (!existsSync(path)) throw new OperatorError(`${path}: no such file`);
   const module = (await import(pathToFileURL(resolve(path)).href).catch((error: Error) => {
     throw new OperatorError(`${path} cannot be loaded: ${error.message}`);
@@ -71,12 +71,12 @@ export const readMachines = async (path: string, output: string): Promise<Origin
   }
   return machines.map(([exported, machine]) => {
     const name = exported.replace(/Machine$/, '') || exported;
-    const eventDomain = { ...plain, ...module.alphabets?.[exported] };
+    const eventDomain = { ...DEFAULT_EVENT_DOMAIN, ...module.alphabets?.[exported] };
     return {
       subject: { name, machine, eventDomain },
       machine: name,
       exported,
-      from: towards(output, path),
+      from: relativeImportPath(output, path),
       library: 'greenwave/generate',
       by: `greenwave generate ${path}`,
     };
@@ -87,20 +87,20 @@ export const readMachines = async (path: string, output: string): Promise<Origin
  * Resolves each argument to machines: a name selects a built-in machine, and a path selects every
  * machine that the module exports. An empty list selects all built-in machines.
  */
-export const findMachines = async (names: readonly string[], output: string): Promise<Origin[]> => {
+export const findMachines = async (names: readonly string[], output: string): Promise<MachineSource[]> => {
   const unknown = names.filter(
-    (name) => !isModule(name) && !allMachines.some((one) => one.name === name),
+    (name) => !isModulePath(name) && !allMachines.some((machine) => machine.name === name),
   );
   if (unknown.length > 0) {
-    const known = allMachines.map(({ name }) => name).join(', ');
+    const builtInNames = allMachines.map(({ name }) => name).join(', ');
     throw new OperatorError(
-      `unknown machine ${unknown.join(', ')}; the built-in machines are ${known}; ` +
+      `unknown machine ${unknown.join(', ')}; the built-in machines are ${builtInNames}; ` +
         'to load a module, specify its path, such as ./machine.js',
     );
   }
   const modules = await Promise.all(
-    names.filter(isModule).map((path) => readMachines(path, output)),
+    names.filter(isModulePath).map((path) => loadMachines(path, output)),
   );
-  const chosen = allMachines.filter(({ name }) => names.length === 0 || names.includes(name));
-  return [...chosen.map((one) => originOfOwnMachine(one, output)), ...modules.flat()];
+  const selected = allMachines.filter(({ name }) => names.length === 0 || names.includes(name));
+  return [...selected.map((machine) => builtInMachineSource(machine, output)), ...modules.flat()];
 };

@@ -9,7 +9,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Coverage } from '../../simulation/test-generator/coverage.ts';
 import { type Generated, generatePaths } from '../../simulation/test-generator/generate.ts';
 import { sourceOf } from '../../simulation/test-generator/test-source.ts';
-import type { Origin } from './machine-modules.ts';
+import type { MachineSource } from './machine-modules.ts';
 
 export interface GeneratedTests {
   readonly suites: readonly Generated[];
@@ -21,20 +21,20 @@ export interface GeneratedTests {
  * of the optional coverage file for the web UI.
  */
 export const generateTests = (
-  origins: readonly Origin[],
+  sources: readonly MachineSource[],
   { output, chart }: { readonly output: string; readonly chart?: string },
 ): GeneratedTests => {
-  const suites = origins.map((origin) => ({
-    origin,
-    ...generatePaths(origin.machine, origin.subject.machine, origin.subject.eventDomain),
+  const suites = sources.map((source) => ({
+    origin: source,
+    ...generatePaths(source.machine, source.subject.machine, source.subject.eventDomain),
   }));
   const files = new Map(
-    suites.map(({ origin, suite }) => [
-      join(output, `${origin.machine}.test.ts`),
-      sourceOf(suite, origin),
+    suites.map(({ origin: source, suite }) => [
+      join(output, `${source.machine}.test.ts`),
+      sourceOf(suite, source),
     ]),
   );
-  if (chart !== undefined) files.set(chart, chartText(suites, chart));
+  if (chart !== undefined) files.set(chart, serialiseCoverage(suites, chart));
   return { suites, files };
 };
 
@@ -42,17 +42,17 @@ export const generateTests = (
  * Serialises the coverage file for the web UI, which holds the number of test cases for each state
  * and transition. Preserves the file's existing entries for other machines.
  */
-const chartText = (all: readonly Generated[], file: string): string => {
-  const fresh = all.map(({ suite: { counts }, coverage: { machine, uncovered } }) => ({
+const serialiseCoverage = (results: readonly Generated[], file: string): string => {
+  const updated = results.map(({ suite: { counts }, coverage: { machine, uncovered } }) => ({
     machine,
     counts,
     uncovered,
   }));
-  const byMachine = new Map([...chartIn(file), ...fresh].map((one) => [one.machine, one]));
+  const byMachine = new Map([...readCoverageFile(file), ...updated].map((entry) => [entry.machine, entry]));
   return `${JSON.stringify([...byMachine.values()])}\n`;
 };
 
-const chartIn = (file: string): { machine: string }[] => {
+const readCoverageFile = (file: string): { machine: string }[] => {
   const text = readOrEmpty(file);
   if (text === '') return [];
   try {
@@ -68,5 +68,5 @@ const chartIn = (file: string): { machine: string }[] => {
  * True if every uncovered statechart element is listed as unreachable and no `unreachable` entry is
  * stale.
  */
-export const isComplete = ({ uncovered, needless }: Coverage): boolean =>
+export const isCoverageComplete = ({ uncovered, needless }: Coverage): boolean =>
   uncovered.every(({ reason }) => reason !== undefined) && needless.length === 0;

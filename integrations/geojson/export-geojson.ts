@@ -8,7 +8,7 @@
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { presentStates } from './present-state.ts';
+import { readIntersectionStatuses } from './present-state.ts';
 
 const DEGREE_M = 111_320;
 /** Excludes the polar regions, where the length of a degree of longitude approaches zero. */
@@ -18,21 +18,21 @@ const LATITUDE_MAX = 85;
  * Builds the GeoJSON text. `origin` is the latitude and longitude of the first intersection, such
  * as `50.1,8.6`. `status` is a file that contains the output of `greenwave status --json`.
  */
-export const geojsonExport = (
+export const exportGeojson = (
   district: District,
   {
     origin,
     status,
   }: { readonly origin?: string | undefined; readonly status?: string | undefined },
 ) => {
-  const stateOf = status === undefined ? undefined : presentStates(status, district.name);
+  const statusOf = status === undefined ? undefined : readIntersectionStatuses(status, district.name);
   const { intersections, links, plans } = district;
-  const placeOf = projection(district, origin);
+  const project = createProjection(district, origin);
   const numbers = numbersOf(district).intersections;
   const points = intersections.map(({ id, position, node, nodes, control, groups, stages }) => ({
     type: 'Feature',
     id,
-    geometry: { type: 'Point', coordinates: placeOf(position) },
+    geometry: { type: 'Point', coordinates: project(position) },
     properties: {
       id,
       name: numbers.get(id)?.name,
@@ -52,12 +52,12 @@ export const geojsonExport = (
         const { offsetS, splits } = planned;
         return [{ id: plan.id, cycleS: plan.cycleS, offsetS, splits }];
       }),
-      now: stateOf?.(id),
+      now: statusOf?.(id),
     },
   }));
-  const places = new Map(intersections.map(({ id, position }) => [id, placeOf(position)]));
+  const coordinatesById = new Map(intersections.map(({ id, position }) => [id, project(position)]));
   const lines = links.flatMap((link) => {
-    const [from, to] = [places.get(link.from), places.get(link.to)];
+    const [from, to] = [coordinatesById.get(link.from), coordinatesById.get(link.to)];
     if (!from || !to) return [];
     const geometry = { type: 'LineString', coordinates: [from, to] };
     return [{ type: 'Feature', geometry, properties: link }];
@@ -71,25 +71,25 @@ export const geojsonExport = (
  * Returns a function that converts metres to [longitude, latitude], using a flat-earth
  * approximation.
  */
-const projection = ({ intersections: [first] }: District, origin = '') => {
+const createProjection = ({ intersections: [first] }: District, origin = '') => {
   const [latitude = Number.NaN, longitude = Number.NaN, ...others] = origin
     .split(',')
     .map((part) => (part.trim() === '' ? Number.NaN : Number(part)));
-  const isSound = Math.abs(latitude) <= LATITUDE_MAX && Math.abs(longitude) <= 180;
-  if (!isSound || others.length > 0) {
-    const wrong =
+  const isValid = Math.abs(latitude) <= LATITUDE_MAX && Math.abs(longitude) <= 180;
+  if (!isValid || others.length > 0) {
+    const problem =
       origin === ''
         ? 'the district has no geographic coordinates'
         : `“${origin}” is not a valid latitude and longitude`;
     throw new OperatorError(
-      `${wrong}: specify the position of intersection ${first?.id} in degrees (--origin 50.11,8.68)`,
+      `${problem}: specify the position of intersection ${first?.id} in degrees (--origin 50.11,8.68)`,
     );
   }
   const [x0, y0] = first?.position ?? [0, 0];
-  const widthM = DEGREE_M * Math.cos((latitude * Math.PI) / 180);
-  const rounded = (degrees: number) => Math.round(degrees * 1e7) / 1e7;
+  const longitudeDegreeM = DEGREE_M * Math.cos((latitude * Math.PI) / 180);
+  const roundDegrees = (degrees: number) => Math.round(degrees * 1e7) / 1e7;
   return ([x, y]: readonly [number, number]): [number, number] => [
-    rounded(longitude + (x - x0) / widthM),
-    rounded(latitude + (y - y0) / DEGREE_M),
+    roundDegrees(longitude + (x - x0) / longitudeDegreeM),
+    roundDegrees(latitude + (y - y0) / DEGREE_M),
   ];
 };

@@ -1,16 +1,16 @@
 /** Reads the output of `greenwave status --json`, to add the live status to a map. */
-import { alarmText } from '../../protocol/alarm-rows.ts';
+import { formatAlarm } from '../../protocol/alarm-rows.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { contentOf } from '../../runtime/files/file-content.ts';
+import { readInputFile } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 const text = Type.String();
 /** A field that is a string or null. Its type is not validated. */
-const known = Type.Unknown();
+const nullableText = Type.Unknown();
 
 const statusSchema = Type.Object({
-  nodes: Type.Array(Type.Object({ node: text, district: known, intersection: known })),
+  nodes: Type.Array(Type.Object({ node: text, district: nullableText, intersection: nullableText })),
   forecasts: Type.Array(
     Type.Object({
       intersection: text,
@@ -30,7 +30,7 @@ const statusSchema = Type.Object({
 const isStatus = schemaCheck(statusSchema);
 
 /** The state of an intersection when the status was captured. */
-export interface PresentState {
+export interface IntersectionStatus {
   /** The intersection's nodes that appear in the status. */
   readonly nodes: readonly string[];
   readonly green: readonly string[];
@@ -41,14 +41,14 @@ export interface PresentState {
 /**
  * Reads a status file (`-` is standard input), and returns a look-up of each intersection's status.
  */
-export const presentStates = (file: string, district: string) => {
-  const status = statusIn(file);
-  const heard = status.nodes.filter((one) => one.district === null || one.district === district);
-  if (heard.length === 0)
+export const readIntersectionStatuses = (file: string, district: string) => {
+  const status = readStatusFile(file);
+  const districtNodes = status.nodes.filter((one) => one.district === null || one.district === district);
+  if (districtNodes.length === 0)
     throw new OperatorError(`${file}: the status contains no node of ${district}`);
-  return (id: string): PresentState => {
+  return (id: string): IntersectionStatus => {
     const isHere = ({ intersection }: { readonly intersection: unknown }) => intersection === id;
-    const nodes = heard.filter(isHere).map(({ node }) => node);
+    const nodes = districtNodes.filter(isHere).map(({ node }) => node);
     const greens = status.forecasts
       .filter(isHere)
       .flatMap(({ groups }) => groups.filter(({ isGreen }) => isGreen))
@@ -58,7 +58,7 @@ export const presentStates = (file: string, district: string) => {
       green: [...new Set(greens)],
       alarms: status.alarms
         .filter((alarm) => alarm.nodes.some((node) => nodes.includes(node)))
-        .map(alarmText),
+        .map(formatAlarm),
       orders: status.orders
         .filter(isHere)
         .map(({ order, of }) => (of === undefined ? order : `${order} ${of}`)),
@@ -66,8 +66,8 @@ export const presentStates = (file: string, district: string) => {
   };
 };
 
-const statusIn = (file: string): Static<typeof statusSchema> => {
-  const content = contentOf(file === '-' ? '/dev/stdin' : file).toString();
+const readStatusFile = (file: string): Static<typeof statusSchema> => {
+  const content = readInputFile(file === '-' ? '/dev/stdin' : file).toString();
   let value: unknown;
   try {
     value = JSON.parse(content);

@@ -11,8 +11,8 @@ const TYPES = new Set(['@xstate.actor', '@xstate.event', '@xstate.snapshot']);
  * Dropped messages are removed from the array in batches of this size, because shifting an array
  * one element at a time is slow.
  */
-const SPENT_MAX = 4096;
-const NOTHING = Buffer.alloc(0);
+const COMPACTION_THRESHOLD = 4096;
+const EMPTY = Buffer.alloc(0);
 
 interface Message {
   readonly type: string;
@@ -29,7 +29,7 @@ interface Actor {
 }
 
 /** Parses a message. Returns the reason as a string if the message is invalid. */
-const messageIn = (bytes: Buffer): Message | string => {
+const parseMessage = (bytes: Buffer): Message | string => {
   let value: unknown;
   try {
     value = JSON.parse(bytes.toString());
@@ -47,14 +47,14 @@ export class History {
   readonly #actors = new Map<string, Actor>();
   #actorBytes = 0;
   /** Disconnected nodes, in order of disconnection. */
-  readonly #gone = new Set<string>();
+  readonly #disconnected = new Set<string>();
   #messages: Buffer[] = [];
   #messageBytes = 0;
   /**
    * The number of dropped messages at the front of the array. `#start` is the position of the
    * array's first element among all messages ever received.
    */
-  #spent = 0;
+  #dropped = 0;
   #start = 0;
 
   constructor(bytesMax: number) {
@@ -65,15 +65,15 @@ export class History {
    * The position of the oldest retained message. `end` is the position after the newest message.
    */
   get first(): number {
-    return this.#start + this.#spent;
+    return this.#start + this.#dropped;
   }
 
   get end(): number {
     return this.#start + this.#messages.length;
   }
 
-  at(place: number): Buffer | undefined {
-    return place < this.first ? undefined : this.#messages[place - this.#start];
+  at(position: number): Buffer | undefined {
+    return position < this.first ? undefined : this.#messages[position - this.#start];
   }
 
   /** Returns the ids of the known actors, in order of registration. */
@@ -89,24 +89,24 @@ export class History {
    * Stores a message that a node sent about one of its actors. Returns the reason if the message is
    * rejected.
    */
-  take(node: string, bytes: Buffer): string | undefined {
-    const message = messageIn(bytes);
+  add(node: string, bytes: Buffer): string | undefined {
+    const message = parseMessage(bytes);
     if (typeof message === 'string') return message;
     const { type, sessionId: id } = message;
     if (!id.startsWith(`${node}/`))
       return `message is about another node's actor: ${id.slice(0, 100)}`;
-    this.#gone.delete(node);
+    this.#disconnected.delete(node);
     // Copy the bytes, because they are a slice of a larger buffer that would otherwise be retained.
     const copy = Buffer.from(bytes);
-    const known = this.#actors.get(id);
+    const existing = this.#actors.get(id);
     if (type === '@xstate.actor') {
       // Delete any previous entry, so that a restarted actor moves to the end of the order.
-      this.#forget(id);
+      this.#delete(id);
       this.#set(id, { node, definition: copy, snapshot: undefined });
-    } else if (type === '@xstate.snapshot' && known) this.#set(id, { ...known, snapshot: copy });
-    this.#makeRoom();
+    } else if (type === '@xstate.snapshot' && existing) this.#set(id, { ...existing, snapshot: copy });
+    this.#evictDisconnected();
     if (this.#actorBytes > this.#bytesMax / 2) {
-      this.#forget(id);
+      this.#delete(id);
       return 'too many actors for the history size limit';
     }
     this.#append(copy);
@@ -114,8 +114,8 @@ export class History {
   }
 
   /** Handles the disconnection of a node by marking its active actors as stopped. */
-  lose(node: string, t: number): void {
-    this.#gone.add(node);
+  markDisconnected(node: string, t: number): void {
+    this.#disconnected.add(node);
     for (const [id, actor] of this.#actors) {
       if (actor.node !== node) continue;
       const last = JSON.parse((actor.snapshot ?? actor.definition).toString()) as Message;
@@ -142,7 +142,7 @@ export class History {
     this.#actors.set(id, actor);
   }
 
-  #forget(id: string): void {
+  #delete(id: string): void {
     this.#actorBytes -= sizeOf(this.#actors.get(id));
     this.#actors.delete(id);
   }
@@ -151,11 +151,11 @@ export class History {
    * Evicts the actors of disconnected nodes, in order of disconnection, until the actors fit their
    * limit.
    */
-  #makeRoom(): void {
-    for (const node of this.#gone) {
+  #evictDisconnected(): void {
+    for (const node of this.#disconnected) {
       if (this.#actorBytes <= this.#bytesMax / 2) return;
-      for (const [id, actor] of this.#actors) if (actor.node === node) this.#forget(id);
-      this.#gone.delete(node);
+      for (const [id, actor] of this.#actors) if (actor.node === node) this.#delete(id);
+      this.#disconnected.delete(node);
     }
   }
 
@@ -163,16 +163,16 @@ export class History {
     this.#messages.push(bytes);
     this.#messageBytes += bytes.length + OVERHEAD_BYTES;
     while (this.#messageBytes + this.#actorBytes > this.#bytesMax) {
-      const oldest = this.#messages[this.#spent];
+      const oldest = this.#messages[this.#dropped];
       if (!oldest) break;
       this.#messageBytes -= oldest.length + OVERHEAD_BYTES;
-      this.#messages[this.#spent] = NOTHING;
-      this.#spent += 1;
+      this.#messages[this.#dropped] = EMPTY;
+      this.#dropped += 1;
     }
-    if (this.#spent < SPENT_MAX) return;
-    this.#messages = this.#messages.slice(this.#spent);
-    this.#start += this.#spent;
-    this.#spent = 0;
+    if (this.#dropped < COMPACTION_THRESHOLD) return;
+    this.#messages = this.#messages.slice(this.#dropped);
+    this.#start += this.#dropped;
+    this.#dropped = 0;
   }
 }
 

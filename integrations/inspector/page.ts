@@ -13,7 +13,7 @@ const style =
  * ready, and relies on the server's replay instead of buffering. It accepts messages only from the
  * iframe, after checking their origin.
  */
-const scriptFor = (origin: string): string => `
+const buildScript = (origin: string): string => `
 const inspector = document.querySelector('iframe');
 const origin = ${JSON.stringify(origin)};
 let stream;
@@ -31,23 +31,23 @@ addEventListener('message', (event) => {
 });
 `;
 
-const hashed = (text: string): string =>
+const cspHash = (text: string): string =>
   `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-const escaped = (text: string): string =>
+const escapeHtml = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;');
 
-export interface Page {
+export interface InspectorPage {
   readonly html: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export const pageFraming = (inspector: URL): Page => {
-  const script = scriptFor(inspector.origin);
+export const buildInspectorPage = (inspector: URL): InspectorPage => {
+  const script = buildScript(inspector.origin);
   const policy = [
     "default-src 'none'",
-    `script-src ${hashed(script)}`,
-    `style-src ${hashed(style)}`,
+    `script-src ${cspHash(script)}`,
+    `style-src ${cspHash(style)}`,
     `frame-src ${inspector.origin}`,
     'connect-src ws://127.0.0.1:* ws://localhost:*',
     "frame-ancestors 'none'",
@@ -61,7 +61,7 @@ export const pageFraming = (inspector: URL): Page => {
 <title>Greenwave in the Stately inspector</title>
 <style>${style}</style>
 <body>
-<iframe src="${escaped(inspector.href)}" title="Stately inspector" referrerpolicy="no-referrer"></iframe>
+<iframe src="${escapeHtml(inspector.href)}" title="Stately inspector" referrerpolicy="no-referrer"></iframe>
 <script>${script}</script>
 </body>
 </html>

@@ -12,10 +12,10 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { refuse, refuseUpgrade, requestTimeouts } from '../../runtime/http/local-http.ts';
+import { sendRejection, rejectUpgrade, requestTimeouts } from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
 import { History } from './history.ts';
-import { type Page, pageFraming } from './page.ts';
+import { type InspectorPage, buildInspectorPage } from './page.ts';
 import { Viewer } from './viewer.ts';
 
 /** Maximum numbers of concurrently connected nodes and viewers. */
@@ -29,10 +29,10 @@ const VIEWER_PAYLOAD_MAX = 1024;
  * Interval between pings. A client that has not responded to the previous ping is disconnected. In
  * milliseconds.
  */
-const LOOK_MS = 15_000;
+const PING_INTERVAL_MS = 15_000;
 
 /** A server event that is reported to the operator. */
-export type News =
+export type InspectorEvent =
   | { readonly kind: 'nodeCame' | 'nodeWent'; readonly node: string }
   | { readonly kind: 'viewerCame'; readonly viewer: number }
   | { readonly kind: 'viewerWent'; readonly viewer: number; readonly reason?: string }
@@ -44,41 +44,41 @@ export interface ServerOptions {
   readonly bytesMax: number;
   /** The URL of the inspector to embed in the iframe. */
   readonly frame: URL;
-  readonly tell: (news: News) => void;
+  readonly onEvent: (event: InspectorEvent) => void;
 }
 
 export class InspectorServer {
-  readonly #tell: (news: News) => void;
+  readonly #onEvent: (event: InspectorEvent) => void;
   readonly #history: History;
-  readonly #page: Page;
+  readonly #page: InspectorPage;
   readonly #server: Server;
-  readonly #forNodes = new WebSocketServer(handshakeWith(NODE_PAYLOAD_MAX));
-  readonly #forViewers = new WebSocketServer(handshakeWith(VIEWER_PAYLOAD_MAX));
+  readonly #nodeServer = new WebSocketServer(webSocketOptions(NODE_PAYLOAD_MAX));
+  readonly #viewerServer = new WebSocketServer(webSocketOptions(VIEWER_PAYLOAD_MAX));
   readonly #nodes = new Map<string, WebSocket>();
   readonly #viewers = new Map<WebSocket, Viewer>();
   /** Clients that have not responded to the last ping. */
-  readonly #silent = new Set<WebSocket>();
-  #viewersEver = 0;
+  readonly #awaitingPong = new Set<WebSocket>();
+  #lastViewerId = 0;
   /**
    * The most recent rejection reason. A repeated reason is reported only once, because clients
    * retry.
    */
-  #refused = '';
-  #looking: NodeJS.Timeout | undefined;
+  #lastRefusal = '';
+  #pingTimer: NodeJS.Timeout | undefined;
 
   constructor(options: ServerOptions) {
-    this.#tell = options.tell;
+    this.#onEvent = options.onEvent;
     this.#history = new History(options.bytesMax);
-    this.#page = pageFraming(options.frame);
+    this.#page = buildInspectorPage(options.frame);
     this.#server = createServer(requestTimeouts, (request, response) => {
-      const refusal = refusalOf(request);
+      const refusal = checkRequestOrigin(request);
       const isPage = request.url === '/' && ['GET', 'HEAD'].includes(request.method ?? '');
-      if (refusal !== undefined) refuse(response, 403, `refused: ${refusal}`);
-      else if (!isPage) refuse(response, 404, 'not found: the inspector is at /');
+      if (refusal !== undefined) sendRejection(response, 403, `refused: ${refusal}`);
+      else if (!isPage) sendRejection(response, 404, 'not found: the inspector is at /');
       else response.writeHead(200, this.#page.headers).end(this.#page.html);
     });
     this.#server.maxConnections = CONNECTIONS_MAX;
-    this.#server.on('upgrade', (...upgrade) => this.#letIn(...upgrade));
+    this.#server.on('upgrade', (...upgrade) => this.#handleUpgrade(...upgrade));
   }
 
   /**
@@ -88,124 +88,124 @@ export class InspectorServer {
   async listen(port: number): Promise<number> {
     this.#server.listen(port, '127.0.0.1');
     await once(this.#server, 'listening');
-    this.#looking = setInterval(() => this.#lookAround(), LOOK_MS);
+    this.#pingTimer = setInterval(() => this.#pingClients(), PING_INTERVAL_MS);
     return (this.#server.address() as AddressInfo).port;
   }
 
   close(): void {
-    clearInterval(this.#looking);
-    for (const socket of this.#all()) socket.terminate();
+    clearInterval(this.#pingTimer);
+    for (const socket of this.#allSockets()) socket.terminate();
     this.#server.close();
     this.#server.closeAllConnections();
   }
 
-  #letIn(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+  #handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
     const node = nodeNameOf(request);
     const isFull =
       node === undefined ? this.#viewers.size >= VIEWERS_MAX : this.#nodes.size >= NODES_MAX;
-    const refusal = refusalOf(request) ?? (isFull ? 'too many connections' : undefined);
+    const refusal = checkRequestOrigin(request) ?? (isFull ? 'too many connections' : undefined);
     if (refusal !== undefined) {
-      if (refusal !== this.#refused) this.#tell({ kind: 'refused', reason: refusal });
-      this.#refused = refusal;
-      refuseUpgrade(socket, `refused: ${refusal}`);
+      if (refusal !== this.#lastRefusal) this.#onEvent({ kind: 'refused', reason: refusal });
+      this.#lastRefusal = refusal;
+      rejectUpgrade(socket, `refused: ${refusal}`);
     } else if (node === undefined) {
-      this.#forViewers.handleUpgrade(request, socket, head, (viewer) => this.#greet(viewer));
-    } else this.#forNodes.handleUpgrade(request, socket, head, (one) => this.#hear(one, node));
+      this.#viewerServer.handleUpgrade(request, socket, head, (viewer) => this.#acceptViewer(viewer));
+    } else this.#nodeServer.handleUpgrade(request, socket, head, (one) => this.#acceptNode(one, node));
   }
 
-  #hear(socket: WebSocket, node: string): void {
+  #acceptNode(socket: WebSocket, node: string): void {
     // A restarted node may reconnect before its previous connection is detected as dead.
     this.#nodes.get(node)?.terminate();
     this.#nodes.set(node, socket);
-    this.#tell({ kind: 'nodeCame', node });
-    let refused = '';
+    this.#onEvent({ kind: 'nodeCame', node });
+    let lastReason = '';
     socket.on('message', (data, isBinary) => {
       if (this.#nodes.get(node) !== socket) return;
       const reason = isBinary
         ? 'binary messages are not supported'
-        : this.#history.take(node, data as Buffer);
+        : this.#history.add(node, data as Buffer);
       if (reason === undefined) for (const viewer of this.#viewers.values()) viewer.pump();
-      else if (reason !== refused) this.#tell({ kind: 'refused', reason: `${node}: ${reason}` });
-      refused = reason ?? refused;
+      else if (reason !== lastReason) this.#onEvent({ kind: 'refused', reason: `${node}: ${reason}` });
+      lastReason = reason ?? lastReason;
     });
-    this.#watch(socket, () => {
+    this.#monitor(socket, () => {
       if (this.#nodes.get(node) !== socket) return;
       this.#nodes.delete(node);
-      this.#history.lose(node, Date.now());
+      this.#history.markDisconnected(node, Date.now());
       for (const viewer of this.#viewers.values()) viewer.pump();
-      this.#tell({ kind: 'nodeWent', node });
+      this.#onEvent({ kind: 'nodeWent', node });
     });
   }
 
-  #greet(socket: WebSocket): void {
-    this.#viewersEver += 1;
-    const viewer = this.#viewersEver;
-    this.#tell({ kind: 'viewerCame', viewer });
+  #acceptViewer(socket: WebSocket): void {
+    this.#lastViewerId += 1;
+    const viewer = this.#lastViewerId;
+    this.#onEvent({ kind: 'viewerCame', viewer });
     let reason: string | undefined;
     socket.on('message', () => {
       reason ??= 'viewers must not send messages';
       socket.close(1008, reason);
     });
-    this.#watch(socket, (why) => {
+    this.#monitor(socket, (closeReason) => {
       this.#viewers.delete(socket);
-      reason ??= why;
-      this.#tell({ kind: 'viewerWent', viewer, ...(reason !== undefined && { reason }) });
+      reason ??= closeReason;
+      this.#onEvent({ kind: 'viewerWent', viewer, ...(reason !== undefined && { reason }) });
     });
-    const dropped = (count: number) => this.#tell({ kind: 'dropped', viewer, count });
-    this.#viewers.set(socket, new Viewer(socket, this.#history, dropped));
+    const onDropped = (count: number) => this.#onEvent({ kind: 'dropped', viewer, count });
+    this.#viewers.set(socket, new Viewer(socket, this.#history, onDropped));
   }
 
-  #watch(socket: WebSocket, gone: (why?: string) => void): void {
-    let why: string | undefined;
+  #monitor(socket: WebSocket, onClose: (closeReason?: string) => void): void {
+    let closeReason: string | undefined;
     socket.on('error', ({ message }) => {
-      why = message;
+      closeReason = message;
     });
-    socket.on('pong', () => this.#silent.delete(socket));
+    socket.on('pong', () => this.#awaitingPong.delete(socket));
     socket.on('close', () => {
-      if (this.#silent.delete(socket)) why ??= 'no response to ping';
-      gone(why);
+      if (this.#awaitingPong.delete(socket)) closeReason ??= 'no response to ping';
+      onClose(closeReason);
     });
   }
 
-  #all(): WebSocket[] {
+  #allSockets(): WebSocket[] {
     return [...this.#nodes.values(), ...this.#viewers.keys()];
   }
 
-  #lookAround(): void {
-    for (const socket of this.#all()) {
-      if (this.#silent.has(socket)) socket.terminate();
+  #pingClients(): void {
+    for (const socket of this.#allSockets()) {
+      if (this.#awaitingPong.has(socket)) socket.terminate();
       else {
-        this.#silent.add(socket);
+        this.#awaitingPong.add(socket);
         socket.ping();
       }
     }
   }
 }
 
-const handshakeWith = (maxPayload: number) => ({
+const webSocketOptions = (maxPayload: number) => ({
   noServer: true,
   perMessageDeflate: false,
   clientTracking: false,
   maxPayload,
 });
 
-const OWN_NAMES = new Set(['127.0.0.1', 'localhost', '[::1]']);
+const LOCAL_HOST_NAMES = new Set(['127.0.0.1', 'localhost', '[::1]']);
 const NODE_NAME_LENGTH_MAX = 200;
 
 /**
  * Strips the port from a `Host` header. The port is not checked, because a tunnel may use any port.
  */
-const nameOf = (host: string): string => host.replace(/:\d+$/, '');
+const stripPort = (host: string): string => host.replace(/:\d+$/, '');
 
 /**
  * Returns the reason for rejecting a request, or undefined if it is allowed. Any web page can make
  * a local browser connect to this server. Such a request has a third-party `Origin` or `Host`
  * header, and is rejected.
  */
-export const refusalOf = ({ headers }: IncomingMessage): string | undefined => {
+export const checkRequestOrigin = ({ headers }: IncomingMessage): string | undefined => {
   const { host = '', origin } = headers;
-  if (!OWN_NAMES.has(nameOf(host))) return `host not allowed: ${host.slice(0, 100)}`;
+  if (!LOCAL_HOST_NAMES.has(stripPort(host))) return `host not allowed: ${host.slice(0, 100)}`;
   if (origin !== undefined && origin !== `http://${host}`) {
     return `origin not allowed: ${origin.slice(0, 100)}`;
   }

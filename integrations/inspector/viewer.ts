@@ -10,26 +10,26 @@ import WebSocket from 'ws';
 import type { History } from './history.ts';
 
 /** Maximum number of bytes buffered for a viewer before backpressure pauses sending. */
-const UNREAD_BYTES_MAX = 2 ** 20;
+const BUFFERED_BYTES_MAX = 2 ** 20;
 
 type Part = { readonly id: string; readonly part: 'definition' | 'snapshot' };
 
 export class Viewer {
   readonly #socket: WebSocket;
   readonly #history: History;
-  readonly #dropped: (count: number) => void;
-  #greeting: Part[] = [];
-  #greeted = 0;
+  readonly #onDropped: (count: number) => void;
+  #initialParts: Part[] = [];
+  #initialIndex = 0;
   /** The end position of the history when the current replay of definitions started. */
-  #since = 0;
-  #place = 0;
+  #replayStart = 0;
+  #position = 0;
   #isWaiting = false;
 
-  constructor(socket: WebSocket, history: History, dropped: (count: number) => void) {
+  constructor(socket: WebSocket, history: History, onDropped: (count: number) => void) {
     this.#socket = socket;
     this.#history = history;
-    this.#dropped = dropped;
-    this.#begin();
+    this.#onDropped = onDropped;
+    this.#startReplay();
     this.pump();
   }
 
@@ -40,7 +40,7 @@ export class Viewer {
   pump(): void {
     if (this.#isWaiting || this.#socket.readyState !== WebSocket.OPEN) return;
     for (let next = this.#next(); next; next = this.#next()) {
-      if (this.#socket.bufferedAmount + next.length > UNREAD_BYTES_MAX) {
+      if (this.#socket.bufferedAmount + next.length > BUFFERED_BYTES_MAX) {
         this.#isWaiting = true;
         this.#socket.send(next, { binary: false }, () => {
           this.#isWaiting = false;
@@ -52,49 +52,49 @@ export class Viewer {
     }
   }
 
-  #begin(): void {
+  #startReplay(): void {
     const actors = this.#history.actors();
-    this.#greeting = [
+    this.#initialParts = [
       ...actors.map((id): Part => ({ id, part: 'definition' })),
       ...actors.map((id): Part => ({ id, part: 'snapshot' })),
     ];
-    this.#greeted = 0;
-    this.#since = this.#history.end;
+    this.#initialIndex = 0;
+    this.#replayStart = this.#history.end;
   }
 
   #next(): Buffer | undefined {
-    if (this.#greeting.length > 0) {
-      const bytes = this.#nextGreeting();
+    if (this.#initialParts.length > 0) {
+      const bytes = this.#nextInitialPart();
       if (bytes) return bytes;
-      this.#place = this.#history.first;
+      this.#position = this.#history.first;
       // Restart the replay if messages newer than the definitions were dropped while the
       // definitions were being sent.
-      if (this.#place > this.#since) return this.#anew(this.#place - this.#since);
+      if (this.#position > this.#replayStart) return this.#restart(this.#position - this.#replayStart);
     }
-    const missed = this.#history.first - this.#place;
-    if (missed > 0) return this.#anew(missed);
-    const bytes = this.#history.at(this.#place);
-    if (bytes) this.#place += 1;
+    const missed = this.#history.first - this.#position;
+    if (missed > 0) return this.#restart(missed);
+    const bytes = this.#history.at(this.#position);
+    if (bytes) this.#position += 1;
     return bytes;
   }
 
-  #anew(missed: number): Buffer | undefined {
-    this.#dropped(missed);
-    this.#begin();
-    return this.#nextGreeting();
+  #restart(missed: number): Buffer | undefined {
+    this.#onDropped(missed);
+    this.#startReplay();
+    return this.#nextInitialPart();
   }
 
   /**
    * Returns the next definition or snapshot, skipping actors that have been evicted in the
    * meantime.
    */
-  #nextGreeting(): Buffer | undefined {
-    for (let part = this.#greeting[this.#greeted]; part; part = this.#greeting[this.#greeted]) {
-      this.#greeted += 1;
+  #nextInitialPart(): Buffer | undefined {
+    for (let part = this.#initialParts[this.#initialIndex]; part; part = this.#initialParts[this.#initialIndex]) {
+      this.#initialIndex += 1;
       const bytes = this.#history.actor(part.id)?.[part.part];
       if (bytes) return bytes;
     }
-    this.#greeting = [];
+    this.#initialParts = [];
     return undefined;
   }
 }

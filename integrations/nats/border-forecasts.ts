@@ -18,17 +18,17 @@ import { messages } from '../../protocol/cluster/event.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { read } from './messages.ts';
+import { decodeJson } from './messages.ts';
 
 /** Forecasts older than this are stale and are dropped. */
-const LATE_MS = 5_000;
+const FORECAST_AGE_MS_MAX = 5_000;
 /** Maximum message size. Exceeds the size of the largest forecast that a node can send. */
-const BYTES_MAX = 20_000;
+const MESSAGE_BYTES_MAX = 20_000;
 /**
  * Maximum number of messages parsed per second for each border intersection. The two gateways of a
  * district together send one message per second for each intersection.
  */
-const READ_A_SECOND = 4;
+const MESSAGES_PER_SECOND_MAX = 4;
 
 const { intersection, streets } = messages['arrivals.forecast'].payload.properties;
 const borderForecastSchema = Type.Object({
@@ -56,18 +56,18 @@ interface Neighbour {
 }
 
 /** Returns the lookup key of a street. Keys are unambiguous because ids contain no spaces. */
-const streetOf = (from: string, to: string): string => `${from} ${to}`;
+const streetKey = (from: string, to: string): string => `${from} ${to}`;
 
 export class BorderForecasts {
   readonly #neighbours = new Map<string, Neighbour>();
 
   constructor({ intersections, borders = [] }: Pick<District, 'intersections' | 'borders'>) {
-    const here = new Set(intersections.map(({ id }) => id));
+    const localIds = new Set(intersections.map(({ id }) => id));
     for (const { from, to, district } of borders) {
-      const { leaving, arriving, origins } = this.#neighbour(district);
-      if (here.has(from)) leaving.add(streetOf(from, to));
+      const { leaving, arriving, origins } = this.#getOrCreateNeighbour(district);
+      if (localIds.has(from)) leaving.add(streetKey(from, to));
       else {
-        arriving.add(streetOf(from, to));
+        arriving.add(streetKey(from, to));
         origins.add(from);
       }
     }
@@ -79,16 +79,16 @@ export class BorderForecasts {
   }
 
   /** Converts a local node's forecast into the messages to send to neighbouring districts. */
-  tell(
+  exportForecast(
     { intersection: from, streets: all }: Pick<Forecast, 'intersection' | 'streets'>,
     atMs: number,
   ): { readonly district: string; readonly message: BorderForecast }[] {
     return [...this.#neighbours].flatMap(([district, { leaving, open }]) => {
-      const told = all.filter(({ to }) => leaving.has(streetOf(from, to)));
-      const isOver = open.delete(from);
-      if (told.length > 0) open.add(from);
-      else if (!isOver) return [];
-      return [{ district, message: { atMs, intersection: from, streets: told } }];
+      const borderStreets = all.filter(({ to }) => leaving.has(streetKey(from, to)));
+      const hadVehicles = open.delete(from);
+      if (borderStreets.length > 0) open.add(from);
+      else if (!hadVehicles) return [];
+      return [{ district, message: { atMs, intersection: from, streets: borderStreets } }];
     });
   }
 
@@ -96,20 +96,20 @@ export class BorderForecasts {
    * Converts a message from another district into a forecast for the local nodes. Returns undefined
    * if the message is invalid, stale or over the rate limit.
    */
-  hear(bytes: Uint8Array, district: string, atMs: number): Forecast | undefined {
+  importForecast(bytes: Uint8Array, district: string, atMs: number): Forecast | undefined {
     const neighbour = this.#neighbours.get(district);
-    if (!neighbour || bytes.length > BYTES_MAX || !mayRead(neighbour, atMs)) return undefined;
-    const message = read(bytes, check);
-    if (!message || Math.abs(atMs - message.atMs) > LATE_MS) return undefined;
+    if (!neighbour || bytes.length > MESSAGE_BYTES_MAX || !admitMessage(neighbour, atMs)) return undefined;
+    const message = decodeJson(bytes, check);
+    if (!message || Math.abs(atMs - message.atMs) > FORECAST_AGE_MS_MAX) return undefined;
     const { intersection: from, streets: all } = message;
     if (!neighbour.origins.has(from)) return undefined;
-    const told = all.filter(({ to }) => neighbour.arriving.has(streetOf(from, to)));
-    return { type: 'arrivals.forecast', intersection: from, streets: told, full: [] };
+    const borderStreets = all.filter(({ to }) => neighbour.arriving.has(streetKey(from, to)));
+    return { type: 'arrivals.forecast', intersection: from, streets: borderStreets, full: [] };
   }
 
-  #neighbour(district: string): Neighbour {
-    const known = this.#neighbours.get(district);
-    if (known) return known;
+  #getOrCreateNeighbour(district: string): Neighbour {
+    const existing = this.#neighbours.get(district);
+    if (existing) return existing;
     const lists = { leaving: new Set<string>(), arriving: new Set<string>() };
     const more = { origins: new Set<string>(), open: new Set<string>() };
     const neighbour = { ...lists, ...more, second: 0, count: 0 };
@@ -119,9 +119,9 @@ export class BorderForecasts {
 }
 
 /** Counts a message from a neighbouring district. Returns true if it is within the rate limit. */
-const mayRead = (neighbour: Neighbour, atMs: number): boolean => {
+const admitMessage = (neighbour: Neighbour, atMs: number): boolean => {
   const second = Math.floor(atMs / 1000);
   if (second !== neighbour.second) Object.assign(neighbour, { second, count: 0 });
   neighbour.count += 1;
-  return neighbour.count <= READ_A_SECOND * neighbour.origins.size;
+  return neighbour.count <= MESSAGES_PER_SECOND_MAX * neighbour.origins.size;
 };

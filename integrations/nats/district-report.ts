@@ -3,23 +3,23 @@
  * for each change. All of them are derived from an observer's state, so they cause no extra work
  * for the nodes.
  */
-import { alarmText } from '../../protocol/alarm-rows.ts';
+import { formatAlarm } from '../../protocol/alarm-rows.ts';
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
-import { commandText } from '../../protocol/cluster/command-text.ts';
-import { type Command, isOperators, type State } from '../../protocol/cluster/log-commands.ts';
+import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { type Command, isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { ALARMS_TOLD_MAX, type CityEvent, type DistrictMap, type Summary } from './messages.ts';
+import { SUMMARY_ALARMS_MAX, type CityEvent, type DistrictMap, type Summary } from './messages.ts';
 
 /** The publishing district and gateway, and the time on the gateway's clock. */
-export interface Teller {
+export interface ReportHeader {
   readonly district: string;
   readonly gateway: string;
   readonly atMs: number;
 }
 
 /** The state of a district as seen by an observer. */
-export interface Known {
+export interface ObservedDistrict {
   readonly state: State;
   /** The nodes in the observer's membership view. */
   readonly view: readonly string[];
@@ -30,17 +30,17 @@ export interface Known {
   readonly toldMs: number;
 }
 
-export const summaryOf = (
-  teller: Teller,
-  { state, view, leader, term, commit, alarms, toldMs }: Known,
+export const buildSummary = (
+  header: ReportHeader,
+  { state, view, leader, term, commit, alarms, toldMs }: ObservedDistrict,
 ): Summary => {
   const served = state.members.flatMap(({ intersection }) => intersection ?? []);
-  const places = [...new Map(served.map((one) => [one.id, one])).values()];
-  const isThere = (node: string) => view.includes(node);
-  const at = (isSo: (of: (typeof places)[number]) => boolean) =>
-    places.filter(isSo).map(({ id }) => id);
-  const ordered = (kind: string) =>
-    at(({ id }) =>
+  const intersections = [...new Map(served.map((one) => [one.id, one])).values()];
+  const isPresent = (node: string) => view.includes(node);
+  const idsWhere = (predicate: (intersection: (typeof intersections)[number]) => boolean) =>
+    intersections.filter(predicate).map(({ id }) => id);
+  const idsWithOrder = (kind: string) =>
+    idsWhere(({ id }) =>
       (state.orders ?? []).some(({ intersection, order }) => intersection === id && order === kind),
     );
   const latched = new Set(
@@ -48,22 +48,22 @@ export const summaryOf = (
   );
   const { plan, preemptions = [], orders = [] } = state;
   return {
-    ...teller,
+    ...header,
     ...(leader !== null && { leader }),
     term,
     commit,
     toldMs,
     nodes: state.members.length,
-    present: state.members.filter(({ node }) => isThere(node)).length,
-    intersections: places.length,
+    present: state.members.filter(({ node }) => isPresent(node)).length,
+    intersections: intersections.length,
     ...(plan && { plan: { id: plan.id, cycleS: plan.cycleS } }),
-    unserved: at((one) => !nodesOf(one).every(isThere)),
-    latched: at((one) => nodesOf(one).some((node) => latched.has(node))),
-    flashing: ordered('flash'),
-    dark: ordered('dark'),
-    preempted: at(({ id }) => preemptions.some(({ intersection }) => intersection === id)),
+    unserved: idsWhere((one) => !nodesOf(one).every(isPresent)),
+    latched: idsWhere((one) => nodesOf(one).some((node) => latched.has(node))),
+    flashing: idsWithOrder('flash'),
+    dark: idsWithOrder('dark'),
+    preempted: idsWhere(({ id }) => preemptions.some(({ intersection }) => intersection === id)),
     orders: orders.length,
-    alarms: alarms.slice(0, ALARMS_TOLD_MAX),
+    alarms: alarms.slice(0, SUMMARY_ALARMS_MAX),
     alarmCount: alarms.length,
   };
 };
@@ -72,16 +72,16 @@ export const summaryOf = (
  * Returns a key for detecting summary changes. It excludes timestamps, the commit index and the
  * gateway name.
  */
-export const newsOf = ({ atMs: _, toldMs, commit, gateway, ...news }: Summary): string =>
-  JSON.stringify(news);
+export const summaryChangeKey = ({ atMs: _, toldMs, commit, gateway, ...status }: Summary): string =>
+  JSON.stringify(status);
 
-export const mapOf = (teller: Teller, { intersections, links }: District): DistrictMap => {
-  const placeOf = new Map(intersections.map(({ id }, place) => [id, place]));
+export const buildDistrictMap = (header: ReportHeader, { intersections, links }: District): DistrictMap => {
+  const indexById = new Map(intersections.map(({ id }, index) => [id, index]));
   return {
-    ...teller,
+    ...header,
     intersections: intersections.map(({ id, position: [x, y] }) => ({ id, x, y })),
     links: links.flatMap(({ from, to }) => {
-      const [one, other] = [placeOf.get(from), placeOf.get(to)];
+      const [one, other] = [indexById.get(from), indexById.get(to)];
       return one === undefined || other === undefined ? [] : [[one, other] as [number, number]];
     }),
   };
@@ -92,42 +92,42 @@ export const mapOf = (teller: Teller, { intersections, links }: District): Distr
  * operator order or a leader change. All gateways of a district assign the same event id, because
  * they follow the same log.
  */
-export const eventOfEntry = (
-  teller: Teller,
+export const entryToEvent = (
+  header: ReportHeader,
   { group, index, command }: { group: string; index: number; command: Command },
 ): CityEvent | undefined => {
   const id = `entry ${group} ${index}`;
-  const text = commandText(command);
+  const text = formatLogCommand(command);
   if (command.kind === 'term.open') {
-    return { ...teller, id, kind: 'led', node: command.leader, text };
+    return { ...header, id, kind: 'led', node: command.leader, text };
   }
   // Skip transit priority calls: they are frequent, and the cabinets' event logs record them.
   const isRoutine = command.kind === 'priority.call';
-  const isTold = (isOperators(command) && !isRoutine) || command.kind.startsWith('preempt.');
-  return isTold ? { ...teller, id, kind: 'agreed', text } : undefined;
+  const isPublished = (isOperatorCommand(command) && !isRoutine) || command.kind.startsWith('preempt.');
+  return isPublished ? { ...header, id, kind: 'agreed', text } : undefined;
 };
 
 /** Returns an event for each alarm that was raised or cleared since `before`. */
-export const eventsOfAlarms = (
-  teller: Teller,
+export const diffAlarms = (
+  header: ReportHeader,
   before: readonly DistrictAlarm[],
   now: readonly DistrictAlarm[],
 ): CityEvent[] => {
-  const only = (here: readonly DistrictAlarm[], there: readonly DistrictAlarm[]) => {
-    const known = new Set(there.map(idOf));
-    return here.filter((one) => !known.has(idOf(one)));
+  const difference = (alarms: readonly DistrictAlarm[], excluded: readonly DistrictAlarm[]) => {
+    const excludedIds = new Set(excluded.map(alarmId));
+    return alarms.filter((one) => !excludedIds.has(alarmId(one)));
   };
-  const tell = (alarm: DistrictAlarm, kind: 'raised' | 'ended'): CityEvent => ({
-    ...teller,
-    id: `${kind} ${idOf(alarm)}`,
+  const toEvent = (alarm: DistrictAlarm, kind: 'raised' | 'ended'): CityEvent => ({
+    ...header,
+    id: `${kind} ${alarmId(alarm)}`,
     kind,
     node: alarm.node,
-    text: [alarmText({ ...alarm, nodes: [alarm.node] }), alarm.reason ?? []].flat().join(': '),
+    text: [formatAlarm({ ...alarm, nodes: [alarm.node] }), alarm.reason ?? []].flat().join(': '),
     sinceMs: alarm.sinceMs,
   });
   return [
-    ...only(before, now).map((alarm) => tell(alarm, 'ended')),
-    ...only(now, before).map((alarm) => tell(alarm, 'raised')),
+    ...difference(before, now).map((alarm) => toEvent(alarm, 'ended')),
+    ...difference(now, before).map((alarm) => toEvent(alarm, 'raised')),
   ];
 };
 
@@ -135,5 +135,5 @@ export const eventsOfAlarms = (
  * Identifies an alarm. The start time comes from the alarm's node, so all gateways compute the same
  * id.
  */
-const idOf = ({ node, alarm, about = '', sinceMs }: DistrictAlarm): string =>
+const alarmId = ({ node, alarm, about = '', sinceMs }: DistrictAlarm): string =>
   [node, alarm, about, sinceMs].join(' ');

@@ -5,39 +5,39 @@
  */
 import { createActor } from 'xstate';
 import type { Alarm, DistrictAlarm } from '../../protocol/alarms.ts';
-import type { Emitted, Heard } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import {
-  eventOfEntry,
-  eventsOfAlarms,
-  type Known,
-  mapOf,
-  newsOf,
-  summaryOf,
-  type Teller,
+  entryToEvent,
+  diffAlarms,
+  type ObservedDistrict,
+  buildDistrictMap,
+  summaryChangeKey,
+  buildSummary,
+  type ReportHeader,
 } from './district-report.ts';
 import type { CityEvent, DistrictMap, Summary } from './messages.ts';
 import { outboxMachine } from './outbox.ts';
 
 /** Intervals for publishing the summary, polling for changes and publishing the map. */
-const SUMMARY_MS = 10_000;
-const LOOK_MS = 1_000;
-const MAP_MS = 60_000;
+const SUMMARY_INTERVAL_MS = 10_000;
+const POLL_INTERVAL_MS = 1_000;
+const MAP_INTERVAL_MS = 60_000;
 /**
  * A pause in monitoring of at least this length is reported, because an alarm may have been missed.
  */
-const UNWATCHED_MS = 3 * SUMMARY_MS;
+const MONITORING_GAP_MS = 3 * SUMMARY_INTERVAL_MS;
 /** Delay before retrying after the server did not respond. */
-const AGAIN_MS = 5_000;
+const RETRY_DELAY_MS = 5_000;
 
 /** Storage on the district's NATS server, or a simulation of it. Implementations must not throw. */
-export interface Engine {
+export interface StorageEngine {
   /**
    * Stores an event unless one with the same id exists. Calls `done` with true if the server has
    * the event.
    */
-  readonly keep: (event: CityEvent, done: (isKept: boolean) => void) => void;
+  readonly keep: (event: CityEvent, done: (isStored: boolean) => void) => void;
   /**
    * Replaces the stored summary or map. Failures are harmless, because both are republished
    * periodically.
@@ -52,7 +52,7 @@ export interface Engine {
 
 /** An XState clock that also provides wall-clock time. */
 export interface GatewayClock {
-  readonly setTimeout: (act: () => void, ms: number) => unknown;
+  readonly setTimeout: (callback: () => void, ms: number) => unknown;
   readonly clearTimeout: (timer: never) => void;
   /** Milliseconds since the Unix epoch. */
   readonly wall: () => number;
@@ -60,16 +60,16 @@ export interface GatewayClock {
 
 interface GatewayOptions {
   readonly district: District;
-  readonly engine: Engine;
+  readonly engine: StorageEngine;
   readonly clock: GatewayClock;
   /** The name of this gateway, unique for each run. */
   readonly gateway: string;
   /** Called for each event when it is queued for publishing. */
-  readonly tell?: (event: CityEvent) => void;
+  readonly onEvent?: (event: CityEvent) => void;
 }
 
 /** The state of an observer's replica. */
-export interface Followed {
+export interface ReplicaStatus {
   readonly state: State;
   readonly leader?: string | null;
   readonly term: number;
@@ -77,22 +77,22 @@ export interface Followed {
 }
 
 /** True if events may have gone unpublished between this summary and the start of the gateway. */
-const hasMissed = (
-  { commit, atMs, toldMs }: Summary,
-  begin: Pick<Summary, 'commit' | 'atMs'>,
-): boolean => begin.commit > commit || toldMs < atMs || begin.atMs - atMs >= UNWATCHED_MS;
+const mayHaveMissedEvents = (
+  { commit, atMs, toldMs: publishedUntilMs }: Summary,
+  start: Pick<Summary, 'commit' | 'atMs'>,
+): boolean => start.commit > commit || publishedUntilMs < atMs || start.atMs - atMs >= MONITORING_GAP_MS;
 
 export class Gateway {
   readonly #options: GatewayOptions;
   readonly #outbox;
   readonly #alarms = new Map<string, readonly Alarm[]>();
   readonly #view = new Set<string>();
-  #follow: (() => Followed | undefined) | undefined;
-  #told: readonly DistrictAlarm[] = [];
+  #getReplica: (() => ReplicaStatus | undefined) | undefined;
+  #reportedAlarms: readonly DistrictAlarm[] = [];
   #group = '';
   /** Index of the last log entry that the gateway has seen, and the time at which it was seen. */
-  #last = { index: 0, atMs: 0 };
-  #news = '';
+  #lastEntry = { index: 0, atMs: 0 };
+  #lastChangeKey = '';
   #summaryAtMs = Number.NEGATIVE_INFINITY;
   #mapAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
@@ -102,18 +102,18 @@ export class Gateway {
     const { engine, clock } = options;
     this.#outbox = createActor(outboxMachine, { clock: clock as never });
     this.#outbox.on('engine.write', ({ event, number }) =>
-      engine.keep(event, (isKept) => {
+      engine.keep(event, (isStored) => {
         // The response may arrive after the gateway has been closed.
         if (!this.#isClosed)
-          this.#outbox.send({ type: isKept ? 'engine.kept' : 'engine.failed', number });
+          this.#outbox.send({ type: isStored ? 'engine.kept' : 'engine.failed', number });
       }),
     );
     this.#outbox.on('outbox.lost', ({ events }) => {
-      const { gateway, atMs } = this.#teller();
+      const { gateway, atMs } = this.#header();
       const id = `lost ${gateway} ${atMs}`;
       // Defer the write: the outbox is still processing the event that caused the overflow.
       clock.setTimeout(
-        () => this.#write({ id, kind: 'unwatched', text: `${events} events were lost` }),
+        () => this.#enqueue({ id, kind: 'unwatched', text: `${events} events were lost` }),
         0,
       );
     });
@@ -121,11 +121,11 @@ export class Gateway {
   }
 
   /** Receives every event on the observer's bus, starting before the district is discovered. */
-  record = (event: (Emitted | Heard) & { at: number }): void => {
+  record = (event: (Emitted | InboundMessage) & { at: number }): void => {
     switch (event.type) {
       case 'genesis.formed':
         this.#group = event.group;
-        this.#last = { index: 0, atMs: 0 };
+        this.#lastEntry = { index: 0, atMs: 0 };
         return;
       case 'membership.joined':
         this.#view.add(event.peer);
@@ -138,10 +138,10 @@ export class Gateway {
         this.#alarms.set(event.from, event.alarms);
         return;
       case 'replica.committed': {
-        this.#skipTo(event.index - 1);
-        this.#last = { index: event.index, atMs: this.#teller().atMs };
-        const entry = eventOfEntry(this.#teller(), { ...event, group: this.#group });
-        if (entry) this.#write({ ...entry, ...(!this.#follow && { isEarlier: true }) });
+        this.#reportSkippedEntries(event.index - 1);
+        this.#lastEntry = { index: event.index, atMs: this.#header().atMs };
+        const entry = entryToEvent(this.#header(), { ...event, group: this.#group });
+        if (entry) this.#enqueue({ ...entry, ...(!this.#getReplica && { isEarlier: true }) });
       }
     }
   };
@@ -150,35 +150,35 @@ export class Gateway {
    * Starts the gateway once the district has been discovered. `getReplica` returns the current
    * state of the observer's replica.
    */
-  open(follow: () => Followed | undefined): void {
-    this.#follow = follow;
-    const { commit = 0 } = follow() ?? {};
-    const begin = { commit, atMs: this.#options.clock.wall() };
-    this.#last = { index: commit, atMs: begin.atMs };
-    this.#watchFrom(begin);
+  open(getReplica: () => ReplicaStatus | undefined): void {
+    this.#getReplica = getReplica;
+    const { commit = 0 } = getReplica() ?? {};
+    const start = { commit, atMs: this.#options.clock.wall() };
+    this.#lastEntry = { index: commit, atMs: start.atMs };
+    this.#startPublishing(start);
   }
 
   /**
    * Starts publishing. First reports any monitoring gap since the last stored summary, unless
    * another gateway is still running and publishes everything up to the start of this gateway.
    */
-  #watchFrom(begin: Pick<Summary, 'commit' | 'atMs'>, before?: Summary): void {
+  #startPublishing(start: Pick<Summary, 'commit' | 'atMs'>, before?: Summary): void {
     if (this.#isClosed) return;
     const { engine, clock } = this.#options;
     engine.lastSummary((last) => {
-      const isOver = last?.atMs === before?.atMs;
-      if (last === undefined) clock.setTimeout(() => this.#watchFrom(begin, before), AGAIN_MS);
-      else if (last === null || last.toldMs >= begin.atMs) this.#look();
-      else if (!isOver) clock.setTimeout(() => this.#watchFrom(begin, last), SUMMARY_MS + LOOK_MS);
+      const isSummaryUnchanged = last?.atMs === before?.atMs;
+      if (last === undefined) clock.setTimeout(() => this.#startPublishing(start, before), RETRY_DELAY_MS);
+      else if (last === null || last.toldMs >= start.atMs) this.#poll();
+      else if (!isSummaryUnchanged) clock.setTimeout(() => this.#startPublishing(start, last), SUMMARY_INTERVAL_MS + POLL_INTERVAL_MS);
       else {
-        if (hasMissed(last, begin)) {
+        if (mayHaveMissedEvents(last, start)) {
           const { toldMs: sinceMs } = last;
-          const { atMs } = begin;
+          const { atMs } = start;
           const id = `unwatched ${sinceMs} ${atMs}`;
           const text = 'no gateway was monitoring the district';
-          this.#write({ id, kind: 'unwatched', text, sinceMs, atMs });
+          this.#enqueue({ id, kind: 'unwatched', text, sinceMs, atMs });
         }
-        this.#look();
+        this.#poll();
       }
     });
   }
@@ -192,59 +192,59 @@ export class Gateway {
    * Reports a gap if entries up to `index` were skipped. An observer that has fallen behind may
    * receive a snapshot and never see the entries before it.
    */
-  #skipTo(index: number): void {
-    const { index: last, atMs: sinceMs } = this.#last;
+  #reportSkippedEntries(index: number): void {
+    const { index: last, atMs: sinceMs } = this.#lastEntry;
     if (last === 0 || index <= last) return;
     const id = `entries ${this.#group} ${last + 1} ${index}`;
     const text = `the gateway missed log entries ${last + 1} to ${index}`;
-    this.#write({ id, kind: 'unwatched', text, sinceMs });
+    this.#enqueue({ id, kind: 'unwatched', text, sinceMs });
   }
 
-  #teller(): Teller {
+  #header(): ReportHeader {
     const { district, gateway, clock } = this.#options;
     return { district: district.name, gateway, atMs: clock.wall() };
   }
 
-  #write(told: Partial<CityEvent> & Pick<CityEvent, 'id' | 'kind' | 'text'>): void {
+  #enqueue(fields: Partial<CityEvent> & Pick<CityEvent, 'id' | 'kind' | 'text'>): void {
     if (this.#isClosed) return;
-    const event = { ...this.#teller(), ...told };
-    this.#options.tell?.(event);
+    const event = { ...this.#header(), ...fields };
+    this.#options.onEvent?.(event);
     this.#outbox.send({ type: 'outbox.add', event });
   }
 
-  #look(): void {
+  #poll(): void {
     if (this.#isClosed) return;
     const { engine, clock, district } = this.#options;
-    clock.setTimeout(() => this.#look(), LOOK_MS);
-    const known = this.#known();
-    if (!known) return;
-    const teller = this.#teller();
-    if (known.commit >= this.#last.index) {
-      this.#skipTo(known.commit);
-      this.#last = { index: known.commit, atMs: teller.atMs };
+    clock.setTimeout(() => this.#poll(), POLL_INTERVAL_MS);
+    const observed = this.#observe();
+    if (!observed) return;
+    const header = this.#header();
+    if (observed.commit >= this.#lastEntry.index) {
+      this.#reportSkippedEntries(observed.commit);
+      this.#lastEntry = { index: observed.commit, atMs: header.atMs };
     }
-    for (const event of eventsOfAlarms(teller, this.#told, known.alarms)) this.#write(event);
-    this.#told = known.alarms;
-    if (teller.atMs - this.#mapAtMs >= MAP_MS) {
-      this.#mapAtMs = teller.atMs;
-      engine.replace(mapOf(teller, district));
+    for (const event of diffAlarms(header, this.#reportedAlarms, observed.alarms)) this.#enqueue(event);
+    this.#reportedAlarms = observed.alarms;
+    if (header.atMs - this.#mapAtMs >= MAP_INTERVAL_MS) {
+      this.#mapAtMs = header.atMs;
+      engine.replace(buildDistrictMap(header, district));
     }
     const [oldest] = this.#outbox.getSnapshot().context.waiting;
-    const toldMs = Math.min(teller.atMs, oldest?.event.atMs ?? teller.atMs);
-    const summary = summaryOf(teller, { ...known, toldMs });
-    const news = newsOf(summary);
-    if (news === this.#news && teller.atMs - this.#summaryAtMs < SUMMARY_MS) return;
-    this.#news = news;
-    this.#summaryAtMs = teller.atMs;
+    const publishedUntilMs = Math.min(header.atMs, oldest?.event.atMs ?? header.atMs);
+    const summary = buildSummary(header, { ...observed, toldMs: publishedUntilMs });
+    const changeKey = summaryChangeKey(summary);
+    if (changeKey === this.#lastChangeKey && header.atMs - this.#summaryAtMs < SUMMARY_INTERVAL_MS) return;
+    this.#lastChangeKey = changeKey;
+    this.#summaryAtMs = header.atMs;
     engine.replace(summary);
   }
 
-  #known(): Omit<Known, 'toldMs'> | undefined {
-    const followed = this.#follow?.();
-    if (!followed) return undefined;
+  #observe(): Omit<ObservedDistrict, 'toldMs'> | undefined {
+    const replica = this.#getReplica?.();
+    if (!replica) return undefined;
     const alarms = [...this.#alarms].flatMap(([node, list]) =>
       list.map((alarm) => ({ ...alarm, node })),
     );
-    return { ...followed, alarms, leader: followed.leader ?? null, view: [...this.#view] };
+    return { ...replica, alarms, leader: replica.leader ?? null, view: [...this.#view] };
   }
 }

@@ -6,41 +6,41 @@
 import { alarmSchema } from '../../protocol/alarms.ts';
 import { nameSchema } from '../../protocol/cluster/log-commands.ts';
 import { INTERSECTIONS_MAX, idSchema, LINKS_MAX } from '../../protocol/district/district.ts';
-import { extended, type Static, Type } from '../../protocol/schema.ts';
+import { extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 
 /**
  * Maximum number of events in a log chunk: about 300 kB, against the server's payload limit of 1
  * MB.
  */
-export const PART_ROWS_MAX = 20_000;
+export const CHUNK_ROWS_MAX = 20_000;
 /** Maximum number of alarms listed in a summary. Further alarms are only counted. */
-export const ALARMS_TOLD_MAX = 100;
+export const SUMMARY_ALARMS_MAX = 100;
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
-const instant = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
+const timestamp = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const ids = Type.Array(idSchema, { maxItems: INTERSECTIONS_MAX });
 const text = Type.String({ maxLength: 1000 });
 
 /** Fields common to all messages: the publisher, and the Unix time on the publisher's clock. */
-const toldFields = {
+const headerFields = {
   district: nameSchema,
   /** The publishing gateway. A district may have two gateways. */
   gateway: Type.String({ minLength: 1, maxLength: 64 }),
-  atMs: instant,
+  atMs: timestamp,
 };
 
-export const districtAlarmSchema = extended(alarmSchema, { node: idSchema });
+export const districtAlarmSchema = extendSchema(alarmSchema, { node: idSchema });
 
 export const summarySchema = Type.Object({
-  ...toldFields,
+  ...headerFields,
   /** JetStream domain of the district's streams, if its server has one. */
   domain: Type.Optional(Type.String({ maxLength: 200 })),
   leader: Type.Optional(idSchema),
   term: count,
   commit: count,
   /** The server has stored all events that this gateway observed up to this time. */
-  toldMs: instant,
+  toldMs: timestamp,
   /** Number of member nodes (`nodes`), and how many of them are reachable (`present`). */
   nodes: count,
   present: count,
@@ -54,7 +54,7 @@ export const summarySchema = Type.Object({
   preempted: ids,
   /** Number of active operator orders. */
   orders: count,
-  alarms: Type.Array(districtAlarmSchema, { maxItems: ALARMS_TOLD_MAX }),
+  alarms: Type.Array(districtAlarmSchema, { maxItems: SUMMARY_ALARMS_MAX }),
   alarmCount: count,
 });
 export type Summary = Static<typeof summarySchema>;
@@ -62,7 +62,7 @@ export type Summary = Static<typeof summarySchema>;
 const coordinate = Type.Number({ minimum: -1e9, maximum: 1e9 });
 
 export const mapSchema = Type.Object({
-  ...toldFields,
+  ...headerFields,
   intersections: Type.Array(
     Type.Object({
       id: idSchema,
@@ -90,14 +90,14 @@ export const EVENT_KINDS = [
 ] as const;
 
 export const eventSchema = Type.Object({
-  ...toldFields,
+  ...headerFields,
   /** All gateways assign the same id to an event, so that it is stored only once. */
   id: Type.String({ minLength: 1, maxLength: 300 }),
   kind: Type.Enum(EVENT_KINDS),
   node: Type.Optional(idSchema),
   text,
   /** Start time, if the event covers a period that began before `atMs`. */
-  sinceMs: Type.Optional(instant),
+  sinceMs: Type.Optional(timestamp),
   /** True if the command was committed at an unknown time before the gateway started monitoring. */
   isEarlier: Type.Optional(Type.Literal(true)),
 });
@@ -108,32 +108,32 @@ export type CityEvent = Static<typeof eventSchema>;
  * `untilMs` (exclusive). A chunk starts where the previous chunk ended, or `lostMs` later if the
  * cabinet deleted the events in between before they were forwarded.
  */
-export const logPartSchema = Type.Object({
-  ...toldFields,
+export const logChunkSchema = Type.Object({
+  ...headerFields,
   intersection: idSchema,
-  fromMs: instant,
-  untilMs: instant,
-  lostMs: Type.Optional(instant),
+  fromMs: timestamp,
+  untilMs: timestamp,
+  lostMs: Type.Optional(timestamp),
   /** One row per event: milliseconds after `fromMs`, event code and parameter. */
-  rows: Type.Array(Type.Tuple([count, count, count]), { maxItems: PART_ROWS_MAX }),
+  rows: Type.Array(Type.Tuple([count, count, count]), { maxItems: CHUNK_ROWS_MAX }),
 });
-export type LogPart = Static<typeof logPartSchema>;
+export type LogChunk = Static<typeof logChunkSchema>;
 
 /** Validators for received messages. Any client with publish permission can send arbitrary data. */
-export const checks = {
+export const messageChecks = {
   summary: schemaCheck(summarySchema),
   map: schemaCheck(mapSchema),
   event: schemaCheck(eventSchema),
-  log: schemaCheck(logPartSchema),
+  log: schemaCheck(logChunkSchema),
 };
 
-export const bytesOf = (message: object): Uint8Array =>
+export const encodeJson = (message: object): Uint8Array =>
   new TextEncoder().encode(JSON.stringify(message));
 
 /**
  * Parses and validates a JSON message. Returns undefined if the message is malformed or invalid.
  */
-export const read = <T>(
+export const decodeJson = <T>(
   bytes: Uint8Array,
   { isValid }: { isValid: (value: unknown) => value is T },
 ): T | undefined => {

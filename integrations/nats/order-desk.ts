@@ -10,13 +10,13 @@
 import {
   type Command,
   commandSchema,
-  isOperators,
+  isOperatorCommand,
   nameSchema,
   type State,
 } from '../../protocol/cluster/log-commands.ts';
 import {
-  limitAgainst,
-  limitAgainstAcknowledging,
+  findLimitViolation,
+  findAcknowledgeViolation,
   type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -26,14 +26,14 @@ import { tokenSchema } from './questions.ts';
 /** Maximum lifetime of an order. */
 export const LIFETIME_MS_MAX = 30_000;
 /** Maximum number of outstanding nonces. */
-const NUMBERS_MAX = 10_000;
+const NONCES_MAX = 10_000;
 
 const acknowledgementSchema = Type.Object({
   kind: Type.Literal('alarm.acknowledge'),
   about: Type.String({ maxLength: 200 }),
   by: nameSchema,
 });
-export type Ordered = Command | Static<typeof acknowledgementSchema>;
+export type RemoteCommand = Command | Static<typeof acknowledgementSchema>;
 
 export const signedOrderSchema = Type.Object({
   id: tokenSchema,
@@ -41,7 +41,7 @@ export const signedOrderSchema = Type.Object({
   number: tokenSchema,
   district: nameSchema,
   lifetimeMs: Type.Integer({ minimum: 1, maximum: LIFETIME_MS_MAX }),
-  command: Type.Unsafe<Ordered>(Type.Union([commandSchema, acknowledgementSchema])),
+  command: Type.Unsafe<RemoteCommand>(Type.Union([commandSchema, acknowledgementSchema])),
   proof: Type.Optional(Type.String({ maxLength: 100 })),
   /** The grant that specifies the signing key's permissions, if it is a limited key. */
   grant: Type.Optional(Type.String({ maxLength: 10_000 })),
@@ -52,7 +52,7 @@ export type SignedOrder = Static<typeof signedOrderSchema>;
  * Builds the text that an operator signs. The prefix `city.order` separates it from all other
  * signed operator messages.
  */
-export const orderWord = ({
+export const buildSignedText = ({
   number,
   district,
   lifetimeMs,
@@ -61,7 +61,7 @@ export const orderWord = ({
   `city.order ${canonicalJson({ number, district, lifetimeMs, command })}`;
 
 /** The district's keys, as held by the gateway. */
-export interface DeskKeys {
+export interface GatewayKeys {
   readonly hasOperators: boolean;
   /** True if nodes accept orders that this gateway signs. */
   readonly isOperator: boolean;
@@ -72,32 +72,32 @@ export interface DeskKeys {
    * signed the text.
    */
   signerOf(
-    word: string,
+    text: string,
     proof: string,
     grant?: string,
   ): { readonly limits?: OperatorLimits } | undefined;
 }
 
-interface DeskOptions {
+interface OrderAuthoriserOptions {
   readonly district: string;
-  readonly keys: DeskKeys | undefined;
+  readonly keys: GatewayKeys | undefined;
   /** True if unsigned orders are accepted when the district has no operator key. */
-  readonly isOpen: boolean;
+  readonly acceptsUnsignedOrders: boolean;
   /** Generates an unpredictable random string. */
   readonly nonce: () => string;
 }
 
-interface Given {
+interface IssuedNonce {
   readonly atMs: number;
   isUsed: boolean;
 }
 
-export class OrderDesk {
-  readonly #options: DeskOptions;
+export class OrderAuthoriser {
+  readonly #options: OrderAuthoriserOptions;
   /** Outstanding nonces, oldest first. */
-  readonly #given = new Map<string, Given>();
+  readonly #nonces = new Map<string, IssuedNonce>();
 
-  constructor(options: DeskOptions) {
+  constructor(options: OrderAuthoriserOptions) {
     this.#options = options;
   }
 
@@ -105,10 +105,10 @@ export class OrderDesk {
    * Returns the reason why this gateway rejects all signed or all unsigned orders, or undefined if
    * it accepts them.
    */
-  objection(isSigned: boolean): string | undefined {
-    const { keys, isOpen, district } = this.#options;
+  findObjection(isSigned: boolean): string | undefined {
+    const { keys, acceptsUnsignedOrders, district } = this.#options;
     if (!keys?.hasOperators) {
-      if (isOpen) return undefined;
+      if (acceptsUnsignedOrders) return undefined;
       return (
         `${district} has no operator key, so its gateway is read-only. Create keys for the district ` +
         '(greenwave key), or start greenwave city with --unsigned-orders to accept orders from anyone'
@@ -125,65 +125,65 @@ export class OrderDesk {
   }
 
   /** Issues a nonce for one order. Returns undefined if too many nonces are outstanding. */
-  number(nowMs: number): string | undefined {
-    for (const [number, { atMs }] of this.#given) {
+  issueNonce(nowMs: number): string | undefined {
+    for (const [nonce, { atMs }] of this.#nonces) {
       if (nowMs - atMs <= LIFETIME_MS_MAX) break;
-      this.#given.delete(number);
+      this.#nonces.delete(nonce);
     }
-    if (this.#given.size >= NUMBERS_MAX) return undefined;
-    const number = this.#options.nonce();
-    this.#given.set(number, { atMs: nowMs, isUsed: false });
-    return number;
+    if (this.#nonces.size >= NONCES_MAX) return undefined;
+    const nonce = this.#options.nonce();
+    this.#nonces.set(nonce, { atMs: nowMs, isUsed: false });
+    return nonce;
   }
 
   /**
    * Returns the reason for rejecting an order, or undefined if it is authorised. An order with a
    * valid signature consumes its nonce.
    */
-  refusal(order: SignedOrder, { nowMs, state }: { nowMs: number; state: State }) {
+  checkOrder(order: SignedOrder, { nowMs, state }: { nowMs: number; state: State }) {
     const { district, keys } = this.#options;
-    const { number, lifetimeMs, command, proof, grant } = order;
-    const objection = this.objection(proof !== undefined);
+    const { number: nonce, lifetimeMs, command, proof, grant } = order;
+    const objection = this.findObjection(proof !== undefined);
     if (objection !== undefined) return objection;
     if (order.district !== district)
       return `the order is addressed to ${order.district}, but this district is ${district}`;
     const signer = keys?.hasOperators
-      ? keys.signerOf(orderWord(order), proof ?? '', grant)
+      ? keys.signerOf(buildSignedText(order), proof ?? '', grant)
       : { limits: undefined };
     if (!signer) return `the order has no valid signature from an operator of ${district}`;
-    const given = this.#given.get(number);
-    if (!given) {
+    const issued = this.#nonces.get(nonce);
+    if (!issued) {
       return 'unknown nonce: it has expired, or this gateway did not issue it';
     }
-    if (given.isUsed) return 'replayed order: its nonce has already been used';
-    given.isUsed = true;
-    const agoMs = nowMs - given.atMs;
-    if (agoMs > lifetimeMs) {
-      return `the order expired: it arrived after ${seconds(agoMs)}, but its lifetime was ${seconds(lifetimeMs)}`;
+    if (issued.isUsed) return 'replayed order: its nonce has already been used';
+    issued.isUsed = true;
+    const ageMs = nowMs - issued.atMs;
+    if (ageMs > lifetimeMs) {
+      return `the order expired: it arrived after ${formatSeconds(ageMs)}, but its lifetime was ${formatSeconds(lifetimeMs)}`;
     }
-    if (!isFromOutside(command)) return `${command.kind} is not an operator command`;
-    const limit = signer.limits && limitOf(signer.limits, command, state);
-    if (limit !== undefined) return limit;
+    if (!isAllowedRemotely(command)) return `${command.kind} is not an operator command`;
+    const violation = signer.limits && checkKeyLimits(signer.limits, command, state);
+    if (violation !== undefined) return violation;
     // Also check the gateway's own key: the nodes would reject a command that it does not permit.
-    const own = keys?.limits && limitOf(keys.limits, command, state);
-    return own && `the key of the gateway of ${district} does not permit this command: ${own}`;
+    const gatewayViolation = keys?.limits && checkKeyLimits(keys.limits, command, state);
+    return gatewayViolation && `the key of the gateway of ${district} does not permit this command: ${gatewayViolation}`;
   }
 }
 
-const seconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
+const formatSeconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
 /** True for commands that operators may send. Only nodes may propose the other log commands. */
-const isFromOutside = (command: Ordered): boolean =>
-  command.kind === 'alarm.acknowledge' || command.kind === 'preempt.clear' || isOperators(command);
+const isAllowedRemotely = (command: RemoteCommand): boolean =>
+  command.kind === 'alarm.acknowledge' || command.kind === 'preempt.clear' || isOperatorCommand(command);
 
-const limitOf = (
+const checkKeyLimits = (
   limits: OperatorLimits,
-  command: Ordered,
+  command: RemoteCommand,
   { preemptions = [] }: State,
 ): string | undefined => {
-  if (command.kind === 'alarm.acknowledge') return limitAgainstAcknowledging(limits);
-  if (command.kind !== 'preempt.clear') return limitAgainst(limits, command);
+  if (command.kind === 'alarm.acknowledge') return findAcknowledgeViolation(limits);
+  if (command.kind !== 'preempt.clear') return findLimitViolation(limits, command);
   // A key that may call a preemption at an intersection may also clear it.
   const call = preemptions.find(({ id }) => id === command.id);
-  return call && limitAgainst(limits, { ...call, kind: 'preempt.call' });
+  return call && findLimitViolation(limits, { ...call, kind: 'preempt.call' });
 };

@@ -9,19 +9,19 @@ import { assertEvent, assign, emit, setup } from 'xstate';
 import type { CityEvent } from './messages.ts';
 
 /** Maximum number of queued events, and how many of the oldest are dropped on overflow. */
-export const WAITING_MAX = 2_000;
-const LOST_AT_ONCE = 200;
+export const QUEUED_EVENTS_MAX = 2_000;
+const OVERFLOW_DROP_COUNT = 200;
 /** Delay before a failed write is retried. */
-const AGAIN_MS = 2_000;
+const RETRY_DELAY_MS = 2_000;
 
-interface Letter {
+interface QueuedEvent {
   /** Sequence number of the event within this gateway. */
   readonly number: number;
   readonly event: CityEvent;
 }
 
 interface Context {
-  readonly waiting: readonly Letter[];
+  readonly waiting: readonly QueuedEvent[];
   readonly last: number;
 }
 
@@ -32,14 +32,14 @@ export type OutboxEvent =
   | { readonly type: 'engine.failed'; readonly number: number };
 
 export type OutboxRequest =
-  | ({ readonly type: 'engine.write' } & Letter)
+  | ({ readonly type: 'engine.write' } & QueuedEvent)
   | { readonly type: 'outbox.lost'; readonly events: number };
 
-const isFull = ({ waiting }: Context): boolean => waiting.length >= WAITING_MAX;
+const isFull = ({ waiting }: Context): boolean => waiting.length >= QUEUED_EVENTS_MAX;
 
 export const outboxMachine = setup({
   types: {} as { context: Context; events: OutboxEvent; emitted: OutboxRequest },
-  delays: { again: AGAIN_MS },
+  delays: { again: RETRY_DELAY_MS },
   guards: {
     isFull: ({ context }) => isFull(context),
     hasMore: ({ context }) => context.waiting.length > 1,
@@ -52,11 +52,11 @@ export const outboxMachine = setup({
     add: assign(({ context, event }) => {
       assertEvent(event, 'outbox.add');
       const number = context.last + 1;
-      const waiting = isFull(context) ? context.waiting.slice(LOST_AT_ONCE) : context.waiting;
+      const waiting = isFull(context) ? context.waiting.slice(OVERFLOW_DROP_COUNT) : context.waiting;
       return { last: number, waiting: [...waiting, { number, event: event.event }] };
     }),
     drop: assign(({ context }) => ({ waiting: context.waiting.slice(1) })),
-    tellLoss: emit({ type: 'outbox.lost', events: LOST_AT_ONCE }),
+    reportLoss: emit({ type: 'outbox.lost', events: OVERFLOW_DROP_COUNT }),
     write: emit(({ context: { waiting } }): OutboxRequest => {
       const [first] = waiting;
       if (!first) throw new Error('cannot write from an empty outbox');
@@ -68,7 +68,7 @@ export const outboxMachine = setup({
   context: { waiting: [], last: 0 },
   initial: 'empty',
   on: {
-    'outbox.add': [{ guard: 'isFull', actions: ['tellLoss', 'add'] }, { actions: 'add' }],
+    'outbox.add': [{ guard: 'isFull', actions: ['reportLoss', 'add'] }, { actions: 'add' }],
   },
   states: {
     empty: { on: { 'outbox.add': { target: 'writing', actions: 'add' } } },

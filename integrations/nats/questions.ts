@@ -8,11 +8,11 @@
  */
 import { facts, type Message, messages } from '../../protocol/cluster/event.ts';
 import { nameSchema, type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
-import { extended, type Static, Type } from '../../protocol/schema.ts';
+import { extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 
 /** Maximum number of buffered events per response. A client sends another query to get the rest. */
-export const NEWS_MAX = 2_000;
+export const EVENT_BATCH_MAX = 2_000;
 /**
  * Maximum size of a response's event list. Some responses contain the latest messages of every
  * node.
@@ -23,7 +23,7 @@ const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 /** A gateway name or a random identifier. */
 export const tokenSchema = Type.String({ minLength: 1, maxLength: 64 });
 
-export const questionSchema = Type.Object({
+export const querySchema = Type.Object({
   /** Random request id, which prevents an earlier response from being replayed for this query. */
   id: tokenSchema,
   /**
@@ -50,14 +50,14 @@ export const questionSchema = Type.Object({
    */
   orders: Type.Optional(Type.Enum(['signed', 'unsigned'])),
 });
-export type Question = Static<typeof questionSchema>;
+export type GatewayQuery = Static<typeof querySchema>;
 
 /** The types of node messages that the gateway relays. */
-export const RELAYED = [
+export const RELAYED_TYPES = [
   ...(['phases.tell', 'node.alarms', 'node.forecast'] as const),
   ...(['membership.announce', 'detector.beat'] as const),
 ];
-export type RelayedMessage = Extract<Message, { type: (typeof RELAYED)[number] }> & {
+export type RelayedMessage = Extract<Message, { type: (typeof RELAYED_TYPES)[number] }> & {
   readonly from: string;
   readonly group: string;
   readonly incarnation: number;
@@ -67,7 +67,7 @@ export type RelayedMessage = Extract<Message, { type: (typeof RELAYED)[number] }
 
 const messageSchema = Type.Unsafe<RelayedMessage>(
   Type.Union(
-    RELAYED.map((type) =>
+    RELAYED_TYPES.map((type) =>
       Type.Object({
         ...messages[type].payload.properties,
         type: Type.Literal(type),
@@ -80,12 +80,12 @@ const messageSchema = Type.Unsafe<RelayedMessage>(
   ),
 );
 const entrySchema = Type.Union([
-  extended(facts['replica.committed'], { type: Type.Literal('replica.committed') }),
-  extended(facts['replica.restored'], { type: Type.Literal('replica.restored') }),
+  extendSchema(facts['replica.committed'], { type: Type.Literal('replica.committed') }),
+  extendSchema(facts['replica.restored'], { type: Type.Literal('replica.restored') }),
 ]);
 export type RelayedEvent = RelayedMessage | Static<typeof entrySchema>;
 
-const newsFields = {
+const eventBatchFields = {
   /** Sequence number of the last event that the response covers. */
   last: count,
   leader: Type.Optional(nameSchema),
@@ -95,7 +95,7 @@ const newsFields = {
 };
 
 /** Validators for responses. Any client with publish permission can send an arbitrary response. */
-export const answerChecks = {
+export const responseChecks = {
   gateway: schemaCheck(
     Type.Object({
       gateway: tokenSchema,
@@ -103,17 +103,17 @@ export const answerChecks = {
       objection: Type.Optional(Type.String({ maxLength: 1000 })),
     }),
   ),
-  state: schemaCheck(Type.Object({ ...newsFields, state: Type.Unsafe<State>(stateSchema) })),
+  state: schemaCheck(Type.Object({ ...eventBatchFields, state: Type.Unsafe<State>(stateSchema) })),
   /** `isLost` is set if events that the client has not seen were evicted from the buffer. */
-  news: schemaCheck(Type.Object({ ...newsFields, isLost: Type.Optional(Type.Literal(true)) })),
+  news: schemaCheck(Type.Object({ ...eventBatchFields, isLost: Type.Optional(Type.Literal(true)) })),
   nodes: schemaCheck(
     Type.Object({ messages: Type.Array(messageSchema, { maxItems: EVENTS_MAX }) }),
   ),
   number: schemaCheck(Type.Object({ number: tokenSchema })),
   order: schemaCheck(Type.Object({ index: Type.Optional(count), term: Type.Optional(count) })),
 };
-export type Answers = {
-  [K in keyof typeof answerChecks]: (typeof answerChecks)[K] extends {
+export type GatewayResponses = {
+  [K in keyof typeof responseChecks]: (typeof responseChecks)[K] extends {
     isValid: (value: unknown) => value is infer T;
   }
     ? T
@@ -121,7 +121,7 @@ export type Answers = {
 };
 
 /** Validator for the error response, which can replace any other response. */
-export const refusalCheck = schemaCheck(
+export const errorResponseCheck = schemaCheck(
   Type.Object({
     refusal: Type.String({ maxLength: 100_000 }),
     /** True if the error is temporary and the client should retry. */

@@ -9,40 +9,40 @@
 const ROOT = 'greenwave';
 
 /** Escapes a name as a single subject token. Different names always produce different tokens. */
-export const tokenOf = (name: string): string =>
+export const toSubjectToken = (name: string): string =>
   [...new TextEncoder().encode(name)]
     .map((byte) => {
-      const letter = String.fromCharCode(byte);
-      return /[A-Za-z0-9_-]/.test(letter) ? letter : `=${byte.toString(16).padStart(2, '0')}`;
+      const character = String.fromCharCode(byte);
+      return /[A-Za-z0-9_-]/.test(character) ? character : `=${byte.toString(16).padStart(2, '0')}`;
     })
     .join('');
 
 /** Returns the subjects of one district, given its token. Pass `*` to match all districts. */
 export const subjectsOf = (district: string) => {
-  const of = (word: string) => `${ROOT}.${district}.${word}`;
+  const subject = (suffix: string) => `${ROOT}.${district}.${suffix}`;
   return {
-    all: of('>'),
+    all: subject('>'),
     /** The district's status, published every ten seconds and on every change. */
-    summary: of('summary'),
+    summary: subject('summary'),
     /** The positions of the district's intersections and streets. */
-    map: of('map'),
+    map: subject('map'),
     /** The district's events, with one subject per event. */
-    events: of('event.>'),
-    event: (id: string) => of(`event.${tokenOf(id)}`),
+    events: subject('event.>'),
+    event: (id: string) => subject(`event.${toSubjectToken(id)}`),
     /** The high-resolution event logs, with one subject per intersection. */
-    logs: of('log.>'),
-    log: (intersection: string) => of(`log.${tokenOf(intersection)}`),
+    logs: subject('log.>'),
+    log: (intersection: string) => subject(`log.${toSubjectToken(intersection)}`),
     /** Messages between the districts of a corridor. */
-    corridor: (name: string) => of(`corridor.${tokenOf(name)}`),
+    corridor: (name: string) => subject(`corridor.${toSubjectToken(name)}`),
     /** Forecasts of vehicles travelling from this district to another. */
-    platoons: (to: string) => of(`platoon.${tokenOf(to)}`),
+    platoons: (to: string) => subject(`platoon.${toSubjectToken(to)}`),
     /** Operator queries (`ask`) and commands (`order`), using request-reply. */
-    ask: of('ask'),
-    order: of('order'),
+    ask: subject('ask'),
+    order: subject('order'),
     /**
      * Delivery subject on which the district's server sends stream messages to the control centre.
      */
-    fetched: of('fetched'),
+    fetched: subject('fetched'),
   };
 };
 
@@ -51,8 +51,8 @@ export const subjectsOf = (district: string) => {
  * centre, and `last` holds the latest summary and map.
  */
 export const streamsOf = (district: string) => ({
-  past: `greenwave-${tokenOf(district)}`,
-  last: `greenwave_last-${tokenOf(district)}`,
+  past: `greenwave-${toSubjectToken(district)}`,
+  last: `greenwave_last-${toSubjectToken(district)}`,
 });
 
 /**

@@ -5,10 +5,10 @@
  */
 import type { ServerResponse } from 'node:http';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { answerText, refuse } from '../../runtime/http/local-http.ts';
+import { sendText, sendRejection } from '../../runtime/http/local-http.ts';
 import { HostReader, type HostReading } from './host-reader.ts';
 
-interface Answer {
+interface EndpointResponse {
   readonly code: number;
   readonly text: string;
   readonly type?: string;
@@ -18,17 +18,17 @@ interface Answer {
  * Creates a request handler that returns true if it handled the path. `nodes` lists the nodes that
  * are expected on this host, in addition to those that are discovered.
  */
-export const metricsEndpoints = (
+export const createMetricsHandler = (
   district: District,
   nodes: readonly string[],
 ): ((path: string, response: ServerResponse) => boolean) => {
   const reader = new HostReader(district, nodes);
-  const answers: Readonly<Record<string, () => Promise<Answer>>> = {
+  const endpoints: Readonly<Record<string, () => Promise<EndpointResponse>>> = {
     '/healthz': async () => ({ code: 200, text: 'ok\n' }),
     '/readyz': async () => {
-      const missing = missingAt(await reader.read());
-      if (missing.length === 0) return { code: 200, text: 'ok\n' };
-      return { code: 503, text: `${missing.join('\n')}\n` };
+      const problems = findReadinessProblems(await reader.read());
+      if (problems.length === 0) return { code: 200, text: 'ok\n' };
+      return { code: 503, text: `${problems.join('\n')}\n` };
     },
     '/metrics': async () => {
       // Imported lazily, because `greenwave up` usually runs without Prometheus.
@@ -37,18 +37,18 @@ export const metricsEndpoints = (
     },
   };
   return (path, response) => {
-    const answer = Object.hasOwn(answers, path) ? answers[path] : undefined;
-    if (!answer) return false;
-    answer().then(
-      ({ code, text, type }) => answerText(response, code, text, type),
-      (error: Error) => refuse(response, 500, error.message),
+    const endpoint = Object.hasOwn(endpoints, path) ? endpoints[path] : undefined;
+    if (!endpoint) return false;
+    endpoint().then(
+      ({ code, text, type }) => sendText(response, code, text, type),
+      (error: Error) => sendRejection(response, 500, error.message),
     );
     return true;
   };
 };
 
 /** Returns the reasons why this host is not ready, or an empty array if it is ready. */
-const missingAt = ({ nodes, drivers }: HostReading): string[] => {
+const findReadinessProblems = ({ nodes, drivers }: HostReading): string[] => {
   if (nodes.length + drivers.length === 0) return ['no node or lamp driver found on this host'];
   return [
     ...nodes.flatMap(({ id, isUp, status }) => {

@@ -10,10 +10,10 @@ export const CONTENT_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
 
 export const exposition = (host: HostReading): Promise<string> => {
   const registry = new Registry();
-  for (const [name, { kind, help, labels, of }] of Object.entries(metricTable)) {
+  for (const [name, { kind, help, labels, collect }] of Object.entries(metricTable)) {
     const options = { name, help, labelNames: labels, registers: [registry] };
     const metric = kind === 'counter' ? new Counter(options) : new Gauge(options);
-    for (const [named, value] of of(host)) metric.inc(named, value);
+    for (const [sampleLabels, value] of collect(host)) metric.inc(sampleLabels, value);
   }
   return registry.metrics();
 };

@@ -5,19 +5,19 @@
 import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { cabinetSocket, statusSocket } from '../../cabinet/address.ts';
-import { hearLines } from '../../cabinet/lines.ts';
+import { readSocketLines } from '../../cabinet/lines.ts';
 import {
   type LampsStatus,
   type LineFromDriver,
-  lineOf,
-  readLineFromDriver,
+  serialiseLampLine,
+  parseLineFromDriver,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { type NodeStatus, readNodeStatus } from '../../protocol/host-status.ts';
+import { type NodeStatus, parseNodeStatus } from '../../protocol/host-status.ts';
 
 /** Maximum time to wait for a response from a node or lamp driver. In milliseconds. */
-const ANSWER_MS_MAX = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 /** Maximum size of a status, enough for a node with 1,000 members in its view. In bytes. */
 const STATUS_BYTES_MAX = 1_000_000;
 
@@ -47,8 +47,8 @@ export class HostReader {
   readonly #nodes: Set<string>;
   readonly #drivers = new Set<string>();
   /** The PIDs of lamp drivers that do not support the status request, keyed by socket path. */
-  readonly #silent = new Map<string, number>();
-  #reading: Promise<HostReading> | undefined;
+  readonly #legacyDrivers = new Map<string, number>();
+  #pendingRead: Promise<HostReading> | undefined;
 
   constructor(district: District, nodes: readonly string[]) {
     this.#district = district;
@@ -57,10 +57,10 @@ export class HostReader {
 
   /** Queries all nodes and lamp drivers. Concurrent calls share one query. */
   read(): Promise<HostReading> {
-    this.#reading ??= this.#read().finally(() => {
-      this.#reading = undefined;
+    this.#pendingRead ??= this.#read().finally(() => {
+      this.#pendingRead = undefined;
     });
-    return this.#reading;
+    return this.#pendingRead;
   }
 
   async #read(): Promise<HostReading> {
@@ -69,26 +69,26 @@ export class HostReader {
     const drivers = [];
     for (const intersection of district.intersections) {
       const { id } = intersection;
-      const here = nodesOf(intersection).filter((node) => this.#isNodeHere(node));
-      nodes.push(...here.map((node) => this.#readNode(node, id)));
-      if (this.#isDriverHere(id) || here.length > 0) drivers.push(this.#readDriver(id));
+      const localNodes = nodesOf(intersection).filter((node) => this.#isLocalNode(node));
+      nodes.push(...localNodes.map((node) => this.#readNode(node, id)));
+      if (this.#isLocalDriver(id) || localNodes.length > 0) drivers.push(this.#readDriver(id));
     }
     return { district, nodes: await Promise.all(nodes), drivers: await Promise.all(drivers) };
   }
 
-  #isNodeHere(node: string): boolean {
+  #isLocalNode(node: string): boolean {
     if (existsSync(statusSocket(this.#district, node))) this.#nodes.add(node);
     return this.#nodes.has(node);
   }
 
-  #isDriverHere(intersection: string): boolean {
+  #isLocalDriver(intersection: string): boolean {
     if (existsSync(cabinetSocket(this.#district, intersection))) this.#drivers.add(intersection);
     return this.#drivers.has(intersection);
   }
 
   async #readNode(node: string, intersection: string): Promise<Reading<NodeStatus>> {
     const path = statusSocket(this.#district, node);
-    const status = await exchange<NodeStatus>(path, (text, end) => end(readNodeStatus(text)));
+    const status = await exchange<NodeStatus>(path, (text, end) => end(parseNodeStatus(text)));
     return { id: node, intersection, isUp: status !== undefined, ...(status && { status }) };
   }
 
@@ -101,21 +101,21 @@ export class HostReader {
     let isUp = false;
     const status = await exchange<LampsStatus>(
       path,
-      (text, end, say) => {
-        const line = readLineFromDriver(text);
+      (text, end, send) => {
+        const line = parseLineFromDriver(text);
         if (line?.type === 'lamps.process') {
           isUp = true;
-          if (this.#silent.get(path) === line.pid) end();
+          if (this.#legacyDrivers.get(path) === line.pid) end();
           else {
-            this.#silent.set(path, line.pid);
-            say(lineOf({ type: 'lamps.status' }));
+            this.#legacyDrivers.set(path, line.pid);
+            send(serialiseLampLine({ type: 'lamps.status' }));
           }
         } else if (isStatus(line)) {
-          this.#silent.delete(path);
+          this.#legacyDrivers.delete(path);
           end(line);
         } else end();
       },
-      lineOf({ type: 'lamps.process' }),
+      serialiseLampLine({ type: 'lamps.process' }),
     );
     return { id, intersection: id, isUp, ...(status && { status }) };
   }
@@ -124,24 +124,24 @@ export class HostReader {
 const isStatus = (line: LineFromDriver | undefined): line is LampsStatus =>
   line?.type === 'lamps.status';
 
-type Hear<T> = (text: string, end: (result?: T) => void, say: (line: string) => void) => void;
+type LineHandler<T> = (text: string, end: (result?: T) => void, send: (line: string) => void) => void;
 
 /**
  * Connects to a Unix socket, and passes each received line to `onLine` until the callback ends the
  * exchange. Resolves with undefined on a timeout or connection failure.
  */
-const exchange = <T>(path: string, hear: Hear<T>, first = ''): Promise<T | undefined> =>
+const exchange = <T>(path: string, onLine: LineHandler<T>, firstLine = ''): Promise<T | undefined> =>
   new Promise((resolve) => {
     const socket = connect({ path });
     const end = (result?: T) => {
-      clearTimeout(limit);
+      clearTimeout(timeout);
       resolve(result);
       socket.destroy();
     };
-    const limit = setTimeout(end, ANSWER_MS_MAX);
+    const timeout = setTimeout(end, RESPONSE_TIMEOUT_MS);
     socket.on('error', () => end());
     socket.on('close', () => end());
-    const say = (line: string) => void socket.write(line);
-    hearLines(socket, (text) => hear(text, end, say), STATUS_BYTES_MAX);
-    if (first !== '') say(first);
+    const send = (line: string) => void socket.write(line);
+    readSocketLines(socket, (text) => onLine(text, end, send), STATUS_BYTES_MAX);
+    if (firstLine !== '') send(firstLine);
   });

@@ -5,7 +5,7 @@
  */
 import type { LampsStatus } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import type { NodeStatus, ProcessFigures } from '../../protocol/host-status.ts';
+import type { NodeStatus, ProcessMetrics } from '../../protocol/host-status.ts';
 import type { HostReading } from './host-reader.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -16,30 +16,30 @@ export interface Metric {
   readonly kind: 'gauge' | 'counter';
   readonly help: string;
   readonly labels: readonly string[];
-  readonly of: (host: HostReading) => readonly Sample[];
+  readonly collect: (host: HostReading) => readonly Sample[];
 }
 
-const NODE = ['district', 'node', 'intersection'];
-const CABINET = ['district', 'intersection'];
+const NODE_LABELS = ['district', 'node', 'intersection'];
+const CABINET_LABELS = ['district', 'intersection'];
 
-type OfNode = (status: NodeStatus) => readonly Sample[] | number | undefined;
+type NodeMetricReader = (status: NodeStatus) => readonly Sample[] | number | undefined;
 
-const samplesOf = (found: ReturnType<OfNode>): readonly Sample[] =>
+const toSamples = (found: ReturnType<NodeMetricReader>): readonly Sample[] =>
   typeof found === 'number' ? [[{}, found]] : (found ?? []);
 
 /** Defines a metric that is exported for each responding node. */
-const ofNode = (
+const nodeMetric = (
   kind: Metric['kind'],
   help: string,
-  read: OfNode,
-  more: readonly string[] = [],
+  read: NodeMetricReader,
+  extraLabels: readonly string[] = [],
 ): Metric => ({
   kind,
   help,
-  labels: [...NODE, ...more],
-  of: ({ district, nodes }) =>
+  labels: [...NODE_LABELS, ...extraLabels],
+  collect: ({ district, nodes }) =>
     nodes.flatMap(({ id, intersection, status }) =>
-      samplesOf(status && read(status)).map(([labels, value]): Sample => {
+      toSamples(status && read(status)).map(([labels, value]): Sample => {
         const common = { district: district.name, node: id, intersection };
         return [{ ...common, ...labels }, value];
       }),
@@ -47,14 +47,14 @@ const ofNode = (
 });
 
 /** Defines a gauge that is exported for each intersection whose lamp driver reports its status. */
-const ofLamps = (
+const lampMetric = (
   help: string,
   read: (status: LampsStatus['intersections'][number]) => number,
 ): Metric => ({
   kind: 'gauge',
   help,
-  labels: CABINET,
-  of: ({ district, drivers }) =>
+  labels: CABINET_LABELS,
+  collect: ({ district, drivers }) =>
     drivers.flatMap(({ id, status }) =>
       (status?.intersections ?? [])
         .filter(({ intersection }) => intersection === id)
@@ -66,30 +66,30 @@ const ofLamps = (
  * Defines a metric that is exported for each process. A lamp driver that serves several
  * intersections is one process, and is labelled with its first intersection.
  */
-const ofProcess = (
+const processMetric = (
   kind: Metric['kind'],
   help: string,
-  read: (process: ProcessFigures) => number,
+  read: (process: ProcessMetrics) => number,
 ): Metric => ({
   kind,
   help,
-  labels: [...NODE, 'process'],
-  of: ({ district: { name: district }, nodes, drivers }) => {
+  labels: [...NODE_LABELS, 'process'],
+  collect: ({ district: { name: district }, nodes, drivers }) => {
     const seen = new Set<number>();
-    const ofDrivers = drivers.flatMap(({ id: intersection, status }): Sample[] => {
+    const driverSamples = drivers.flatMap(({ id: intersection, status }): Sample[] => {
       if (!status || seen.has(status.process.pid)) return [];
       seen.add(status.process.pid);
       const labels = { district, node: '', intersection, process: 'lamps' };
       return [[labels, read(status.process)]];
     });
-    const ofNodes = nodes.flatMap(({ id: node, intersection, status }): Sample[] =>
+    const nodeSamples = nodes.flatMap(({ id: node, intersection, status }): Sample[] =>
       status ? [[{ district, node, intersection, process: 'node' }, read(status.process)]] : [],
     );
-    return [...ofNodes, ...ofDrivers];
+    return [...nodeSamples, ...driverSamples];
   },
 });
 
-const eachOf = (label: string, values: Readonly<Record<string, number>>): Sample[] =>
+const samplesByLabel = (label: string, values: Readonly<Record<string, number>>): Sample[] =>
   Object.entries(values).map(([name, value]) => [{ [label]: name }, value]);
 
 const orderLabels = ({ order, of = '' }: { order: string; of?: string }): Labels => ({ order, of });
@@ -98,8 +98,8 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   greenwave_node_up: {
     kind: 'gauge',
     help: '1 if the node responds. Exported for nodes that are listed on the command line or have responded before.',
-    labels: NODE,
-    of: ({ district, nodes }) =>
+    labels: NODE_LABELS,
+    collect: ({ district, nodes }) =>
       nodes.map(({ id: node, intersection, isUp }) => [
         { district: district.name, node, intersection },
         Number(isUp),
@@ -108,20 +108,20 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   greenwave_lamp_driver_up: {
     kind: 'gauge',
     help: '1 if the lamp driver of the intersection responds.',
-    labels: CABINET,
-    of: ({ district, drivers }) =>
+    labels: CABINET_LABELS,
+    collect: ({ district, drivers }) =>
       drivers.map(({ id, isUp }) => [{ district: district.name, intersection: id }, Number(isUp)]),
   },
-  greenwave_lamps_flashing: ofLamps(
+  greenwave_lamps_flashing: lampMetric(
     '1 if the lamps are flashing after a fault or because no node controls them. Excludes flashing ordered by an operator.',
     ({ mode, ordered }) =>
       Number(mode === 'latched' || (mode === 'flashing' && ordered === undefined)),
   ),
-  greenwave_lamps_latched: ofLamps(
+  greenwave_lamps_latched: lampMetric(
     '1 if the lamps are latched in flashing red after a fault, until an operator clears the latch.',
     ({ mode }) => Number(mode === 'latched'),
   ),
-  greenwave_alarm: ofNode(
+  greenwave_alarm: nodeMetric(
     'gauge',
     '1 for each active alarm of the node. `about` is the affected intersection, sensor or peer.',
     ({ alarms }) =>
@@ -131,13 +131,13 @@ export const metricTable: Readonly<Record<string, Metric>> = {
       ]),
     ['alarm', 'about', 'acknowledged'],
   ),
-  greenwave_order: ofNode(
+  greenwave_order: nodeMetric(
     'gauge',
     '1 for each active operator order at the intersection, such as `flash` or `sensor`.',
     ({ orders = [] }) => orders.map((order) => [orderLabels(order), 1]),
     ['order', 'of'],
   ),
-  greenwave_order_end_timestamp_seconds: ofNode(
+  greenwave_order_end_timestamp_seconds: nodeMetric(
     'gauge',
     'Expiry time of the operator order, in Unix time. Absent if the order does not expire.',
     ({ orders = [] }) =>
@@ -146,19 +146,19 @@ export const metricTable: Readonly<Record<string, Metric>> = {
       ),
     ['order', 'of'],
   ),
-  greenwave_mode_info: ofNode(
+  greenwave_mode_info: nodeMetric(
     'gauge',
     '1 for the control mode of the stage that most recently turned green.',
     ({ mode }) => (mode === undefined ? undefined : [[{ mode }, 1]]),
     ['mode'],
   ),
-  greenwave_leader_info: ofNode(
+  greenwave_leader_info: nodeMetric(
     'gauge',
     "1 for the node's current leader. Absent while the node has no leader.",
     ({ leader }) => (leader === undefined ? undefined : [[{ leader }, 1]]),
     ['leader'],
   ),
-  greenwave_nodes_in_view: ofNode(
+  greenwave_nodes_in_view: nodeMetric(
     'gauge',
     "Number of nodes in the node's membership view, including the node itself.",
     ({ inView }) => inView,
@@ -167,83 +167,83 @@ export const metricTable: Readonly<Record<string, Metric>> = {
     kind: 'gauge',
     help: 'Number of nodes expected by the district file.',
     labels: ['district'],
-    of: ({ district }) => {
+    collect: ({ district }) => {
       const named = new Set(district.intersections.flatMap(nodesOf)).size;
       return [[{ district: district.name }, district.expect ?? named]];
     },
   },
-  greenwave_term: ofNode('gauge', "The node's current Raft term.", ({ term }) => term),
-  greenwave_commit_index: ofNode(
+  greenwave_term: nodeMetric('gauge', "The node's current Raft term.", ({ term }) => term),
+  greenwave_commit_index: nodeMetric(
     'gauge',
     'Index of the last log entry that the node knows to be committed.',
     ({ commit }) => commit,
   ),
-  greenwave_elections_total: ofNode(
+  greenwave_elections_total: nodeMetric(
     'counter',
     'Number of leader elections that the node has observed.',
     ({ elections }) => elections,
   ),
-  greenwave_peer_phi: ofNode(
+  greenwave_peer_phi: nodeMetric(
     'gauge',
     'Suspicion level of the phi accrual failure detector for a peer. The peer is suspected at 8 or above.',
-    ({ phi }) => eachOf('peer', phi),
+    ({ phi }) => samplesByLabel('peer', phi),
     ['peer'],
   ),
-  greenwave_clock_bound_seconds: ofNode(
+  greenwave_clock_bound_seconds: nodeMetric(
     'gauge',
     "Error bound of the node's estimate of cluster time. Absent while the node is not synchronised.",
     ({ clockBoundMs }) => clockBoundMs && clockBoundMs / 1000,
   ),
-  greenwave_greens_total: ofNode(
+  greenwave_greens_total: nodeMetric(
     'counter',
     'Number of stages that turned green, by control mode.',
-    ({ greens }) => eachOf('mode', greens),
+    ({ greens }) => samplesByLabel('mode', greens),
     ['mode'],
   ),
-  greenwave_green_ends_total: ofNode(
+  greenwave_green_ends_total: nodeMetric(
     'counter',
     'Number of greens that ended, by reason: no more traffic (`gapOut`), maximum green reached (`maxOut`), ' +
       'or ended by the plan, a call or competing demand (`forceOff`).',
-    ({ greenEnds }) => eachOf('reason', greenEnds),
+    ({ greenEnds }) => samplesByLabel('reason', greenEnds),
     ['reason'],
   ),
-  greenwave_sensors: ofNode(
+  greenwave_sensors: nodeMetric(
     'gauge',
     'Number of sensors at the intersection.',
     ({ sensors }) => sensors,
   ),
-  greenwave_sensors_failed: ofNode(
+  greenwave_sensors_failed: nodeMetric(
     'gauge',
     'Number of sensors that are unresponsive, are stuck occupied, or report implausible values.',
     ({ failedSensors }) => failedSensors,
   ),
-  greenwave_messages_rejected_total: ofNode(
+  greenwave_messages_rejected_total: nodeMetric(
     'counter',
     'Number of rejected messages, by reason. docs/alarms.md lists the reasons.',
-    ({ rejected }) => eachOf('reason', rejected),
+    ({ rejected }) => samplesByLabel('reason', rejected),
     ['reason'],
   ),
-  greenwave_sent_bytes_total: ofNode(
+  greenwave_sent_bytes_total: nodeMetric(
     'counter',
     'Total size of the messages that the node has sent.',
     ({ sentBytes }) => sentBytes,
   ),
-  greenwave_received_bytes_total: ofNode(
+  greenwave_received_bytes_total: nodeMetric(
     'counter',
     'Total size of the messages that the node has received and accepted.',
     ({ receivedBytes }) => receivedBytes,
   ),
-  greenwave_event_loop_lateness_seconds: ofProcess(
+  greenwave_event_loop_lateness_seconds: processMetric(
     'gauge',
     'Maximum event loop lag in the last one to two minutes, measured with a periodic timer.',
     ({ lateMs }) => lateMs / 1000,
   ),
-  greenwave_process_cpu_seconds_total: ofProcess(
+  greenwave_process_cpu_seconds_total: processMetric(
     'counter',
     'CPU time used by the process.',
     ({ cpuS }) => cpuS,
   ),
-  greenwave_process_resident_memory_bytes: ofProcess(
+  greenwave_process_resident_memory_bytes: processMetric(
     'gauge',
     'Resident memory of the process.',
     ({ memoryBytes }) => memoryBytes,

@@ -3,8 +3,8 @@
 import { createServer } from 'node:http';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { listenFrom, refuse, rejectionOf, requestTimeouts } from '../../runtime/http/local-http.ts';
-import { metricsEndpoints } from './endpoints.ts';
+import { listenOnFreePort, sendRejection, checkRequest, requestTimeouts } from '../../runtime/http/local-http.ts';
+import { createMetricsHandler } from './endpoints.ts';
 
 /** Enough for a few Prometheus servers and health probes, each with a persistent connection. */
 const CONNECTIONS_MAX = 32;
@@ -28,21 +28,21 @@ export const serveMetrics = async (
   district: District,
   { nodes, host, port }: MetricsServerOptions,
 ): Promise<MetricsServer> => {
-  const answer = metricsEndpoints(district, nodes);
+  const handle = createMetricsHandler(district, nodes);
   const server = createServer(requestTimeouts);
   server.maxConnections = CONNECTIONS_MAX;
-  const at = await listenFrom(server, host, { first: port, tries: 1 });
-  if (at === undefined)
+  const boundPort = await listenOnFreePort(server, host, { first: port, tries: 1 });
+  if (boundPort === undefined)
     throw new OperatorError(`port ${port} is in use; choose another port with --port`);
-  const names = [`${host}:${at}`, ...(host === '127.0.0.1' ? [`localhost:${at}`] : [])];
+  const allowedHosts = [`${host}:${boundPort}`, ...(host === '127.0.0.1' ? [`localhost:${boundPort}`] : [])];
   server.on('request', (request, response) => {
-    const rejection = rejectionOf(request, names);
+    const rejection = checkRequest(request, allowedHosts);
     const path = (request.url ?? '/').split('?', 1)[0] ?? '/';
-    if (rejection) refuse(response, ...rejection);
-    else if (!answer(path, response)) refuse(response, 404, 'not found: see /metrics');
+    if (rejection) sendRejection(response, ...rejection);
+    else if (!handle(path, response)) sendRejection(response, 404, 'not found: see /metrics');
   });
   return {
-    url: `http://${names[0]}/metrics`,
+    url: `http://${allowedHosts[0]}/metrics`,
     close: () => {
       server.close();
       server.closeAllConnections();

@@ -18,15 +18,15 @@ export const executeLine = (
   const problem = (() => {
     switch (verb) {
       case 'status':
-        return site.ask(code, component);
+        return site.requestStatus(code, component);
       case 'watch':
         return site.subscribe(code, component);
       case 'command': {
-        const pairs = rest.map((word): [string, string] => {
-          const at = word.indexOf('=');
-          return [word.slice(0, Math.max(0, at)), word.slice(at + 1)];
+        const pairs = rest.map((token): [string, string] => {
+          const separatorIndex = token.indexOf('=');
+          return [token.slice(0, Math.max(0, separatorIndex)), token.slice(separatorIndex + 1)];
         });
-        return site.order(code, Object.fromEntries(pairs), component);
+        return site.sendCommand(code, Object.fromEntries(pairs), component);
       }
       default:
         return verb === '' ? undefined : HELP;

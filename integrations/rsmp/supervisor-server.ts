@@ -3,16 +3,16 @@
 import { randomUUID } from 'node:crypto';
 import { createServer, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import { contentOf } from '../../runtime/files/file-content.ts';
+import { readInputFile } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readFrames } from './gateway/frames.ts';
-import { SupervisorSession, type Told } from './session/supervisor.ts';
+import { SupervisorSession, type SiteReport } from './session/supervisor.ts';
 import { executeLine } from './supervisor-console.ts';
 
 const WATCHDOG_MS = 30_000;
 const SITES_MAX = 1_000;
 /** Rate limit for the messages from each site. */
-const PACE = { most: 1_000, everyMs: 100 };
+const RATE_LIMIT = { maxMessages: 1_000, intervalMs: 100 };
 const UNREAD_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface SupervisorOptions {
@@ -23,7 +23,7 @@ export interface SupervisorOptions {
   readonly certKey?: string;
   /** Text commands to send to each site when it connects. */
   readonly initialLines: readonly string[];
-  readonly onMessage: (site: string, message: Told) => void;
+  readonly onMessage: (site: string, message: SiteReport) => void;
   /** Receives connection changes and rejected requests. */
   readonly onNotice: (site: string, text: string) => void;
 }
@@ -55,15 +55,15 @@ export const serveSupervisor = async ({
         if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy();
       },
       close: () => socket.end(),
-      ready: (id) => {
+      onReady: (id) => {
         notify(`${id} is connected`);
         for (const line of initialLines) executeLine(site, line, notify);
       },
-      told: (message) => onMessage(site.site, message),
-      refused: (reason) => notify(`${site.site} rejected a message: ${reason}`),
+      onMessage: (message) => onMessage(site.site, message),
+      onRejected: (reason) => notify(`${site.site} rejected a message: ${reason}`),
     });
     sites.set(socket, site);
-    readFrames(socket, (text) => site.receive(text), PACE);
+    readFrames(socket, (text) => site.receive(text), RATE_LIMIT);
     socket.on('error', () => {});
     socket.on('close', () => {
       sites.delete(socket);
@@ -73,7 +73,7 @@ export const serveSupervisor = async ({
   const server =
     cert === undefined
       ? createServer(serve)
-      : createTlsServer({ cert: contentOf(cert), key: contentOf(certKey ?? cert) }, serve);
+      : createTlsServer({ cert: readInputFile(cert), key: readInputFile(certKey ?? cert) }, serve);
   server.maxConnections = SITES_MAX;
 
   await new Promise<void>((resolve, reject) => {
@@ -84,7 +84,7 @@ export const serveSupervisor = async ({
   });
 
   const watchdog = setInterval(() => {
-    for (const site of sites.values()) site.watch();
+    for (const site of sites.values()) site.sendWatchdog();
   }, WATCHDOG_MS);
   return {
     execute: (line, onProblem) => {

@@ -5,8 +5,8 @@
  */
 import { SumoError } from './error.ts';
 import type { Environment } from './program.ts';
-import { secondsOf } from './time.ts';
-import { xmlReader } from './xml.ts';
+import { parseSumoTime } from './time.ts';
+import { createXmlReader } from './xml.ts';
 
 export interface SumoConfig {
   /** Path of the network file as written in the configuration, relative to its directory. */
@@ -23,7 +23,7 @@ export interface SumoConfig {
 }
 
 /** SUMO's synonyms for each option, with the full name first. */
-const NAMES = {
+const OPTION_SYNONYMS = {
   network: ['net-file', 'net', 'n'],
   additional: ['additional-files', 'additional', 'a'],
   routes: ['route-files', 'routes', 'r'],
@@ -38,17 +38,17 @@ const NAMES = {
 /** Returns the value of an option, which may be set under any of its synonyms. */
 export const optionOf = (
   values: SumoConfig['values'],
-  option: keyof typeof NAMES,
+  option: keyof typeof OPTION_SYNONYMS,
 ): string | undefined =>
-  NAMES[option].map((name) => values.get(name)).find((value) => value !== undefined);
+  OPTION_SYNONYMS[option].map((name) => values.get(name)).find((value) => value !== undefined);
 
 /** Parses the text of a configuration. Throws `SumoError`, with the line number for XML errors. */
 export const readSumoConfig = (text: string, environment: Environment = {}): SumoConfig => {
   const values = new Map<string, string>();
   const set = (name: string, value: string | undefined) => {
-    if (value?.trim()) values.set(name, decoded(withVariables(value.trim(), environment)));
+    if (value?.trim()) values.set(name, decodePercent(expandVariables(value.trim(), environment)));
   };
-  const reader = xmlReader({
+  const reader = createXmlReader({
     open: (name, { value, v }) => set(name, value ?? v),
     content: set,
     fail: (message) => {
@@ -61,39 +61,39 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
   if (network === undefined)
     throw new SumoError('the configuration specifies no network (<net-file value="…"/>)');
   const end = optionOf(values, 'end');
-  const endS = end === undefined ? -1 : timeOf('end', end);
+  const endS = end === undefined ? -1 : parseTimeOption('end', end);
   return {
     network,
-    additional: namesIn(optionOf(values, 'additional')),
-    routes: namesIn(optionOf(values, 'routes')),
-    beginS: timeOf('begin', optionOf(values, 'begin') ?? '0'),
+    additional: splitFileList(optionOf(values, 'additional')),
+    routes: splitFileList(optionOf(values, 'routes')),
+    beginS: parseTimeOption('begin', optionOf(values, 'begin') ?? '0'),
     ...(endS >= 0 && { endS }),
     values,
   };
 };
 
 /** Splits a list of file names at commas only, because file names may contain spaces. */
-export const namesIn = (list = ''): string[] =>
+export const splitFileList = (list = ''): string[] =>
   list
     .split(',')
     .map((name) => name.trim())
     .filter(Boolean);
 
 /** True if SUMO parses this option value as boolean true. */
-export const isOn = (value = ''): boolean => /^(true|1|t|yes|on|x)$/i.test(value);
+export const isEnabled = (value = ''): boolean => /^(true|1|t|yes|on|x)$/i.test(value);
 
 /** Decodes percent-encoding, which SUMO accepts in file names: `my%20town.net.xml`. */
-const decoded = (value: string): string =>
+const decodePercent = (value: string): string =>
   value.replace(/(%[0-9a-f]{2})+/gi, (bytes) =>
     Buffer.from(bytes.replaceAll('%', ''), 'hex').toString('utf8'),
   );
 
 /** Expands environment variables. An unset variable expands to the empty string. */
-const withVariables = (value: string, environment: Environment): string =>
+const expandVariables = (value: string, environment: Environment): string =>
   value.replaceAll(/\$\{(.+?)\}/g, (_, name: string) => environment[name] ?? '');
 
-const timeOf = (name: string, text: string): number => {
-  const seconds = secondsOf(text);
+const parseTimeOption = (name: string, text: string): number => {
+  const seconds = parseSumoTime(text);
   if (Number.isFinite(seconds)) return seconds;
   throw new SumoError(`option ${name} is “${text}”, which is not a valid time`);
 };

@@ -9,11 +9,11 @@ export interface Element {
   readonly fail: (message: string) => never;
 }
 
-export const text = ({ name, attributes, fail }: Element, key: string): string =>
+export const readTextAttribute = ({ name, attributes, fail }: Element, key: string): string =>
   attributes[key] ?? fail(`<${name}> is missing the attribute ${key}`);
 
-export const number = (element: Element, key: string): number => {
-  const value = text(element, key);
+export const readNumberAttribute = (element: Element, key: string): number => {
+  const value = readTextAttribute(element, key);
   const result = value.trim() === '' ? Number.NaN : Number(value);
   return Number.isFinite(result)
     ? result
@@ -21,4 +21,4 @@ export const number = (element: Element, key: string): number => {
 };
 
 /** Splits a whitespace-separated list. */
-export const words = (list: string): string[] => list.split(/\s+/).filter(Boolean);
+export const splitList = (list: string): string[] => list.split(/\s+/).filter(Boolean);

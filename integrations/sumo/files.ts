@@ -15,7 +15,7 @@ const NETWORK_CHARACTERS_MAX = 4 * 1024 ** 3;
 /**
  * Reads a configuration file. Throws `SumoError` if it is too large; file system errors propagate.
  */
-export const configText = async (file: string): Promise<string> => {
+export const readConfigText = async (file: string): Promise<string> => {
   const { size } = await stat(file);
   if (size > CONFIG_BYTES_MAX) {
     throw new SumoError(
@@ -23,7 +23,7 @@ export const configText = async (file: string): Promise<string> => {
     );
   }
   let text = '';
-  for await (const piece of pieces(file, CONFIG_BYTES_MAX)) text += piece;
+  for await (const chunk of streamChunks(file, CONFIG_BYTES_MAX)) text += chunk;
   return text;
 };
 
@@ -31,28 +31,28 @@ export const configText = async (file: string): Promise<string> => {
  * Streams the text of a network in chunks, decompressed if necessary. Throws `SumoError` if it
  * exceeds the length limit.
  */
-export const networkText = (
+export const streamNetworkText = (
   file: string,
   charactersMax = NETWORK_CHARACTERS_MAX,
-): AsyncIterable<string> => pieces(file, charactersMax);
+): AsyncIterable<string> => streamChunks(file, charactersMax);
 
 /** True if a file may contain one of these ASCII strings. This scan is much faster than parsing. */
-export const hasAnyOf = async (file: string, texts: readonly string[]): Promise<boolean> => {
+export const mayContainAny = async (file: string, texts: readonly string[]): Promise<boolean> => {
   const overlap = Math.max(...texts.map(({ length }) => length)) - 1;
-  let end = Buffer.alloc(0);
+  let tail = Buffer.alloc(0);
   for await (const bytes of streamBytes(file)) {
-    const piece = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     // A zero byte means that the file is UTF-16 or binary, so the byte scan cannot rule out a
     // match.
-    if (end.length === 0 && piece.subarray(0, 4).includes(0)) return true;
-    const seam = Buffer.concat([end, piece.subarray(0, overlap)]);
-    if (texts.some((text) => piece.includes(text) || seam.includes(text))) return true;
-    end = Buffer.from(piece.subarray(-overlap));
+    if (tail.length === 0 && chunk.subarray(0, 4).includes(0)) return true;
+    const boundary = Buffer.concat([tail, chunk.subarray(0, overlap)]);
+    if (texts.some((text) => chunk.includes(text) || boundary.includes(text))) return true;
+    tail = Buffer.from(chunk.subarray(-overlap));
   }
   return false;
 };
 
-async function* pieces(file: string, charactersMax: number): AsyncGenerator<string> {
+async function* streamChunks(file: string, charactersMax: number): AsyncGenerator<string> {
   try {
     yield* streamText(file, charactersMax);
   } catch (error) {

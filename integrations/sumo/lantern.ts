@@ -7,16 +7,16 @@
  * flashes between steps would appear to be always on or always off.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { type MatchedLight, stateOf } from './signal-heads.ts';
+import { type MatchedLight, toStateString } from './signal-heads.ts';
 import { type Command, setTrafficLight } from './traci/commands.ts';
 
-export class Lantern {
+export class SumoTrafficLight {
   readonly light: string;
   readonly #heads: MatchedLight['heads'];
   /** The desired state string. Undefined while SUMO's own program is running. */
-  #wanted: string | undefined;
+  #desiredState: string | undefined;
   /** The state string that was last sent to SUMO. */
-  #told: string | undefined;
+  #sentState: string | undefined;
   #fault: string | undefined;
 
   constructor({ light, heads }: MatchedLight) {
@@ -26,7 +26,7 @@ export class Lantern {
 
   /** Sets the lamp states for the next step. Omitted signal groups are red. */
   show(lamps: Lamps): void {
-    this.#wanted = stateOf(this.#heads, lamps);
+    this.#desiredState = toStateString(this.#heads, lamps);
   }
 
   /** Describes the state mismatch found after the last step, if any. */
@@ -36,19 +36,19 @@ export class Lantern {
 
   /** Returns the TraCI commands to send before the next step. */
   commands(): Command<undefined>[] {
-    if (this.#wanted === undefined || this.#wanted === this.#told) return [];
-    this.#told = this.#wanted;
-    return [setTrafficLight(this.light, 'state', this.#wanted)];
+    if (this.#desiredState === undefined || this.#desiredState === this.#sentState) return [];
+    this.#sentState = this.#desiredState;
+    return [setTrafficLight(this.light, 'state', this.#desiredState)];
   }
 
   /**
    * Checks the state that SUMO reports after a step. On a mismatch, the desired state is sent
    * again.
    */
-  see(state: string | undefined): void {
+  checkState(state: string | undefined): void {
     this.#fault = undefined;
-    if (this.#told === undefined || state === this.#told) return;
-    this.#fault = `SUMO shows ${state ?? 'no state'} at ${this.light}, but was set to ${this.#told}`;
-    this.#told = undefined;
+    if (this.#sentState === undefined || state === this.#sentState) return;
+    this.#fault = `SUMO shows ${state ?? 'no state'} at ${this.light}, but was set to ${this.#sentState}`;
+    this.#sentState = undefined;
   }
 }

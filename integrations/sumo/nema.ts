@@ -9,27 +9,27 @@ import type { SumoPhase, SumoProgram } from './signal-programs.ts';
  * Flattens the rings into one green phase per ring position, each followed by its yellow and red
  * phases. A program without valid rings is returned unchanged.
  */
-export const withoutRings = (program: SumoProgram): SumoProgram => {
+export const flattenRings = (program: SumoProgram): SumoProgram => {
   const { params, phases } = program;
   const rings = ['ring1', 'ring2'].map((ring) => (params?.get(ring) ?? '').split(','));
   const steps = (rings[0] ?? []).flatMap((_, k) => {
-    const together = rings.flatMap((ring) => {
+    const concurrent = rings.flatMap((ring) => {
       const name = ring[k]?.trim();
       return phases.filter(({ nema }) => name !== undefined && nema?.name === name);
     });
-    return together.length > 0 ? [together] : [];
+    return concurrent.length > 0 ? [concurrent] : [];
   });
   if (steps.length === 0) return program;
-  return { ...program, phases: steps.flatMap(timed), ringPhases: phases };
+  return { ...program, phases: steps.flatMap(mergeConcurrentPhases), ringPhases: phases };
 };
 
 /** Merges concurrent NEMA phases into one green phase, followed by its yellow and red phases. */
-const timed = (together: readonly SumoPhase[]): SumoPhase[] => {
-  const longest = (of: (phase: SumoPhase) => number) => Math.max(...together.map(of));
-  const state = [...(together[0]?.state ?? '')]
+const mergeConcurrentPhases = (concurrent: readonly SumoPhase[]): SumoPhase[] => {
+  const longest = (select: (phase: SumoPhase) => number) => Math.max(...concurrent.map(select));
+  const state = [...(concurrent[0]?.state ?? '')]
     .map((_, link) => {
-      const letters = together.map((phase) => phase.state[link] ?? 'r');
-      return letters.find((letter) => letter === 'G') ?? letters.find((one) => one !== 'r') ?? 'r';
+      const linkStates = concurrent.map((phase) => phase.state[link] ?? 'r');
+      return linkStates.find((linkState) => linkState === 'G') ?? linkStates.find((one) => one !== 'r') ?? 'r';
     })
     .join('');
   const yellowS = longest(({ nema }) => nema?.yellowS ?? 0);

@@ -1,6 +1,6 @@
 /** Converts errors from SUMO and its input files to `OperatorError`. */
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { readFailure } from '../../runtime/files/system-errors.ts';
+import { formatReadError } from '../../runtime/files/system-errors.ts';
 import { SumoError, UnreadableFileError } from './error.ts';
 import { NetworkError } from './sumo-network.ts';
 
@@ -8,14 +8,14 @@ import { NetworkError } from './sumo-network.ts';
  * Runs `action` and rethrows SUMO and input file errors as `OperatorError`, which prints without a
  * stack trace.
  */
-export const asOperatorError = async <T>(act: () => Promise<T>): Promise<T> => {
+export const asOperatorError = async <T>(action: () => Promise<T>): Promise<T> => {
   try {
-    return await act();
+    return await action();
   } catch (error) {
     if (error instanceof UnreadableFileError) {
-      throw new OperatorError(readFailure(error.file, error.cause));
+      throw new OperatorError(formatReadError(error.file, error.cause));
     }
-    const isTheirs = error instanceof SumoError || error instanceof NetworkError;
-    throw isTheirs ? new OperatorError(error.message) : error;
+    const isInputError = error instanceof SumoError || error instanceof NetworkError;
+    throw isInputError ? new OperatorError(error.message) : error;
   }
 };

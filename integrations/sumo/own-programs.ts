@@ -4,21 +4,21 @@
  * amber and red clearance times as the other control modes in a comparison. They are written to an
  * additional file, because SUMO runs the program that it loads last.
  */
-import { withoutRings } from './nema.ts';
-import { programFile } from './program-file.ts';
-import { inOrder, isYellow, type SumoPhase, type SumoProgram } from './signal-programs.ts';
+import { flattenRings } from './nema.ts';
+import { formatProgramFile } from './program-file.ts';
+import { orderPhases, isYellow, type SumoPhase, type SumoProgram } from './signal-programs.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 
-export const OWN_CONTROLS = ['sumo-fixed', 'sumo-actuated'] as const;
-export type OwnControl = (typeof OWN_CONTROLS)[number];
+export const BASELINE_CONTROLS = ['sumo-fixed', 'sumo-actuated'] as const;
+export type BaselineControl = (typeof BASELINE_CONTROLS)[number];
 
 /** Minimum and maximum duration of an actuated green (`minDur`, `maxDur`). */
 const MIN_DURATION_S = 5;
 const MAX_DURATION_S = 50;
 
 /** The baseline control mode and its change intervals. */
-export interface OwnTimes {
-  readonly control: OwnControl;
+export interface BaselineTiming {
+  readonly control: BaselineControl;
   /** Duration of every amber. Default: the value in the network. */
   readonly amberS?: number | undefined;
   /**
@@ -30,56 +30,56 @@ export interface OwnTimes {
 }
 
 /** Formats the additional file for one baseline control mode. */
-export const ownProgramsFile = (
+export const formatBaselinePrograms = (
   { programs }: Pick<SumoNetwork, 'programs'>,
-  { control, amberS, redClearanceS = 0 }: OwnTimes,
+  { control, amberS, redClearanceS = 0 }: BaselineTiming,
 ): string => {
   const lights = new Map<string, SumoProgram>();
   // If a traffic light has several programs, SUMO runs the last one.
   for (const program of programs) {
     if (!program.type.startsWith('rail_'))
-      lights.set(program.light, withoutRings(inOrder(program)));
+      lights.set(program.light, flattenRings(orderPhases(program)));
   }
   const type = control === 'sumo-actuated' ? 'actuated' : 'static';
-  const written = [...lights.values()].map(({ light, offsetS, phases }): SumoProgram => {
+  const baselinePrograms = [...lights.values()].map(({ light, offsetS, phases }): SumoProgram => {
     const timedPhases = phases.flatMap((phase, k) => {
-      const before = phases.at(k - 1) as SumoPhase;
-      const { clearance, own } = timed(before, phase, { amberS, redClearanceS });
-      const isEndedByGaps = type === 'actuated' && !hasYellow(own) && /[gG]/.test(own.state);
-      const { durationS, state } = own;
-      const bounds = isEndedByGaps ? { minS: MIN_DURATION_S, maxS: MAX_DURATION_S } : {};
+      const previous = phases.at(k - 1) as SumoPhase;
+      const { clearance, adjusted } = applyChangeIntervals(previous, phase, { amberS, redClearanceS });
+      const isActuatedGreen = type === 'actuated' && !hasYellow(adjusted) && /[gG]/.test(adjusted.state);
+      const { durationS, state } = adjusted;
+      const bounds = isActuatedGreen ? { minS: MIN_DURATION_S, maxS: MAX_DURATION_S } : {};
       return [...clearance, { durationS, state, ...bounds }];
     });
     return { light, id: 'greenwave', type, offsetS, phases: timedPhases };
   });
-  return programFile(written);
+  return formatProgramFile(baselinePrograms);
 };
 
 /**
  * Applies the amber time to a yellow phase, or inserts a red clearance phase before a green that
  * follows a yellow.
  */
-const timed = (
-  before: SumoPhase,
+const applyChangeIntervals = (
+  previous: SumoPhase,
   phase: SumoPhase,
   { amberS, redClearanceS }: { amberS: number | undefined; redClearanceS: number },
-): { readonly clearance: SumoPhase[]; readonly own: SumoPhase } => {
+): { readonly clearance: SumoPhase[]; readonly adjusted: SumoPhase } => {
   const { durationS, state } = phase;
   if (hasYellow(phase)) {
-    return { clearance: [], own: { ...phase, durationS: amberS ?? durationS } };
+    return { clearance: [], adjusted: { ...phase, durationS: amberS ?? durationS } };
   }
   /** A turn that changes from permissive to protected green also needs red clearance. */
-  const turnsGreen = (light: string, link: number) => {
-    const was = before.state[link] ?? 'r';
-    return light === 'G' ? was !== 'G' : light === 'g' && !/g/i.test(was);
+  const turnsGreen = (linkState: string, link: number) => {
+    const previousState = previous.state[link] ?? 'r';
+    return linkState === 'G' ? previousState !== 'G' : linkState === 'g' && !/g/i.test(previousState);
   };
-  const isCleared = hasYellow(before) && [...state].some(turnsGreen) && redClearanceS > 0;
-  if (!isCleared) return { clearance: [], own: phase };
-  const left = Math.max(durationS - redClearanceS, Math.min(durationS, MIN_DURATION_S));
-  const red = before.state.replaceAll(/y/gi, 'r');
+  const needsClearance = hasYellow(previous) && [...state].some(turnsGreen) && redClearanceS > 0;
+  if (!needsClearance) return { clearance: [], adjusted: phase };
+  const remainingS = Math.max(durationS - redClearanceS, Math.min(durationS, MIN_DURATION_S));
+  const red = previous.state.replaceAll(/y/gi, 'r');
   return {
     clearance: [{ durationS: redClearanceS, state: red }],
-    own: { ...phase, durationS: left },
+    adjusted: { ...phase, durationS: remainingS },
   };
 };
 

@@ -6,15 +6,15 @@
  * crossing. TraCI lists the persons on an edge, so the sensor subscribes only to persons who enter
  * such a walking area.
  */
-import type { PeopleReading } from '../../protocol/cabinet/sensor-readings.ts';
+import type { PedestrianReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import type { WaitingPerson } from '../../simulation/traffic/people-waits.ts';
+import type { WaitingPedestrian } from '../../simulation/traffic/people-waits.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 import type { Command } from './traci/commands.ts';
-import { type Observations, watch } from './traci/observations.ts';
+import { type Observations, createSubscription } from './traci/observations.ts';
 import { edge, person } from './traci/variables.ts';
 
-export interface PeopleSensor {
+export interface PedestrianSensor {
   /** Returns the TraCI commands to send before the first step. */
   begin(): readonly Command<unknown>[];
   /**
@@ -22,50 +22,50 @@ export interface PeopleSensor {
    */
   next(): readonly Command<unknown>[];
   /** Returns the pedestrians who are waiting after a step. */
-  see(observations: Observations): WaitingPerson[];
+  observe(observations: Observations): WaitingPedestrian[];
   /** Returns one reading per signalised crossing, keyed by intersection. */
-  readingsOf(waiting: readonly WaitingPerson[]): ReadonlyMap<string, readonly PeopleReading[]>;
+  readingsOf(waiting: readonly WaitingPedestrian[]): ReadonlyMap<string, readonly PedestrianReading[]>;
 }
 
 /** Speed below which a pedestrian counts as waiting. */
-const STANDING_MPS = 0.5;
+const STOPPED_MPS = 0.5;
 
-type Place = Omit<WaitingPerson, 'person'>;
+type CrossingSignal = Omit<WaitingPedestrian, 'person'>;
 
-const corners = watch(edge, ['personIds']);
-const walkers = watch(person, ['speedMps', 'edge', 'nextEdge']);
+const walkingAreaSubscription = createSubscription(edge, ['personIds']);
+const personSubscription = createSubscription(person, ['speedMps', 'edge', 'nextEdge']);
 
-export const peopleSensor = (
+export const createPedestrianSensor = (
   intersections: readonly Intersection[],
   network: Pick<SumoNetwork, 'edges' | 'connections'>,
-): PeopleSensor => {
-  const places = crossingPlaces(intersections, network);
-  const watched = [...new Set([...places.keys()].map((way) => way.split(' ')[0] ?? ''))];
-  const sensed = new Map<string, Set<string>>();
-  for (const { intersection, group } of places.values()) {
-    sensed.set(intersection, (sensed.get(intersection) ?? new Set()).add(group));
+): PedestrianSensor => {
+  const signalsByEntry = indexCrossingSignals(intersections, network);
+  const walkingAreas = [...new Set([...signalsByEntry.keys()].map((key) => key.split(' ')[0] ?? ''))];
+  const groupsByIntersection = new Map<string, Set<string>>();
+  for (const { intersection, group } of signalsByEntry.values()) {
+    groupsByIntersection.set(intersection, (groupsByIntersection.get(intersection) ?? new Set()).add(group));
   }
-  let newcomers: readonly string[] = [];
+  let pendingIds: readonly string[] = [];
   return {
-    begin: () => watched.map((id) => corners.on(id)),
+    begin: () => walkingAreas.map((id) => walkingAreaSubscription.on(id)),
     next: () => {
-      const commands = newcomers.map((id) => walkers.on(id));
-      newcomers = [];
+      const commands = pendingIds.map((id) => personSubscription.on(id));
+      pendingIds = [];
       return commands;
     },
-    see: (observations) => {
-      if (watched.length === 0) return [];
-      const known = walkers.in(observations);
-      const present = [...corners.in(observations).values()].flatMap(({ personIds }) => personIds);
-      newcomers = present.filter((id) => !known.has(id));
-      return [...known].flatMap(([id, { speedMps, edge: at, nextEdge }]) => {
-        const place = speedMps < STANDING_MPS ? places.get(`${at} ${nextEdge}`) : undefined;
-        return place ? [{ person: id, ...place }] : [];
+    observe: (observations) => {
+      if (walkingAreas.length === 0) return [];
+      const subscribed = personSubscription.in(observations);
+      const present = [...walkingAreaSubscription.in(observations).values()].flatMap(({ personIds }) => personIds);
+      pendingIds = present.filter((id) => !subscribed.has(id));
+      return [...subscribed].flatMap(([id, { speedMps, edge: at, nextEdge }]) => {
+        const signal = speedMps < STOPPED_MPS ? signalsByEntry.get(`${at} ${nextEdge}`) : undefined;
+        return signal ? [{ person: id, ...signal }] : [];
       });
     },
     readingsOf: (waiting) =>
       new Map(
-        [...sensed].map(([id, groups]) => [
+        [...groupsByIntersection].map(([id, groups]) => [
           id,
           [...groups].map((group) => ({
             group,
@@ -80,16 +80,16 @@ export const peopleSensor = (
  * Maps each pair of walking area and crossing (key `AREA CROSSING`) to its signal group. A crossing
  * has either one link index for both directions or one per direction.
  */
-const crossingPlaces = (
+const indexCrossingSignals = (
   intersections: readonly Intersection[],
   { edges, connections }: Pick<SumoNetwork, 'edges' | 'connections'>,
-): Map<string, Place> => {
+): Map<string, CrossingSignal> => {
   const edgeOf = new Map(
     [...edges.values()].flatMap(({ id, lanes }) => lanes.map((lane) => [lane.id, id] as const)),
   );
   const isCrossing = (id: string) => edges.get(id)?.use === 'crossing';
-  const signals = new Map<string, Place>();
-  const either = new Map<string, Place>();
+  const signals = new Map<string, CrossingSignal>();
+  const signalByCrossing = new Map<string, CrossingSignal>();
   for (const { id: intersection, groups } of intersections) {
     for (const { id: group, movements = [] } of groups) {
       for (const { from, to } of movements) {
@@ -97,21 +97,21 @@ const crossingPlaces = (
         const crossing = [start, end].find(isCrossing);
         if (crossing === undefined) continue;
         signals.set(`${start} ${end}`, { intersection, group });
-        if (crossing === end || !either.has(crossing))
-          either.set(crossing, { intersection, group });
+        if (crossing === end || !signalByCrossing.has(crossing))
+          signalByCrossing.set(crossing, { intersection, group });
       }
     }
   }
-  const places = new Map<string, Place>();
+  const signalsByEntry = new Map<string, CrossingSignal>();
   for (const { from, to } of connections) {
     const crossing = [from, to].find(isCrossing);
     const area = crossing === from ? to : from;
     if (crossing === undefined || edges.get(area)?.use !== 'walkingarea') continue;
-    const place =
+    const signal =
       signals.get(`${area} ${crossing}`) ??
       signals.get(`${crossing} ${area}`) ??
-      either.get(crossing);
-    if (place) places.set(`${area} ${crossing}`, place);
+      signalByCrossing.get(crossing);
+    if (signal) signalsByEntry.set(`${area} ${crossing}`, signal);
   }
-  return places;
+  return signalsByEntry;
 };

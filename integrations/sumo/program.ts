@@ -6,34 +6,34 @@ import { promisify } from 'node:util';
 import { SumoError } from './error.ts';
 
 /** The command-line simulator, the GUI simulator, and the tools that build networks. */
-export type SumoProgram = 'sumo' | 'sumo-gui' | 'netconvert' | 'netgenerate';
+export type SumoExecutable = 'sumo' | 'sumo-gui' | 'netconvert' | 'netgenerate';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The installation command on Debian and Ubuntu. */
-const INSTALL = 'apt-get install sumo';
+const INSTALL_COMMAND = 'apt-get install sumo';
 
 /**
  * Returns the path of a SUMO executable, searching `SUMO_HOME` and then `PATH`. Throws `SumoError`
  * if it is not installed, or if `sumo-gui` has no display.
  */
-export const findSumo = (program: SumoProgram, environment: Environment): string => {
+export const findSumo = (program: SumoExecutable, environment: Environment): string => {
   const { SUMO_HOME, PATH, DISPLAY } = environment;
   const homes = SUMO_HOME ? [join(SUMO_HOME, 'bin')] : [];
   const folders = [...homes, ...(PATH ?? '').split(delimiter).filter(Boolean)];
-  const found = folders.map((folder) => join(folder, program)).find(isProgram);
+  const found = folders.map((folder) => join(folder, program)).find(isExecutable);
   if (found !== undefined) {
     if (program !== 'sumo-gui' || process.platform !== 'linux' || DISPLAY) return found;
     throw new SumoError('sumo-gui needs an X display, but DISPLAY is not set; omit --gui');
   }
   throw new SumoError(
     `${program} was not found on PATH${SUMO_HOME ? ` or in SUMO_HOME (${SUMO_HOME})` : ''}; ` +
-      `install Eclipse SUMO: ${INSTALL}`,
+      `install Eclipse SUMO: ${INSTALL_COMMAND}`,
   );
 };
 
 /** True if a SUMO executable is installed and can run. */
-export const hasSumo = (program: SumoProgram, environment: Environment): boolean => {
+export const hasSumo = (program: SumoExecutable, environment: Environment): boolean => {
   try {
     return findSumo(program, environment) !== '';
   } catch {
@@ -42,7 +42,7 @@ export const hasSumo = (program: SumoProgram, environment: Environment): boolean
 };
 
 /** Returns the version of the installed SUMO, such as 1.15.0. */
-const installedVersion = async (environment: Environment): Promise<string | undefined> => {
+const readInstalledVersion = async (environment: Environment): Promise<string | undefined> => {
   const { stdout } = await promisify(execFile)(findSumo('sumo', environment), ['--version']);
   return / Version v?(\d+(?:\.\d+)*)/.exec(stdout)?.[1];
 };
@@ -51,11 +51,11 @@ const installedVersion = async (environment: Environment): Promise<string | unde
  * Returns a hint if the network version is newer than the installed SUMO, which may fail to load
  * it.
  */
-export const newerThanSumo = async (
+export const explainNewerNetwork = async (
   version: string | undefined,
   environment: Environment,
 ): Promise<string | undefined> => {
-  const installed = await installedVersion(environment).catch(() => undefined);
+  const installed = await readInstalledVersion(environment).catch(() => undefined);
   if (version === undefined || installed === undefined) return undefined;
   const isNewer = version.localeCompare(installed, 'en', { numeric: true }) > 0;
   return isNewer
@@ -64,16 +64,16 @@ export const newerThanSumo = async (
 };
 
 /** Returns a hint if SUMO's error message reports an unknown option in the scenario. */
-export const unknownToSumo = async (
+export const explainUnknownOption = async (
   error: string,
   environment: Environment,
 ): Promise<string | undefined> => {
   if (!error.includes('No option with the name')) return undefined;
-  const installed = await installedVersion(environment).catch(() => '(unknown version)');
+  const installed = await readInstalledVersion(environment).catch(() => '(unknown version)');
   return `SUMO ${installed} is installed; remove the option, or install a version that supports it`;
 };
 
-const isProgram = (path: string): boolean => {
+const isExecutable = (path: string): boolean => {
   try {
     accessSync(path, constants.X_OK);
     return statSync(path).isFile();

@@ -12,10 +12,10 @@ import { createGzip } from 'node:zlib';
 import { optionOf } from './config.ts';
 import { SumoError } from './error.ts';
 import type { SumoScenario } from './scenario.ts';
-import { readStatistics, type Statistics, type Trips, tripsReader } from './trips.ts';
+import { readStatistics, type Statistics, type Trips, createTripsReader } from './trips.ts';
 
-const TRIPS = 'greenwave-trips.xml';
-const STATISTICS = 'greenwave-statistics.xml';
+const TRIPS_FILE = 'greenwave-trips.xml';
+const STATISTICS_FILE = 'greenwave-statistics.xml';
 /** Minimum output precision. With fewer decimals, short delays would be rounded to zero. */
 const PRECISION_MIN = 2;
 
@@ -54,9 +54,9 @@ export class Results {
     const isCoarse = precision !== undefined && Number(precision) < PRECISION_MIN;
     return [
       '--tripinfo-output',
-      join(this.#folder, TRIPS),
+      join(this.#folder, TRIPS_FILE),
       '--statistic-output',
-      join(this.#folder, STATISTICS),
+      join(this.#folder, STATISTICS_FILE),
       '--tripinfo-output.write-unfinished',
       'true',
       '--tripinfo-output.write-undeparted',
@@ -76,16 +76,16 @@ export class Results {
    * Parses the results and copies them to the scenario's outputs. Call this after SUMO has exited.
    */
   async read(): Promise<Trips & Statistics> {
-    const [trips, statistics] = [await this.#find(TRIPS), await this.#find(STATISTICS)];
+    const [trips, statistics] = [await this.#find(TRIPS_FILE), await this.#find(STATISTICS_FILE)];
     const { values } = this.#scenario;
-    const reader = tripsReader();
-    const wanted = async function* () {
-      for await (const text of wholeElements(trips.file)) {
+    const reader = createTripsReader();
+    const filterTrips = async function* () {
+      for await (const text of streamWholeElements(trips.file)) {
         reader.write(text);
-        yield asWanted(text, values);
+        yield filterTripinfo(text, values);
       }
     };
-    await this.#write('trips', trips.prefix, wanted());
+    await this.#write('trips', trips.prefix, filterTrips());
     const text = await readFile(statistics.file, 'utf8');
     await this.#write('statistics', statistics.prefix, [text]);
     return { ...reader.end(), ...readStatistics(text) };
@@ -111,34 +111,34 @@ export class Results {
     text: AsyncIterable<string> | Iterable<string>,
   ): Promise<void> {
     const { file, values } = this.#scenario;
-    const wanted = optionOf(values, option) ?? '-';
-    if (NOWHERE.has(wanted.toLowerCase())) {
+    const target = optionOf(values, option) ?? '-';
+    if (DISCARDED_OUTPUTS.has(target.toLowerCase())) {
       for await (const _ of text);
       return;
     }
-    const path = resolve(dirname(file), wanted);
-    const place = join(dirname(path), `${prefix}${basename(path)}`);
+    const path = resolve(dirname(file), target);
+    const outputPath = join(dirname(path), `${prefix}${basename(path)}`);
     try {
-      const packing = path.endsWith('.gz') ? createGzip() : new PassThrough();
-      await pipeline(text, packing, createWriteStream(place));
+      const compressor = path.endsWith('.gz') ? createGzip() : new PassThrough();
+      await pipeline(text, compressor, createWriteStream(outputPath));
     } catch (error) {
       if (error instanceof SumoError) throw error;
       const { code } = error as NodeJS.ErrnoException;
-      throw new SumoError(`cannot write the scenario's output file ${place} (${code})`);
+      throw new SumoError(`cannot write the scenario's output file ${outputPath} (${code})`);
     }
   }
 }
 
-const NOWHERE = new Set(['/dev/null', 'nul', 'stdout', 'stderr', '-']);
+const DISCARDED_OUTPUTS = new Set(['/dev/null', 'nul', 'stdout', 'stderr', '-']);
 
 /** Streams a SUMO output file in chunks that each end just before a child element of the root. */
-async function* wholeElements(file: string): AsyncGenerator<string> {
+async function* streamWholeElements(file: string): AsyncGenerator<string> {
   let rest = '';
-  for await (const piece of createReadStream(file, 'utf8')) {
-    rest += piece;
-    let end = rest.lastIndexOf(SECOND_LEVEL);
-    while (end > 0 && rest[end + SECOND_LEVEL.length] === '/') {
-      end = rest.lastIndexOf(SECOND_LEVEL, end - 1);
+  for await (const chunk of createReadStream(file, 'utf8')) {
+    rest += chunk;
+    let end = rest.lastIndexOf(CHILD_TAG_PREFIX);
+    while (end > 0 && rest[end + CHILD_TAG_PREFIX.length] === '/') {
+      end = rest.lastIndexOf(CHILD_TAG_PREFIX, end - 1);
     }
     if (end <= 0) continue;
     yield rest.slice(0, end + 1);
@@ -148,13 +148,13 @@ async function* wholeElements(file: string): AsyncGenerator<string> {
 }
 
 /** The line prefix of the opening and closing tags of the root element's children. */
-const SECOND_LEVEL = '\n    <';
+const CHILD_TAG_PREFIX = '\n    <';
 
 /** Removes the trips and emission data that the scenario's own options did not request. */
-const asWanted = (text: string, values: SumoScenario['values']): string => {
-  const isOn = (name: string) => /^(true|1|t|yes|on|x)$/i.test(values.get(name) ?? '');
-  const unfinished = isOn('tripinfo-output.write-unfinished');
-  const undeparted = isOn('tripinfo-output.write-undeparted');
+const filterTripinfo = (text: string, values: SumoScenario['values']): string => {
+  const isEnabled = (name: string) => /^(true|1|t|yes|on|x)$/i.test(values.get(name) ?? '');
+  const unfinished = isEnabled('tripinfo-output.write-unfinished');
+  const undeparted = isEnabled('tripinfo-output.write-undeparted');
   const hasEmissions = [...values.keys()].some((name) => name.startsWith('device.emissions.'));
   return text.replaceAll(
     /^ *<(tripinfo|personinfo|containerinfo)\b[^>]*?(?:\/>|>[\s\S]*?<\/\1>)\n/gm,

@@ -12,22 +12,22 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Read, Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame, Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import type { WaitingPerson } from '../../simulation/traffic/people-waits.ts';
-import type { Sighting } from '../../simulation/traffic/sighting.ts';
+import type { WaitingPedestrian } from '../../simulation/traffic/people-waits.ts';
+import type { VehicleObservation } from '../../simulation/traffic/sighting.ts';
 import { SumoError } from './error.ts';
-import { Lantern } from './lantern.ts';
-import { type PeopleSensor, peopleSensor } from './people.ts';
-import { newerThanSumo, unknownToSumo } from './program.ts';
+import { SumoTrafficLight } from './lantern.ts';
+import { type PedestrianSensor, createPedestrianSensor } from './people.ts';
+import { explainNewerNetwork, explainUnknownOption } from './program.ts';
 import type { SumoScenario } from './scenario.ts';
-import { type Sensors, sensorsOf } from './sensors.ts';
-import { type SightingSensor, sightingSensor } from './sightings.ts';
+import { type Sensors, createSensors } from './sensors.ts';
+import { type SightingSensor, createSightingSensor } from './sightings.ts';
 import { type MatchedLight, matchLights } from './signal-heads.ts';
-import { type Ending, type Sumo, type SumoOptions, startSumo, toSumoError } from './sumo.ts';
+import { type SumoExit, type Sumo, type SumoOptions, startSumo, toSumoError } from './sumo.ts';
 import type { Command, Outcome } from './traci/commands.ts';
 import { get } from './traci/commands.ts';
-import { watch } from './traci/observations.ts';
+import { createSubscription } from './traci/observations.ts';
 import { simulation, trafficLight, vehicle } from './traci/variables.ts';
 
 export interface RunningScenarioOptions
@@ -50,13 +50,13 @@ export interface ScenarioStep {
   readonly timeS: number;
   readonly readings: Readings;
   /** The sensor frame for each intersection's nodes: vehicle readings and waiting pedestrians. */
-  readonly reads: ReadonlyMap<string, Read>;
+  readonly reads: ReadonlyMap<string, SensorFrame>;
   /**
    * Each vehicle's position relative to its next signal. Empty unless the `sights` option is set.
    */
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly VehicleObservation[];
   /** The pedestrians waiting at signalised crossings, regardless of the vehicle sensing level. */
-  readonly people: readonly WaitingPerson[];
+  readonly people: readonly WaitingPedestrian[];
   readonly departed: readonly string[];
   readonly arrived: readonly string[];
   readonly teleported: readonly string[];
@@ -65,7 +65,7 @@ export interface ScenarioStep {
   /** Number of vehicles that are running or have yet to depart. */
   readonly expected: number;
   /** Error messages for the commands that SUMO rejected and the values that it could not return. */
-  readonly troubles: readonly string[];
+  readonly errors: readonly string[];
 }
 
 export interface RunningScenario {
@@ -81,35 +81,35 @@ export interface RunningScenario {
   /** Runs one step, or all steps up to `timeS`. Rejects if SUMO has exited. */
   step(timeS?: number): Promise<ScenarioStep>;
   /** Stops SUMO, even if it is busy. */
-  close(): Promise<Ending>;
+  close(): Promise<SumoExit>;
 }
 
-const clock = watch(simulation, [
+const simulationSubscription = createSubscription(simulation, [
   ...(['timeS', 'departed', 'arrived', 'teleportStarted'] as const),
   ...(['emergencyStopping', 'colliding', 'expected'] as const),
 ]);
-const states = watch(trafficLight, ['state']);
+const stateSubscription = createSubscription(trafficLight, ['state']);
 
 /** Starts a scenario. Rejects with `SumoError` after stopping SUMO and removing temporary files. */
 export const startScenario = async (options: RunningScenarioOptions): Promise<RunningScenario> => {
   const { scenario, intersections, sensing, sights } = options;
   let lights: readonly MatchedLight[] = [];
-  const surveyed = { intersections, network: scenario.roads };
-  const sensors = sensorsOf(sensing, surveyed, () => lights);
-  const people = peopleSensor(intersections, scenario.roads);
-  const spotter = sights ? sightingSensor(sensing, () => lights) : undefined;
-  const sumo = await started(options, sensors).catch(async (error) => {
+  const sensedNetwork = { intersections, network: scenario.roads };
+  const sensors = createSensors(sensing, sensedNetwork, () => lights);
+  const people = createPedestrianSensor(intersections, scenario.roads);
+  const spotter = sights ? createSightingSensor(sensing, () => lights) : undefined;
+  const sumo = await launchSumo(options, sensors).catch(async (error) => {
     if (!(error instanceof SumoError)) throw error;
     const { environment } = options;
     const cause =
-      (await newerThanSumo(scenario.roads.version, environment)) ??
-      (await unknownToSumo(error.message, environment));
+      (await explainNewerNetwork(scenario.roads.version, environment)) ??
+      (await explainUnknownOption(error.message, environment));
     throw cause ? new SumoError(`${error.message}\n${cause}`) : error;
   });
   try {
-    lights = await lightsOf(sumo, options);
-    const start = await beginning(sumo, { sensors, people, spotter, lights });
-    return runningScenario({ sumo, sensing, sensors, people, spotter, lights, ...start });
+    lights = await queryLights(sumo, options);
+    const start = await initialiseSubscriptions(sumo, { sensors, people, spotter, lights });
+    return createRunningScenario({ sumo, sensing, sensors, people, spotter, lights, ...start });
   } catch (error) {
     await sumo.close();
     throw error;
@@ -119,16 +119,16 @@ export const startScenario = async (options: RunningScenarioOptions): Promise<Ru
 /**
  * Starts SUMO with a temporary detector file, which is removed once SUMO has loaded the scenario.
  */
-const started = async (options: RunningScenarioOptions, sensors: Sensors): Promise<Sumo> => {
+const launchSumo = async (options: RunningScenarioOptions, sensors: Sensors): Promise<Sumo> => {
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-sumo-'));
   try {
-    return await startSumo({ ...options, args: await argumentsOf(options, sensors, folder) });
+    return await startSumo({ ...options, args: await buildArguments(options, sensors, folder) });
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 };
 
-const argumentsOf = async (
+const buildArguments = async (
   { scenario, args = [] }: RunningScenarioOptions,
   { file: text }: Sensors,
   folder: string,
@@ -140,31 +140,31 @@ const argumentsOf = async (
   return ['-c', scenario.file, '--additional-files', files, ...args];
 };
 
-const lightsOf = async ({ client }: Sumo, { scenario, intersections }: RunningScenarioOptions) => {
-  const ids = await client.ask(get(trafficLight, 'ids'));
-  const links = await client.askAll(ids.map((id) => get(trafficLight, 'controlledLinks', id)));
-  const values = valuesOf(links);
-  const seen = new Map(ids.map((id, k) => [id, values[k] ?? []]));
-  return matchLights(intersections, seen, scenario.roads);
+const queryLights = async ({ client }: Sumo, { scenario, intersections }: RunningScenarioOptions) => {
+  const ids = await client.request(get(trafficLight, 'ids'));
+  const links = await client.requestAll(ids.map((id) => get(trafficLight, 'controlledLinks', id)));
+  const values = unwrapOutcomes(links);
+  const controlledLinks = new Map(ids.map((id, k) => [id, values[k] ?? []]));
+  return matchLights(intersections, controlledLinks, scenario.roads);
 };
 
-const beginning = async (
+const initialiseSubscriptions = async (
   { client }: Sumo,
-  { sensors, people, spotter, lights }: Pick<Parts, 'sensors' | 'people' | 'spotter' | 'lights'>,
+  { sensors, people, spotter, lights }: Pick<ScenarioComponents, 'sensors' | 'people' | 'spotter' | 'lights'>,
 ): Promise<{ timeS: number; stepS: number }> => {
-  const [timeS, stepS, present] = await Promise.all([
-    client.ask(get(simulation, 'timeS')),
-    client.ask(get(simulation, 'stepS')),
-    client.ask(get(vehicle, 'ids')),
+  const [timeS, stepS, vehicleIds] = await Promise.all([
+    client.request(get(simulation, 'timeS')),
+    client.request(get(simulation, 'stepS')),
+    client.request(get(vehicle, 'ids')),
   ]);
-  const begin: Command<unknown>[] = [
-    clock.on(''),
-    ...lights.map(({ light }) => states.on(light)),
-    ...sensors.begin(present),
+  const subscriptions: Command<unknown>[] = [
+    simulationSubscription.on(''),
+    ...lights.map(({ light }) => stateSubscription.on(light)),
+    ...sensors.begin(vehicleIds),
     ...people.begin(),
-    ...(spotter?.begin(present) ?? []),
+    ...(spotter?.begin(vehicleIds) ?? []),
   ];
-  valuesOf(await client.askAll(begin));
+  unwrapOutcomes(await client.requestAll(subscriptions));
   return { timeS, stepS };
 };
 
@@ -172,25 +172,25 @@ const beginning = async (
  * Returns the values of these command outcomes. Throws one `SumoError` that lists all rejected
  * commands.
  */
-const valuesOf = <T>(outcomes: readonly Outcome<T>[]): T[] => {
-  const refused = outcomes.flatMap((one) => ('refused' in one ? [one.refused.message] : []));
-  if (refused.length > 0)
-    throw new SumoError(`SUMO rejected these commands:\n  ${refused.join('\n  ')}`);
+const unwrapOutcomes = <T>(outcomes: readonly Outcome<T>[]): T[] => {
+  const rejections = outcomes.flatMap((one) => ('refused' in one ? [one.refused.message] : []));
+  if (rejections.length > 0)
+    throw new SumoError(`SUMO rejected these commands:\n  ${rejections.join('\n  ')}`);
   return outcomes.flatMap((one) => ('value' in one ? [one.value] : []));
 };
 
-interface Parts {
+interface ScenarioComponents {
   readonly sumo: Sumo;
   readonly sensing: Sensing;
   readonly sensors: Sensors;
-  readonly people: PeopleSensor;
+  readonly people: PedestrianSensor;
   readonly spotter: SightingSensor | undefined;
   readonly lights: readonly MatchedLight[];
   readonly timeS: number;
   readonly stepS: number;
 }
 
-const runningScenario = ({
+const createRunningScenario = ({
   sumo,
   sensing,
   sensors,
@@ -199,47 +199,47 @@ const runningScenario = ({
   lights,
   stepS,
   timeS: startS,
-}: Parts): RunningScenario => {
-  const lanterns = new Map(lights.map((light) => [light.intersection, new Lantern(light)]));
-  const lanternOf = (intersection: string): Lantern => {
-    const lantern = lanterns.get(intersection);
-    if (!lantern) throw new SumoError(`${intersection} is not an intersection of this scenario`);
-    return lantern;
+}: ScenarioComponents): RunningScenario => {
+  const trafficLights = new Map(lights.map((light) => [light.intersection, new SumoTrafficLight(light)]));
+  const trafficLightOf = (intersection: string): SumoTrafficLight => {
+    const sumoLight = trafficLights.get(intersection);
+    if (!sumoLight) throw new SumoError(`${intersection} is not an intersection of this scenario`);
+    return sumoLight;
   };
   let nowS = startS;
   const step = async (toS?: number): Promise<ScenarioStep> => {
-    const lit = [...lanterns.values()].flatMap((lantern) => lantern.commands());
-    const asked = [...sensors.next(), ...people.next(), ...(spotter?.next() ?? [])];
-    const observations = await sumo.client.step([...lit, ...asked], toS).catch((error) => {
+    const lampCommands = [...trafficLights.values()].flatMap((sumoLight) => sumoLight.commands());
+    const subscriptions = [...sensors.next(), ...people.next(), ...(spotter?.next() ?? [])];
+    const observations = await sumo.client.step([...lampCommands, ...subscriptions], toS).catch((error) => {
       throw toSumoError(error);
     });
-    const seen = clock.in(observations).get('');
-    if (!seen) throw new SumoError('SUMO did not report the simulation time');
-    nowS = seen.timeS;
-    const shown = states.in(observations);
-    for (const lantern of lanterns.values()) lantern.see(shown.get(lantern.light)?.state);
-    const { departed, arrived, teleportStarted, emergencyStopping, colliding, expected } = seen;
-    const gone = new Set(arrived);
-    const driving = departed.filter((id) => !gone.has(id));
+    const status = simulationSubscription.in(observations).get('');
+    if (!status) throw new SumoError('SUMO did not report the simulation time');
+    nowS = status.timeS;
+    const shown = stateSubscription.in(observations);
+    for (const sumoLight of trafficLights.values()) sumoLight.checkState(shown.get(sumoLight.light)?.state);
+    const { departed, arrived, teleportStarted, emergencyStopping, colliding, expected } = status;
+    const arrivedIds = new Set(arrived);
+    const driving = departed.filter((id) => !arrivedIds.has(id));
     const readings = sensors.read({ observations, departed: driving });
-    const waiting = people.see(observations);
-    const called = people.readingsOf(waiting);
+    const waiting = people.observe(observations);
+    const pedestrianReadings = people.readingsOf(waiting);
     const edges = sensors.edges?.(nowS);
-    const readAt = (id: string, list: readonly Reading[]): Read => {
-      const [at, timed] = [called.get(id), edges?.get(id)];
+    const buildFrame = (id: string, list: readonly Reading[]): SensorFrame => {
+      const [calls, detectorEdges] = [pedestrianReadings.get(id), edges?.get(id)];
       return {
         sensing,
         stepS,
         readings: [...list],
-        ...(at && { people: [...at] }),
-        ...(timed && { edges: [...timed] }),
+        ...(calls && { people: [...calls] }),
+        ...(detectorEdges && { edges: [...detectorEdges] }),
       };
     };
     return {
       timeS: nowS,
       readings,
-      reads: new Map([...readings].map(([id, list]) => [id, readAt(id, list)])),
-      sightings: spotter?.see(observations, driving) ?? [],
+      reads: new Map([...readings].map(([id, list]) => [id, buildFrame(id, list)])),
+      sightings: spotter?.observe(observations, driving) ?? [],
       people: waiting,
       departed,
       arrived,
@@ -247,7 +247,7 @@ const runningScenario = ({
       emergencyStopping,
       colliding,
       expected,
-      troubles: [...observations.refused.map(({ message }) => message), ...observations.troubles],
+      errors: [...observations.refused.map(({ message }) => message), ...observations.errors],
     };
   };
   return {
@@ -256,8 +256,8 @@ const runningScenario = ({
     },
     stepS,
     sumo,
-    show: (intersection, lamps) => lanternOf(intersection).show(lamps),
-    fault: (intersection) => lanternOf(intersection).fault,
+    show: (intersection, lamps) => trafficLightOf(intersection).show(lamps),
+    fault: (intersection) => trafficLightOf(intersection).fault,
     step,
     close: () => sumo.close(),
   };

@@ -2,15 +2,15 @@
  * Reads the parts of a SUMO scenario that are needed before SUMO starts, and checks its file
  * references, because a scenario is untrusted (see `file-scope.ts`).
  */
-import { isOn, readSumoConfig, type SumoConfig } from './config.ts';
-import { text } from './element.ts';
+import { isEnabled, readSumoConfig, type SumoConfig } from './config.ts';
+import { readTextAttribute } from './element.ts';
 import { SumoError, UnreadableFileError } from './error.ts';
-import { configText, hasAnyOf, networkText as plainText } from './files.ts';
+import { readConfigText, mayContainAny, streamNetworkText as plainText } from './files.ts';
 import type { Environment } from './program.ts';
-import { Reach } from './reach.ts';
+import { FileScope } from './reach.ts';
 import { mergePrograms, programElements, type SumoProgram } from './signal-programs.ts';
 import { NetworkError, readSumoNetwork, type SumoNetwork } from './sumo-network.ts';
-import { xmlReader } from './xml.ts';
+import { createXmlReader } from './xml.ts';
 
 export interface SumoScenario extends SumoConfig {
   /** Absolute path of the configuration file. */
@@ -38,40 +38,40 @@ export const readScenario = async (
   file: string,
   { reach: root, environment = process.env, isForPrograms = false }: ScenarioOptions = {},
 ): Promise<SumoScenario> => {
-  const reach = new Reach(file, root);
-  const config = await naming(file, async () => {
-    if ((await rootOf(file)) === 'net') {
+  const scope = new FileScope(file, root);
+  const config = await withFileContext(file, async () => {
+    if ((await readRootElement(file)) === 'net') {
       throw new SumoError('the file is a network; specify the scenario (.sumocfg) that uses it');
     }
-    const read = readSumoConfig(await configText(file), environment);
-    assertWithin(reach, read.values);
+    const read = readSumoConfig(await readConfigText(file), environment);
+    assertOptionsInScope(scope, read.values);
     if (!isForPrograms) assertMicroscopic(read.values);
     return read;
   });
-  const path = (name: string) => reach.pathTo(name);
+  const path = (name: string) => scope.resolveInput(name);
   const network = path(config.network);
   const [additional, routes] = [config.additional.map(path), config.routes.map(path)];
-  const roads = await naming(network, () =>
-    readSumoNetwork(plainText(network), reach.elementsOf(network)),
+  const roads = await withFileContext(network, () =>
+    readSumoNetwork(plainText(network), scope.createElementChecker(network)),
   );
-  const more: SumoProgram[] = [];
-  for (const one of additional) more.push(...(await readAdditional(one, reach)));
-  if (!isForPrograms) for (const one of routes) await checkRoutes(one, reach);
-  const programs = mergePrograms([...roads.programs, ...more], config);
-  const paths = { file: reach.file, network, additional, routes };
+  const additionalPrograms: SumoProgram[] = [];
+  for (const one of additional) additionalPrograms.push(...(await readAdditional(one, scope)));
+  if (!isForPrograms) for (const one of routes) await checkRoutes(one, scope);
+  const programs = mergePrograms([...roads.programs, ...additionalPrograms], config);
+  const paths = { file: scope.file, network, additional, routes };
   return { ...config, ...paths, roads: { ...roads, programs } };
 };
 
 /** True if a file is a SUMO configuration, based on its extension or its root element. */
 export const isConfiguration = async (file: string): Promise<boolean> => {
   if (file.endsWith('.sumocfg')) return true;
-  return /configuration$/i.test((await rootOf(file)) ?? '');
+  return /configuration$/i.test((await readRootElement(file)) ?? '');
 };
 
 /** Returns the name of a file's root element. */
-const rootOf = async (file: string): Promise<string | undefined> => {
+const readRootElement = async (file: string): Promise<string | undefined> => {
   let root: string | undefined;
-  const reader = xmlReader({
+  const reader = createXmlReader({
     open: (name) => {
       root ??= name;
     },
@@ -79,8 +79,8 @@ const rootOf = async (file: string): Promise<string | undefined> => {
       throw new SumoError(message);
     },
   });
-  for await (const piece of plainText(file)) {
-    reader.write(piece);
+  for await (const chunk of plainText(file)) {
+    reader.write(chunk);
     if (root !== undefined) break;
   }
   return root;
@@ -91,7 +91,7 @@ const rootOf = async (file: string): Promise<string | undefined> => {
  * lights.
  */
 const assertMicroscopic = (values: SumoConfig['values']): void => {
-  if (!isOn(values.get('mesosim'))) return;
+  if (!isEnabled(values.get('mesosim'))) return;
   throw new SumoError(
     'the scenario enables mesosim, in which traffic lights cannot detect traffic; remove that option',
   );
@@ -101,38 +101,38 @@ const assertMicroscopic = (values: SumoConfig['values']): void => {
  * Checks every option value for paths outside the allowed directory, because some options make SUMO
  * write files.
  */
-const assertWithin = (reach: Reach, values: SumoConfig['values']): void => {
-  const beyond = [...values].flatMap(([name, value]) => {
+const assertOptionsInScope = (scope: FileScope, values: SumoConfig['values']): void => {
+  const violations = [...values].flatMap(([name, value]) => {
     const names = value
       .split(',')
       .map((one) => one.trim())
-      .filter((one) => reach.isBeyond(one) && !name.endsWith('params'));
+      .filter((one) => scope.isOutside(one) && !name.endsWith('params'));
     return names.length > 0
       ? [{ names, element: `<${name} value="${value.slice(0, 200)}"/>` }]
       : [];
   });
-  if (beyond.length === 0) return;
-  const advice = reach.adviceFor(beyond.flatMap(({ names }) => names));
-  const list = beyond.map(({ element }) => element).join(', ');
+  if (violations.length === 0) return;
+  const remedy = scope.suggestRemedy(violations.flatMap(({ names }) => names));
+  const list = violations.map(({ element }) => element).join(', ');
   throw new SumoError(
-    `options reference files outside the scenario's directory: ${list}; ${advice}`,
+    `options reference files outside the scenario's directory: ${list}; ${remedy}`,
   );
 };
 
 /** Maximum include depth, which stops circular includes. */
-const INCLUDED_MAX = 16;
+const INCLUDE_DEPTH_MAX = 16;
 
 /**
  * A section of an additional file: its programs up to the next `<include>`, and the included file.
  */
-type Part = { readonly programs: SumoProgram[]; readonly included?: string };
+type FileSection = { readonly programs: SumoProgram[]; readonly included?: string };
 
 /** Returns the signal programs of an additional file and its includes, in SUMO's load order. */
-const readAdditional = async (file: string, reach: Reach, depth = 0): Promise<SumoProgram[]> => {
+const readAdditional = async (file: string, scope: FileScope, depth = 0): Promise<SumoProgram[]> => {
   const programs: SumoProgram[] = [];
-  for (const part of await naming(file, () => partsOf(file, reach, depth))) {
-    programs.push(...part.programs);
-    if (part.included) programs.push(...(await readAdditional(part.included, reach, depth + 1)));
+  for (const section of await withFileContext(file, () => parseSections(file, scope, depth))) {
+    programs.push(...section.programs);
+    if (section.included) programs.push(...(await readAdditional(section.included, scope, depth + 1)));
   }
   return programs;
 };
@@ -141,27 +141,27 @@ const readAdditional = async (file: string, reach: Reach, depth = 0): Promise<Su
  * Checks the file references in a route file, some of which SUMO only loads during the run. Route
  * files are large, so they are parsed only if they may contain a reference.
  */
-const checkRoutes = async (file: string, reach: Reach, depth = 0): Promise<void> => {
-  if (!(await naming(file, () => hasAnyOf(file, NAMING)))) return;
-  for (const { included } of await naming(file, () => partsOf(file, reach, depth))) {
-    if (included) await checkRoutes(included, reach, depth + 1);
+const checkRoutes = async (file: string, scope: FileScope, depth = 0): Promise<void> => {
+  if (!(await withFileContext(file, () => mayContainAny(file, REFERENCE_MARKERS)))) return;
+  for (const { included } of await withFileContext(file, () => parseSections(file, scope, depth))) {
+    if (included) await checkRoutes(included, scope, depth + 1);
   }
 };
 
 /** A route file that contains none of these strings has no device output files and no includes. */
-const NAMING = ['.file', '<include', '&#', '<!DOCTYPE'];
+const REFERENCE_MARKERS = ['.file', '<include', '&#', '<!DOCTYPE'];
 
-const partsOf = async (file: string, reach: Reach, depth: number): Promise<Part[]> => {
-  const parts: Part[] = [];
+const parseSections = async (file: string, scope: FileScope, depth: number): Promise<FileSection[]> => {
+  const sections: FileSection[] = [];
   let programs: SumoProgram[] = [];
-  const check = reach.elementsOf(file);
-  const reader = xmlReader({
+  const check = scope.createElementChecker(file);
+  const reader = createXmlReader({
     open: (name, attributes, fail) => {
       check(name, attributes, fail);
       if (name === 'include') {
-        if (depth === INCLUDED_MAX) fail(`includes are nested more than ${depth} levels deep`);
-        const included = reach.pathTo(text({ name, attributes, fail }, 'href'), file);
-        parts.push({ programs, included });
+        if (depth === INCLUDE_DEPTH_MAX) fail(`includes are nested more than ${depth} levels deep`);
+        const included = scope.resolveInput(readTextAttribute({ name, attributes, fail }, 'href'), file);
+        sections.push({ programs, included });
         programs = [];
       }
       const read = Object.hasOwn(programElements, name) ? programElements[name] : undefined;
@@ -171,12 +171,12 @@ const partsOf = async (file: string, reach: Reach, depth: number): Promise<Part[
       throw new SumoError(message);
     },
   });
-  for await (const piece of plainText(file)) reader.write(piece);
+  for await (const chunk of plainText(file)) reader.write(chunk);
   reader.end();
-  return [...parts, { programs }];
+  return [...sections, { programs }];
 };
 
-const naming = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
+const withFileContext = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
   try {
     return await read();
   } catch (error) {

@@ -10,16 +10,16 @@ import {
   type LoopReading,
   type Reading,
   type Readings,
-  SENSED_M_MAX,
+  SENSOR_RANGE_M,
   type Sensing,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { type ApproachLane, approachLanes } from './approach.ts';
-import { areaSites, detectorsFile, type LoopSite, loopSites } from './detectors.ts';
+import { type ApproachLane, findApproachLanes } from './approach.ts';
+import { computeAreaSites, formatDetectorsFile, type LoopSite, computeLoopSites } from './detectors.ts';
 import type { MatchedLight } from './signal-heads.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 import type { Command } from './traci/commands.ts';
-import { type Observations, watch } from './traci/observations.ts';
+import { type Observations, createSubscription } from './traci/observations.ts';
 import { inductionLoop, laneArea, type ValuesOf, vehicle } from './traci/variables.ts';
 
 /** The intersections to monitor, and their network. */
@@ -56,47 +56,47 @@ export interface Sensors {
 }
 
 /** Creates the sensors for these intersections. `lights` is not called until SUMO is running. */
-export const sensorsOf = (
+export const createSensors = (
   sensing: Sensing,
-  surveyed: SensedNetwork,
+  sensedNetwork: SensedNetwork,
   lights: () => readonly MatchedLight[],
 ): Sensors => {
-  const { intersections, network } = surveyed;
+  const { intersections, network } = sensedNetwork;
   const ids = intersections.map(({ id }) => id);
   switch (sensing) {
     case 'loops':
-      return loopSensors(ids, approachLanes(intersections, network));
+      return createLoopSensors(ids, findApproachLanes(intersections, network));
     case 'lanes':
-      return laneSensors(ids, approachLanes(intersections, network));
+      return createLaneSensors(ids, findApproachLanes(intersections, network));
     case 'vehicles':
-      return vehicleSensors(surveyed, lights);
+      return createVehicleSensors(sensedNetwork, lights);
   }
 };
 
-type Lists = Map<string, Reading[]>;
+type ReadingsByIntersection = Map<string, Reading[]>;
 
-const emptyLists = (intersections: readonly string[]): Lists =>
+const createEmptyReadings = (intersections: readonly string[]): ReadingsByIntersection =>
   new Map(intersections.map((id) => [id, []]));
 
-const none: readonly Command<unknown>[] = [];
+const NO_COMMANDS: readonly Command<unknown>[] = [];
 
-const loopSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Sensors => {
-  const sites = loopSites(lanes);
-  const loops = watch(inductionLoop, ['vehicleData', 'occupancyPercent', 'sinceDetectionS']);
+const createLoopSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Sensors => {
+  const sites = computeLoopSites(lanes);
+  const loops = createSubscription(inductionLoop, ['vehicleData', 'occupancyPercent', 'sinceDetectionS']);
   /** The vehicles on each loop after the last step. */
   const present = new Map(sites.map(({ id }) => [id, new Set<string>()]));
   let last: ReadonlyMap<string, LoopValues> = new Map();
-  let beforeS = Number.NEGATIVE_INFINITY;
-  const edgesOf = ({ id: loop }: LoopSite, nowS: number): DetectorEdge[] => {
-    const here = present.get(loop) ?? new Set<string>();
+  let previousStepS = Number.NEGATIVE_INFINITY;
+  const detectEdges = ({ id: loop }: LoopSite, nowS: number): DetectorEdge[] => {
+    const onLoop = present.get(loop) ?? new Set<string>();
     const edges = (last.get(loop)?.vehicleData ?? []).flatMap(({ id, enteredS, leftS }) => {
       // SUMO also lists a vehicle in the next step if it left the loop exactly at the end of a
       // step.
-      if (leftS !== undefined && leftS <= beforeS && !here.has(id)) return [];
-      const came = here.has(id) ? [] : [{ loop, isOn: true, agoS: nowS - enteredS }];
-      if (leftS === undefined) here.add(id);
-      else here.delete(id);
-      return [...came, ...(leftS === undefined ? [] : [{ loop, isOn: false, agoS: nowS - leftS }])];
+      if (leftS !== undefined && leftS <= previousStepS && !onLoop.has(id)) return [];
+      const entered = onLoop.has(id) ? [] : [{ loop, isOn: true, agoS: nowS - enteredS }];
+      if (leftS === undefined) onLoop.add(id);
+      else onLoop.delete(id);
+      return [...entered, ...(leftS === undefined ? [] : [{ loop, isOn: false, agoS: nowS - leftS }])];
     });
     return edges
       .map((edge) => ({ ...edge, agoS: Math.max(0, edge.agoS) }))
@@ -105,20 +105,20 @@ const loopSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Se
   return {
     edges: (nowS) => {
       const lists = new Map(ids.map((id) => [id, [] as DetectorEdge[]]));
-      for (const site of sites) lists.get(site.intersection)?.push(...edgesOf(site, nowS));
-      beforeS = nowS;
+      for (const site of sites) lists.get(site.intersection)?.push(...detectEdges(site, nowS));
+      previousStepS = nowS;
       return lists;
     },
-    file: detectorsFile(sites, []),
+    file: formatDetectorsFile(sites, []),
     begin: () => sites.map(({ id }) => loops.on(id)),
-    next: () => none,
+    next: () => NO_COMMANDS,
     read: ({ observations }) => {
-      const lists = emptyLists(ids);
-      const seen = loops.in(observations);
-      last = seen;
+      const lists = createEmptyReadings(ids);
+      const valuesById = loops.in(observations);
+      last = valuesById;
       for (const site of sites) {
-        const values = seen.get(site.id);
-        if (values) lists.get(site.intersection)?.push(loopReading(site, values));
+        const values = valuesById.get(site.id);
+        if (values) lists.get(site.intersection)?.push(toLoopReading(site, values));
       }
       return lists;
     },
@@ -130,7 +130,7 @@ type LoopValues = Pick<
   'vehicleData' | 'occupancyPercent' | 'sinceDetectionS'
 >;
 
-const loopReading = (site: LoopSite, values: LoopValues): LoopReading => ({
+const toLoopReading = (site: LoopSite, values: LoopValues): LoopReading => ({
   kind: 'loop',
   loop: site.id,
   place: site.place,
@@ -142,22 +142,22 @@ const loopReading = (site: LoopSite, values: LoopValues): LoopReading => ({
   gapS: Math.max(0, values.sinceDetectionS),
 });
 
-const laneSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Sensors => {
-  const sites = areaSites(lanes);
-  const areas = watch(laneArea, ['vehicles', 'halting']);
+const createLaneSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Sensors => {
+  const sites = computeAreaSites(lanes);
+  const areas = createSubscription(laneArea, ['vehicles', 'halting']);
   return {
-    file: detectorsFile([], sites),
+    file: formatDetectorsFile([], sites),
     begin: () => sites.map(({ id }) => areas.on(id)),
-    next: () => none,
+    next: () => NO_COMMANDS,
     read: ({ observations }) => {
-      const lists = emptyLists(ids);
-      const seen = areas.in(observations);
-      for (const { id, intersection, nearM, farM, lanes: serves, groups } of sites) {
-        const values = seen.get(id);
+      const lists = createEmptyReadings(ids);
+      const valuesById = areas.in(observations);
+      for (const { id, intersection, nearM, farM, lanes: servedLanes, groups } of sites) {
+        const values = valuesById.get(id);
         if (!values) continue;
         const { vehicles, halting: queue } = values;
-        const place = { nearM, farM, lanes: serves, groups };
-        lists.get(intersection)?.push({ kind: 'lane', ...place, vehicles, queue });
+        const coverage = { nearM, farM, lanes: servedLanes, groups };
+        lists.get(intersection)?.push({ kind: 'lane', ...coverage, vehicles, queue });
       }
       return lists;
     },
@@ -165,59 +165,59 @@ const laneSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Se
 };
 
 /** The intersection, signal group and incoming lanes of one link index. */
-interface LinkPlace {
+interface LinkInfo {
   readonly intersection: string;
   readonly group: string;
   /** The incoming lanes of the link. */
   readonly lanes: readonly string[];
 }
 
-const vehicleSensors = (
+const createVehicleSensors = (
   { intersections, network }: SensedNetwork,
   lights: () => readonly MatchedLight[],
 ): Sensors => {
-  const vehicles = watch(vehicle, ['speedMps', 'lane', 'signalsAhead']);
+  const vehicles = createSubscription(vehicle, ['speedMps', 'lane', 'signalsAhead']);
   const ids = intersections.map(({ id }) => id);
-  const insides = insidesOf(intersections, network);
-  let places: ReadonlyMap<string, LinkPlace> | undefined;
+  const junctionsByIntersection = indexJunctions(intersections, network);
+  let linksByKey: ReadonlyMap<string, LinkInfo> | undefined;
   /**
    * The current approach of each vehicle. A vehicle inside a junction keeps the approach that it
    * came from.
    */
   let approaches: ReadonlyMap<string, Approaching> = new Map();
-  let newcomers: readonly string[] = [];
+  let pendingIds: readonly string[] = [];
   return {
     begin: (present) => present.map((id) => vehicles.on(id)),
     next: () => {
-      const commands = newcomers.map((id) => vehicles.on(id));
-      newcomers = [];
+      const commands = pendingIds.map((id) => vehicles.on(id));
+      pendingIds = [];
       return commands;
     },
     read: ({ observations, departed }) => {
-      newcomers = departed;
-      places ??= linkPlaces(intersections, lights());
-      const lists = emptyLists(ids);
-      const now = new Map<string, Approaching>();
+      pendingIds = departed;
+      linksByKey ??= indexLinks(intersections, lights());
+      const lists = createEmptyReadings(ids);
+      const currentApproaches = new Map<string, Approaching>();
       for (const [id, { speedMps: speed, lane, signalsAhead }] of vehicles.in(observations)) {
         const speedMps = Math.max(0, speed);
-        const tell = ({ intersection, lane: from, group }: Approaching, distanceM?: number) => {
-          const place = distanceM === undefined ? 'inside' : 'approach';
-          const at = { vehicle: id, place, lane: from, group, speedMps } as const;
+        const addReading = ({ intersection, lane: from, group }: Approaching, distanceM?: number) => {
+          const zone = distanceM === undefined ? 'inside' : 'approach';
+          const at = { vehicle: id, place: zone, lane: from, group, speedMps } as const;
           lists.get(intersection)?.push({ kind: 'vehicle', ...at, distanceM: distanceM ?? 0 });
         };
-        const left = approaches.get(id);
-        const inside = left && insides.get(left.intersection)?.has(junctionOf(lane)) && left;
-        if (inside) tell(inside);
+        const previous = approaches.get(id);
+        const inside = previous && junctionsByIntersection.get(previous.intersection)?.has(junctionOf(lane)) && previous;
+        if (inside) addReading(inside);
         const [ahead] = signalsAhead;
-        const place = ahead && places.get(`${ahead.link} ${ahead.light}`);
-        const next = place && approachOf(place, lane);
-        if (ahead && next && ahead.distanceM <= SENSED_M_MAX) {
-          tell(next, Math.max(0, ahead.distanceM));
+        const linkInfo = ahead && linksByKey.get(`${ahead.link} ${ahead.light}`);
+        const next = linkInfo && approachOf(linkInfo, lane);
+        if (ahead && next && ahead.distanceM <= SENSOR_RANGE_M) {
+          addReading(next, Math.max(0, ahead.distanceM));
         }
         const approach = inside || next;
-        if (approach) now.set(id, approach);
+        if (approach) currentApproaches.set(id, approach);
       }
-      approaches = now;
+      approaches = currentApproaches;
       return lists;
     },
   };
@@ -226,7 +226,7 @@ const vehicleSensors = (
 /**
  * Returns a vehicle's approach: its current lane, or the lane that it must change to for this link.
  */
-const approachOf = ({ intersection, group, lanes }: LinkPlace, lane: string): Approaching => ({
+const approachOf = ({ intersection, group, lanes }: LinkInfo, lane: string): Approaching => ({
   intersection,
   group,
   lane: lanes.includes(lane) ? lane : (lanes[0] ?? lane),
@@ -238,28 +238,28 @@ interface Approaching {
   readonly lane: string;
 }
 
-const linkPlaces = (
+const indexLinks = (
   intersections: readonly Intersection[],
   lights: readonly MatchedLight[],
-): Map<string, LinkPlace> => {
-  const places = new Map<string, LinkPlace>();
+): Map<string, LinkInfo> => {
+  const linksByKey = new Map<string, LinkInfo>();
   for (const { intersection, light, heads } of lights) {
-    const described = intersections.find(({ id }) => id === intersection);
-    const movements = described?.groups.flatMap((group) => group.movements ?? []) ?? [];
+    const description = intersections.find(({ id }) => id === intersection);
+    const movements = description?.groups.flatMap((group) => group.movements ?? []) ?? [];
     heads.forEach((head, link) => {
       if (!head) return;
       const lanes = movements.filter((one) => one.link === link).map(({ from }) => from);
-      places.set(`${link} ${light}`, { intersection, group: head.group, lanes });
+      linksByKey.set(`${link} ${light}`, { intersection, group: head.group, lanes });
     });
   }
-  return places;
+  return linksByKey;
 };
 
 /** Returns the junction id of an internal lane, or the empty string for a normal lane. */
 const junctionOf = (lane: string): string => /^:(.+)_\d+_\d+$/.exec(lane)?.[1] ?? '';
 
 /** Maps each intersection to the ids of its junctions. */
-const insidesOf = (intersections: readonly Intersection[], { edges, connections }: SumoNetwork) => {
+const indexJunctions = (intersections: readonly Intersection[], { edges, connections }: SumoNetwork) => {
   const vias = new Map<string, string>();
   for (const { from, fromLane, via } of connections) {
     const lane = edges.get(from)?.lanes[fromLane]?.id;

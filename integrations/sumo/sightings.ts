@@ -3,10 +3,10 @@
  * are used for the statistics and diagrams of a run; nodes never receive them.
  */
 import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
-import type { Sighting } from '../../simulation/traffic/sighting.ts';
+import type { VehicleObservation } from '../../simulation/traffic/sighting.ts';
 import type { MatchedLight } from './signal-heads.ts';
 import type { Command } from './traci/commands.ts';
-import { type Observations, watch } from './traci/observations.ts';
+import { type Observations, createSubscription } from './traci/observations.ts';
 import { vehicle } from './traci/variables.ts';
 
 export interface SightingSensor {
@@ -22,44 +22,44 @@ export interface SightingSensor {
    * Returns the sightings after a step. `departed` lists the vehicles that departed in that step
    * and are still in the network.
    */
-  see(observations: Observations, departed: readonly string[]): Sighting[];
+  observe(observations: Observations, departed: readonly string[]): VehicleObservation[];
 }
 
-const ahead = watch(vehicle, ['signalsAhead', 'speedMps']);
+const vehicleSubscription = createSubscription(vehicle, ['signalsAhead', 'speedMps']);
 
 /** Creates a sensor that tracks all vehicles. `lights` is not called until SUMO is running. */
-export const sightingSensor = (
+export const createSightingSensor = (
   sensing: Sensing,
   lights: () => readonly MatchedLight[],
 ): SightingSensor => {
   // The `vehicles` sensing level already subscribes to each vehicle's next traffic lights.
-  const isWatched = sensing === 'vehicles';
-  let places: ReadonlyMap<string, Pick<Sighting, 'intersection' | 'group'>> | undefined;
-  let newcomers: readonly string[] = [];
+  const isSubscribed = sensing === 'vehicles';
+  let signalsByLink: ReadonlyMap<string, Pick<VehicleObservation, 'intersection' | 'group'>> | undefined;
+  let pendingIds: readonly string[] = [];
   return {
-    begin: (present) => (isWatched ? [] : present.map(ahead.on)),
+    begin: (present) => (isSubscribed ? [] : present.map(vehicleSubscription.on)),
     next: () => {
-      const commands = newcomers.map(ahead.on);
-      newcomers = [];
+      const commands = pendingIds.map(vehicleSubscription.on);
+      pendingIds = [];
       return commands;
     },
-    see: (observations, departed) => {
-      if (!isWatched) newcomers = departed;
-      places ??= placesOf(lights());
-      const sightings: Sighting[] = [];
-      for (const [id, { signalsAhead, speedMps }] of ahead.in(observations)) {
+    observe: (observations, departed) => {
+      if (!isSubscribed) pendingIds = departed;
+      signalsByLink ??= indexSignals(lights());
+      const sightings: VehicleObservation[] = [];
+      for (const [id, { signalsAhead, speedMps }] of vehicleSubscription.in(observations)) {
         const [next] = signalsAhead;
-        const place = next && places.get(`${next.link} ${next.light}`);
-        if (!next || !place) continue;
+        const signal = next && signalsByLink.get(`${next.link} ${next.light}`);
+        if (!next || !signal) continue;
         const distanceM = Math.max(0, next.distanceM);
-        sightings.push({ vehicle: id, ...place, distanceM, speedMps });
+        sightings.push({ vehicle: id, ...signal, distanceM, speedMps });
       }
       return sightings;
     },
   };
 };
 
-const placesOf = (lights: readonly MatchedLight[]) =>
+const indexSignals = (lights: readonly MatchedLight[]) =>
   new Map(
     lights.flatMap(({ light, intersection, heads }) =>
       heads.flatMap((head, link) =>

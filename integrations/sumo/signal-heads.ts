@@ -14,7 +14,7 @@ import type { SumoNetwork } from './sumo-network.ts';
 import type { ControlledLink } from './traci/value-types.ts';
 
 /** The signal head for one link index of a traffic light. */
-export interface Head {
+export interface SignalHead {
   readonly group: string;
   readonly kind: Group['kind'];
   /** True if a turn on red after a stop is allowed (state `s` in the network's programs). */
@@ -28,78 +28,78 @@ export interface MatchedLight {
   readonly intersection: string;
   readonly light: string;
   /** Signal heads by link index. An entry is undefined if the link belongs to no signal group. */
-  readonly heads: readonly (Head | undefined)[];
+  readonly heads: readonly (SignalHead | undefined)[];
 }
 
-export type LightsSeen = ReadonlyMap<string, readonly (readonly ControlledLink[])[]>;
+export type ControlledLinksByLight = ReadonlyMap<string, readonly (readonly ControlledLink[])[]>;
 
-interface Place {
+interface LinkRef {
   readonly light: string;
   readonly link: number;
 }
 
-const MISTAKES_SHOWN_MAX = 10;
+const MISMATCHES_SHOWN_MAX = 10;
 
 /** Finds each intersection's traffic light. Throws one `SumoError` that lists all mismatches. */
 export const matchLights = (
   intersections: readonly Intersection[],
-  lights: LightsSeen,
+  lights: ControlledLinksByLight,
   network: Pick<SumoNetwork, 'edges' | 'connections'> & Partial<Pick<SumoNetwork, 'programs'>>,
 ): MatchedLight[] => {
-  const places = placesOf(lights);
-  const priority = withPriority(network);
-  const mistakes: string[] = [];
+  const linksByLanes = indexLinks(lights);
+  const priority = findPriorityMovements(network);
+  const mismatches: string[] = [];
   const matched = intersections.map(({ id: intersection, groups }): MatchedLight => {
     const movements = groups.flatMap((group) =>
       (group.movements ?? []).map((movement) => ({ group, ...movement })),
     );
-    const found = movements.map(({ from, to }) => places.get(`${from} ${to}`)?.light);
+    const found = movements.map(({ from, to }) => linksByLanes.get(`${from} ${to}`)?.light);
     const light = found.find((one) => one !== undefined) ?? '';
     // A program's state string may contain unused link indices.
     const program = network.programs?.findLast((one) => one.light === light);
-    const letters = program?.phases[0]?.state.length ?? 0;
-    const length = Math.max(lights.get(light)?.length ?? 0, letters);
-    const heads: (Head | undefined)[] = Array.from({ length }, () => undefined);
+    const stateLength = program?.phases[0]?.state.length ?? 0;
+    const length = Math.max(lights.get(light)?.length ?? 0, stateLength);
+    const heads: (SignalHead | undefined)[] = Array.from({ length }, () => undefined);
     if (movements.length === 0) {
-      mistakes.push(`${intersection} has no movements; create the district with greenwave import`);
+      mismatches.push(`${intersection} has no movements; create the district with greenwave import`);
     }
     for (const { group, link, from, to, stopThenTurn } of movements) {
-      const place = places.get(`${from} ${to}`);
-      if (place?.light !== light || place.link !== link) {
-        const truth = place
-          ? `link ${place.link} of ${place.light}`
+      const linkRef = linksByLanes.get(`${from} ${to}`);
+      if (linkRef?.light !== light || linkRef.link !== link) {
+        const actual = linkRef
+          ? `link ${linkRef.link} of ${linkRef.light}`
           : 'not controlled by any traffic light';
-        mistakes.push(`${intersection} ${group.id}: link ${link}, ${from} → ${to}, is ${truth}`);
+        mismatches.push(`${intersection} ${group.id}: link ${link}, ${from} → ${to}, is ${actual}`);
       }
-      const known = heads[link];
+      const existing = heads[link];
       heads[link] = {
         group: group.id,
         kind: group.kind,
-        mayTurn: (known?.mayTurn ?? true) && stopThenTurn === true,
-        hasPriority: (known?.hasPriority ?? true) && priority.has(`${from} ${to}`),
+        mayTurn: (existing?.mayTurn ?? true) && stopThenTurn === true,
+        hasPriority: (existing?.hasPriority ?? true) && priority.has(`${from} ${to}`),
       };
     }
     return { intersection, light, heads };
   });
-  if (mistakes.length > 0) throw new SumoError(misfit(mistakes));
+  if (mismatches.length > 0) throw new SumoError(formatMismatches(mismatches));
   return matched;
 };
 
 /** Maps each pair of incoming and outgoing lanes to its traffic light and link index. */
-const placesOf = (lights: LightsSeen): Map<string, Place> => {
-  const places = new Map<string, Place>();
+const indexLinks = (lights: ControlledLinksByLight): Map<string, LinkRef> => {
+  const linksByLanes = new Map<string, LinkRef>();
   for (const [light, links] of lights) {
     links.forEach((movements, link) => {
-      for (const { from, to } of movements) places.set(`${from} ${to}`, { light, link });
+      for (const { from, to } of movements) linksByLanes.set(`${from} ${to}`, { light, link });
     });
   }
-  return places;
+  return linksByLanes;
 };
 
 /**
  * Returns the lane pairs of the connections that have priority while their traffic light is off.
  */
-const withPriority = ({
+const findPriorityMovements = ({
   edges,
   connections,
 }: Pick<SumoNetwork, 'edges' | 'connections'>): Set<string> => {
@@ -112,15 +112,15 @@ const withPriority = ({
   );
 };
 
-const misfit = (mistakes: readonly string[]): string => {
-  const more = mistakes.length - MISTAKES_SHOWN_MAX;
-  const shown = mistakes.slice(0, MISTAKES_SHOWN_MAX).map((mistake) => `\n  ${mistake}`);
+const formatMismatches = (mismatches: readonly string[]): string => {
+  const more = mismatches.length - MISMATCHES_SHOWN_MAX;
+  const shown = mismatches.slice(0, MISMATCHES_SHOWN_MAX).map((mismatch) => `\n  ${mismatch}`);
   return `the district does not match the network; import it again:${shown.join('')}${more > 0 ? `\n  and ${more} more` : ''}`;
 };
 
 /** Returns the SUMO state string for these lamp states, with one character per link. */
-export const stateOf = (heads: MatchedLight['heads'], lamps: Lamps): string =>
-  heads.map((head) => (head ? letterOf(lamps[head.group] ?? 'red', head) : 'r')).join('');
+export const toStateString = (heads: MatchedLight['heads'], lamps: Lamps): string =>
+  heads.map((head) => (head ? toLinkState(lamps[head.group] ?? 'red', head) : 'r')).join('');
 
 /**
  * Returns the SUMO state character for a lamp state. Pedestrian amber is clearance time and maps to
@@ -131,7 +131,7 @@ export const stateOf = (heads: MatchedLight['heads'], lamps: Lamps): string =>
  * movements with priority and `o` for those that yield. With `O` on all links no vehicle would
  * yield, and with `o` on all links the vehicles would deadlock.
  */
-const letterOf = (lamp: Lamp, { kind, mayTurn, hasPriority }: Head): string => {
+const toLinkState = (lamp: Lamp, { kind, mayTurn, hasPriority }: SignalHead): string => {
   const isPedestrian = kind === 'pedestrian';
   switch (lamp) {
     case 'green':

@@ -2,7 +2,7 @@
  * Parses the signal programs in networks and additional files. If a traffic light has several
  * programs, SUMO runs the one that it loaded last.
  */
-import { type Element, number, text } from './element.ts';
+import { type Element, readNumberAttribute, readTextAttribute } from './element.ts';
 
 export interface SumoPhase {
   readonly durationS: number;
@@ -44,7 +44,7 @@ export interface SumoProgram {
 /**
  * Pseudo program type for a WAUT (a program switching schedule) and for its junction assignments.
  */
-const SWITCH = 'WAUT';
+const WAUT_TYPE = 'WAUT';
 
 /** True if a character of a phase's state string means yellow. */
 export const isYellow = (state: string | undefined): boolean => state === 'y' || state === 'Y';
@@ -58,10 +58,10 @@ export const programElements: Readonly<
   tlLogic: ({ programs }, element) => {
     const { offset, type = 'static' } = element.attributes;
     const program = {
-      light: text(element, 'id'),
-      id: text(element, 'programID'),
+      light: readTextAttribute(element, 'id'),
+      id: readTextAttribute(element, 'programID'),
       type,
-      offsetS: offset === undefined || offset === 'begin' ? 0 : number(element, 'offset'),
+      offsetS: offset === undefined || offset === 'begin' ? 0 : readNumberAttribute(element, 'offset'),
       phases: [],
       ...(offset === 'begin' && { isFromBegin: true as const }),
       ...(type === 'NEMA' && { params: new Map<string, string>() }),
@@ -72,19 +72,19 @@ export const programElements: Readonly<
     const program = programs.at(-1) ?? element.fail('<phase> outside a <tlLogic>');
     const { minDur, maxDur, name, yellow, red, vehext, next } = element.attributes;
     program.phases.push({
-      durationS: number(element, 'duration'),
-      state: text(element, 'state'),
-      ...(minDur !== undefined && { minS: number(element, 'minDur') }),
-      ...(maxDur !== undefined && { maxS: number(element, 'maxDur') }),
+      durationS: readNumberAttribute(element, 'duration'),
+      state: readTextAttribute(element, 'state'),
+      ...(minDur !== undefined && { minS: readNumberAttribute(element, 'minDur') }),
+      ...(maxDur !== undefined && { maxS: readNumberAttribute(element, 'maxDur') }),
       // `next` may list several phases. Actuated programs choose among them; static programs take
       // the first.
       ...(next !== undefined && { next: Number.parseInt(next, 10) }),
       ...(program.type === 'NEMA' && {
         nema: {
           name: name ?? '',
-          yellowS: yellow === undefined ? 0 : number(element, 'yellow'),
-          redS: red === undefined ? 0 : number(element, 'red'),
-          ...(vehext !== undefined && { gapS: number(element, 'vehext') }),
+          yellowS: yellow === undefined ? 0 : readNumberAttribute(element, 'yellow'),
+          redS: red === undefined ? 0 : readNumberAttribute(element, 'red'),
+          ...(vehext !== undefined && { gapS: readNumberAttribute(element, 'vehext') }),
         },
       }),
     });
@@ -93,20 +93,20 @@ export const programElements: Readonly<
     const { refTime } = element.attributes;
     programs.push({
       light: '',
-      id: text(element, 'id'),
-      type: SWITCH,
+      id: readTextAttribute(element, 'id'),
+      type: WAUT_TYPE,
       phases: [],
-      offsetS: refTime === undefined ? 0 : number(element, 'refTime'),
-      switches: [{ atS: Number.NEGATIVE_INFINITY, to: text(element, 'startProg') }],
+      offsetS: refTime === undefined ? 0 : readNumberAttribute(element, 'refTime'),
+      switches: [{ atS: Number.NEGATIVE_INFINITY, to: readTextAttribute(element, 'startProg') }],
     });
   },
   wautSwitch: ({ programs }, element) => {
     const { switches = element.fail('<wautSwitch> outside a <WAUT>') } = programs.at(-1) ?? {};
-    switches.push({ atS: number(element, 'time'), to: text(element, 'to') });
+    switches.push({ atS: readNumberAttribute(element, 'time'), to: readTextAttribute(element, 'to') });
   },
   wautJunction: ({ programs }, element) => {
-    const [light, id] = [text(element, 'junctionID'), text(element, 'wautID')];
-    programs.push({ light, id, type: SWITCH, offsetS: 0, phases: [] });
+    const [light, id] = [readTextAttribute(element, 'junctionID'), readTextAttribute(element, 'wautID')];
+    programs.push({ light, id, type: WAUT_TYPE, offsetS: 0, phases: [] });
   },
   param: ({ programs }, { attributes: { key = '', value = '' } }) => {
     const { params } = programs.at(-1) ?? {};
@@ -126,38 +126,38 @@ export const mergePrograms = (
   const merged = new Map<string, SumoProgram>();
   const key = (light: string, id: string) => JSON.stringify([light, id]);
   for (const { isFromBegin, ...read } of programs) {
-    if (read.type === SWITCH) continue;
+    if (read.type === WAUT_TYPE) continue;
     const program = isFromBegin ? { ...read, offsetS: beginS } : read;
-    const place = key(program.light, program.id);
-    const { phases = [], type = program.type } = merged.get(place) ?? {};
-    const isOffsetAlone = program.phases.length === 0 && phases.length > 0;
-    merged.delete(place);
-    merged.set(place, isOffsetAlone ? { ...program, type, phases } : program);
+    const programKey = key(program.light, program.id);
+    const { phases = [], type = program.type } = merged.get(programKey) ?? {};
+    const isOffsetOnly = program.phases.length === 0 && phases.length > 0;
+    merged.delete(programKey);
+    merged.set(programKey, isOffsetOnly ? { ...program, type, phases } : program);
   }
-  for (const { light, id } of programs.filter(({ type }) => type === SWITCH)) {
+  for (const { light, id } of programs.filter(({ type }) => type === WAUT_TYPE)) {
     const waut = programs.find((one) => one.switches && one.id === id);
     const switches = (waut?.switches ?? []).map(({ atS, to }) => ({
       atS: atS + (waut?.offsetS ?? 0),
       to,
     }));
     const first = switches.findLast(({ atS }) => atS <= beginS);
-    const place = key(light, first?.to ?? '');
-    const chosen = merged.get(place);
+    const programKey = key(light, first?.to ?? '');
+    const chosen = merged.get(programKey);
     if (!chosen) continue;
     const next = switches.find(({ atS, to }) => atS > beginS && atS < endS && to !== first?.to);
-    merged.delete(place);
-    merged.set(place, { ...chosen, ...(next && { switched: { waut: id, atS: next.atS } }) });
+    merged.delete(programKey);
+    merged.set(programKey, { ...chosen, ...(next && { switched: { waut: id, atS: next.atS } }) });
   }
   return [...merged.values()];
 };
 
 /** Returns the program with its phases in execution order. The `next` attribute may skip phases. */
-export const inOrder = (program: SumoProgram): SumoProgram => {
+export const orderPhases = (program: SumoProgram): SumoProgram => {
   const { phases } = program;
   if (phases.every(({ next }) => next === undefined)) return program;
-  const run: number[] = [];
-  for (let k = 0; phases[k] && !run.includes(k); k = phases[k]?.next ?? (k + 1) % phases.length) {
-    run.push(k);
+  const order: number[] = [];
+  for (let k = 0; phases[k] && !order.includes(k); k = phases[k]?.next ?? (k + 1) % phases.length) {
+    order.push(k);
   }
-  return { ...program, phases: run.flatMap((k) => phases[k] ?? []) };
+  return { ...program, phases: order.flatMap((k) => phases[k] ?? []) };
 };

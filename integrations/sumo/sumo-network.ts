@@ -6,9 +6,9 @@
  * hand.
  */
 import type { Group } from '../../protocol/district/district.ts';
-import { type Element, number, text, words } from './element.ts';
+import { type Element, readNumberAttribute, readTextAttribute, splitList } from './element.ts';
 import { programElements, type SumoProgram } from './signal-programs.ts';
-import { type XmlHandler, xmlReader } from './xml.ts';
+import { type XmlHandler, createXmlReader } from './xml.ts';
 
 export type Point = readonly [x: number, y: number];
 
@@ -96,7 +96,7 @@ export const readSumoNetwork = async (
   chunks: AsyncIterable<string> | Iterable<string>,
   check?: XmlHandler['open'],
 ): Promise<SumoNetwork> => {
-  const reader = networkReader(check);
+  const reader = createNetworkReader(check);
   for await (const chunk of chunks) reader.write(chunk);
   return reader.end();
 };
@@ -108,8 +108,8 @@ export interface NetworkReader {
 }
 
 /** Creates an incremental network parser. Its `write` and `end` methods throw `NetworkError`. */
-export const networkReader = (check?: XmlHandler['open']): NetworkReader => {
-  const draft: Draft = {
+export const createNetworkReader = (check?: XmlHandler['open']): NetworkReader => {
+  const draft: NetworkDraft = {
     edges: [],
     junctions: [],
     connections: [],
@@ -117,16 +117,16 @@ export const networkReader = (check?: XmlHandler['open']): NetworkReader => {
     rows: new Map(),
     names: new Map(),
   };
-  let isRooted = false;
+  let hasRoot = false;
   let version: string | undefined;
-  const { write, end } = xmlReader({
+  const { write, end } = createXmlReader({
     open: (name, attributes, fail) => {
-      if (!isRooted && name !== 'net')
+      if (!hasRoot && name !== 'net')
         fail(`the root element is <${name}>, but a SUMO network has <net>`);
-      if (!isRooted) version = attributes['version'];
-      isRooted = true;
+      if (!hasRoot) version = attributes['version'];
+      hasRoot = true;
       check?.(name, attributes, fail);
-      const read = Object.hasOwn(elements, name) ? elements[name] : undefined;
+      const read = Object.hasOwn(elementHandlers, name) ? elementHandlers[name] : undefined;
       read?.(draft, { attributes, name, fail });
     },
     fail: (message) => {
@@ -137,7 +137,7 @@ export const networkReader = (check?: XmlHandler['open']): NetworkReader => {
     write,
     end: () => {
       end();
-      if (!isRooted) throw new NetworkError('line 1: the file contains no network');
+      if (!hasRoot) throw new NetworkError('line 1: the file contains no network');
       const { junctions, connections, programs } = draft;
       const edges = new Map(draft.edges.map((edge) => [edge.id, edge]));
       return { edges, junctions, connections, programs, ...(version !== undefined && { version }) };
@@ -145,7 +145,7 @@ export const networkReader = (check?: XmlHandler['open']): NetworkReader => {
   };
 };
 
-interface Draft {
+interface NetworkDraft {
   readonly edges: SumoEdge[];
   readonly junctions: SumoJunction[];
   readonly connections: SumoConnection[];
@@ -155,17 +155,17 @@ interface Draft {
 }
 
 /** Handlers for the relevant XML elements. All other elements are skipped. */
-const elements: Readonly<Record<string, (draft: Draft, element: Element) => void>> = {
+const elementHandlers: Readonly<Record<string, (draft: NetworkDraft, element: Element) => void>> = {
   edge: ({ edges, names }, element) => {
-    const id = text(element, 'id');
+    const id = readTextAttribute(element, 'id');
     const { function: use = 'normal', crossingEdges = '', from, to } = element.attributes;
     const ends = from !== undefined && to !== undefined ? { start: from, end: to } : {};
     names.set(id, id);
     edges.push({
       id,
-      use: once(names, use, () => use),
+      use: intern(names, use, () => use),
       ...ends,
-      crosses: words(crossingEdges),
+      crosses: splitList(crossingEdges),
       lanes: [],
     });
   },
@@ -173,20 +173,20 @@ const elements: Readonly<Record<string, (draft: Draft, element: Element) => void
     const edge = edges.at(-1) ?? element.fail('<lane> outside an <edge>');
     const { allow = '' } = element.attributes;
     edge.lanes.push({
-      id: text(element, 'id'),
-      kind: kindOf(words(allow)),
-      lengthM: number(element, 'length'),
-      speedMps: number(element, 'speed'),
-      shape: edge.lanes.length === 0 && !UNDRAWN.has(edge.use) ? shapeOf(element) : [],
+      id: readTextAttribute(element, 'id'),
+      kind: classifyLane(splitList(allow)),
+      lengthM: readNumberAttribute(element, 'length'),
+      speedMps: readNumberAttribute(element, 'speed'),
+      shape: edge.lanes.length === 0 && !SHAPELESS_FUNCTIONS.has(edge.use) ? parseShape(element) : [],
     });
   },
   junction: ({ junctions }, element) => {
     const { incLanes = '' } = element.attributes;
     junctions.push({
-      id: text(element, 'id'),
-      type: text(element, 'type'),
-      position: [number(element, 'x'), number(element, 'y')],
-      incoming: words(incLanes),
+      id: readTextAttribute(element, 'id'),
+      type: readTextAttribute(element, 'type'),
+      position: [readNumberAttribute(element, 'x'), readNumberAttribute(element, 'y')],
+      incoming: splitList(incLanes),
       requests: [],
     });
   },
@@ -194,23 +194,23 @@ const elements: Readonly<Record<string, (draft: Draft, element: Element) => void
     const junction = junctions.at(-1) ?? element.fail('<request> outside a <junction>');
     const { cont } = element.attributes;
     junction.requests.push({
-      index: number(element, 'index'),
-      foes: once(rows, text(element, 'foes'), bits),
-      response: once(rows, text(element, 'response'), bits),
+      index: readNumberAttribute(element, 'index'),
+      foes: intern(rows, readTextAttribute(element, 'foes'), parseBits),
+      response: intern(rows, readTextAttribute(element, 'response'), parseBits),
       cont: cont === '1',
     });
   },
   connection: ({ connections, names }, element) => {
     const { via, tl: light, dir: direction = '', state = '' } = element.attributes;
-    const name = (id: string) => once(names, id, () => id);
+    const name = (id: string) => intern(names, id, () => id);
     connections.push({
-      from: name(text(element, 'from')),
-      fromLane: number(element, 'fromLane'),
-      to: name(text(element, 'to')),
-      toLane: number(element, 'toLane'),
+      from: name(readTextAttribute(element, 'from')),
+      fromLane: readNumberAttribute(element, 'fromLane'),
+      to: name(readTextAttribute(element, 'to')),
+      toLane: readNumberAttribute(element, 'toLane'),
       ...(via !== undefined && { via: name(via) }),
       ...(light !== undefined && {
-        signal: { light: name(light), link: number(element, 'linkIndex') },
+        signal: { light: name(light), link: readNumberAttribute(element, 'linkIndex') },
       }),
       direction: name(direction === 'T' ? 't' : direction),
       hasPriority: state === 'O' || state === 'M',
@@ -222,30 +222,30 @@ const elements: Readonly<Record<string, (draft: Draft, element: Element) => void
 };
 
 /** Returns the indices of the set bits in a matrix row. SUMO writes index 0 rightmost. */
-const bits = (row: string): Set<number> =>
+const parseBits = (row: string): Set<number> =>
   new Set([...row].flatMap((bit, k) => (bit === '1' ? [row.length - 1 - k] : [])));
 
 /**
  * Interns a value to save memory, because a city's network repeats a few values millions of times.
  */
-const once = <K, V>(known: Map<K, V>, key: K, make: (key: K) => V): V => {
-  const found = known.get(key) ?? make(key);
-  known.set(key, found);
-  return found;
+const intern = <K, V>(cache: Map<K, V>, key: K, create: (key: K) => V): V => {
+  const value = cache.get(key) ?? create(key);
+  cache.set(key, value);
+  return value;
 };
 
 /** The edge functions inside junctions, whose lane shapes are not stored. */
-const UNDRAWN = new Set(['internal', 'walkingarea']);
+const SHAPELESS_FUNCTIONS = new Set(['internal', 'walkingarea']);
 
-const shapeOf = ({ attributes: { shape = '' }, fail }: Element): Point[] =>
-  words(shape).map((corner) => {
-    const [x = Number.NaN, y = Number.NaN] = corner.split(',').map(Number);
-    return Number.isFinite(x + y) ? [x, y] : fail(`<lane> has an invalid shape point “${corner}”`);
+const parseShape = ({ attributes: { shape = '' }, fail }: Element): Point[] =>
+  splitList(shape).map((point) => {
+    const [x = Number.NaN, y = Number.NaN] = point.split(',').map(Number);
+    return Number.isFinite(x + y) ? [x, y] : fail(`<lane> has an invalid shape point “${point}”`);
   });
 
-const WALKERS = new Set(['pedestrian', 'wheelchair']);
-const RIDERS = new Set([...WALKERS, 'bicycle', 'scooter']);
-const CARRIERS = new Set([
+const PEDESTRIAN_CLASSES = new Set(['pedestrian', 'wheelchair']);
+const BICYCLE_CLASSES = new Set([...PEDESTRIAN_CLASSES, 'bicycle', 'scooter']);
+const TRANSIT_CLASSES = new Set([
   'bus',
   'coach',
   'tram',
@@ -261,9 +261,9 @@ const CARRIERS = new Set([
 ]);
 
 /** Classifies a lane by the vehicle classes that it allows. An empty list allows all classes. */
-const kindOf = (allowed: readonly string[]): Group['kind'] => {
+const classifyLane = (allowed: readonly string[]): Group['kind'] => {
   if (allowed.length === 0) return 'vehicle';
-  if (allowed.every((user) => WALKERS.has(user))) return 'pedestrian';
-  if (allowed.every((user) => RIDERS.has(user))) return 'bicycle';
-  return allowed.every((user) => CARRIERS.has(user)) ? 'transit' : 'vehicle';
+  if (allowed.every((vehicleClass) => PEDESTRIAN_CLASSES.has(vehicleClass))) return 'pedestrian';
+  if (allowed.every((vehicleClass) => BICYCLE_CLASSES.has(vehicleClass))) return 'bicycle';
+  return allowed.every((vehicleClass) => TRANSIT_CLASSES.has(vehicleClass)) ? 'transit' : 'vehicle';
 };

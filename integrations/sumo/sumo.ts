@@ -17,11 +17,11 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { SumoError } from './error.ts';
-import { type Environment, findSumo, type SumoProgram } from './program.ts';
+import { type Environment, findSumo, type SumoExecutable } from './program.ts';
 import { TraciClient } from './traci/client.ts';
 import type { Version } from './traci/commands.ts';
 import { TraciError } from './traci/error.ts';
-import { connectTo, pipeOver } from './traci/socket.ts';
+import { connectTo, createSocketPipe } from './traci/socket.ts';
 import { type SumoWarning, WarningCollector } from './warnings.ts';
 
 export interface SumoOptions {
@@ -30,7 +30,7 @@ export interface SumoOptions {
   /** The environment of the SUMO process, which is also used to locate the executable. */
   readonly environment: Environment;
   /** The executable to run. Default: `sumo`, which has no GUI. */
-  readonly program?: Extract<SumoProgram, 'sumo' | 'sumo-gui'>;
+  readonly program?: Extract<SumoExecutable, 'sumo' | 'sumo-gui'>;
   /** Timeout for SUMO to start listening. SUMO loads the scenario afterwards. */
   readonly listenMsMax?: number;
   readonly answerMsMax?: number;
@@ -39,7 +39,7 @@ export interface SumoOptions {
 }
 
 /** The exit status and error output of a SUMO process. */
-export interface Ending {
+export interface SumoExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** The tail of the process's standard error. */
@@ -52,12 +52,12 @@ export interface Sumo {
   readonly client: TraciClient;
   readonly pid: number;
   readonly version: Version;
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<SumoExit>;
   /**
    * Closes the simulation and stops the process. Resolves once the process has exited; never
    * rejects.
    */
-  close(): Promise<Ending>;
+  close(): Promise<SumoExit>;
 }
 
 const LISTEN_MS_MAX = 10_000;
@@ -69,22 +69,22 @@ const EXIT_MS_MAX = 2000;
 /**
  * Maximum number of ports to try, because another process may bind a free port before SUMO does.
  */
-const PORTS_MAX = 3;
+const PORT_ATTEMPTS_MAX = 3;
 /** Delay that `sumo-gui` adds to each step. The user can change it in the GUI. */
 const GUI_DELAY_MS = '50';
-const ERRORS_CHARACTERS_MAX = 16_384;
+const STDERR_CHARACTERS_MAX = 16_384;
 
 /** Starts SUMO and connects to it. On failure, stops the process and rejects with `SumoError`. */
 export const startSumo = async (options: SumoOptions): Promise<Sumo> => {
   const file = findSumo(options.program ?? 'sumo', options.environment);
   for (let attempt = 1; ; attempt++) {
-    const sumo = new SumoProcess(file, options, await freePort());
+    const sumo = new SumoProcess(file, options, await findFreePort());
     try {
       return await handshake(sumo, options);
     } catch (error) {
       await sumo.kill();
       const { errors } = await sumo.ended;
-      if (!/address already in use/i.test(errors) || attempt === PORTS_MAX)
+      if (!/address already in use/i.test(errors) || attempt === PORT_ATTEMPTS_MAX)
         throw toSumoError(error);
     }
   }
@@ -96,37 +96,37 @@ export const toSumoError = (error: unknown): unknown => {
   return new SumoError(error.fault === 'closed' ? error.message : `SUMO: ${error.message}`);
 };
 
-const handshake = async (life: SumoProcess, options: SumoOptions): Promise<Sumo> => {
+const handshake = async (sumoProcess: SumoProcess, options: SumoOptions): Promise<Sumo> => {
   const { closeMsMax = CLOSE_MS_MAX, answerMsMax } = options;
-  const socket = await life.connect(options.listenMsMax ?? LISTEN_MS_MAX);
+  const socket = await sumoProcess.connect(options.listenMsMax ?? LISTEN_MS_MAX);
   const client = new TraciClient({
-    open: pipeOver(socket, (why) => life.explainEnding(why)),
+    open: createSocketPipe(socket, (reason) => sumoProcess.explainDisconnect(reason)),
     ...(answerMsMax !== undefined && { answerMsMax }),
   });
-  const version = await client.greet();
+  const version = await client.handshake();
   const close = async () => {
-    const isClosing = await Promise.race([client.close(), patience(closeMsMax)]);
-    await Promise.race([life.ended, patience(isClosing ? closeMsMax : EXIT_MS_MAX)]);
-    await life.kill();
-    return life.ended;
+    const isClosing = await Promise.race([client.close(), timeout(closeMsMax)]);
+    await Promise.race([sumoProcess.ended, timeout(isClosing ? closeMsMax : EXIT_MS_MAX)]);
+    await sumoProcess.kill();
+    return sumoProcess.ended;
   };
-  return { client, pid: life.pid, version, ended: life.ended, close };
+  return { client, pid: sumoProcess.pid, version, ended: sumoProcess.ended, close };
 };
 
 /** Resolves with false after `ms`, using a timer that does not keep the process alive. */
-const patience = (ms: number): Promise<false> => wait(ms, false, { ref: false });
+const timeout = (ms: number): Promise<false> => wait(ms, false, { ref: false });
 
 class SumoProcess {
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<SumoExit>;
   readonly #child: ChildProcess;
   readonly #port: number;
   #errors = '';
   readonly #warnings = new WarningCollector();
-  #ending: Ending | undefined;
+  #exit: SumoExit | undefined;
 
   constructor(file: string, options: SumoOptions, port: number) {
     this.#port = port;
-    const child = spawn(file, [...options.args, ...ownArguments(options, port)], {
+    const child = spawn(file, [...options.args, ...buildClientArguments(options, port)], {
       env: options.environment as NodeJS.ProcessEnv,
       stdio: ['ignore', 'ignore', 'pipe'],
       // Ctrl-C in a terminal signals the whole process group. SUMO gets its own group so that it
@@ -135,7 +135,7 @@ class SumoProcess {
     });
     this.#child = child;
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.#errors = (this.#errors + text).slice(-ERRORS_CHARACTERS_MAX);
+      this.#errors = (this.#errors + text).slice(-STDERR_CHARACTERS_MAX);
       this.#warnings.write(text);
     });
     const killNow = () => void child.kill('SIGKILL');
@@ -143,8 +143,8 @@ class SumoProcess {
     this.ended = new Promise((resolve) => {
       const end = (code: number | null, signal: NodeJS.Signals | null) => {
         process.off('exit', killNow);
-        this.#ending ??= { code, signal, errors: this.#errors, warnings: this.#warnings.list() };
-        resolve(this.#ending);
+        this.#exit ??= { code, signal, errors: this.#errors, warnings: this.#warnings.list() };
+        resolve(this.#exit);
       };
       child.once('close', end).once('error', ({ message }) => {
         this.#errors = `Error: ${file}: ${message}`;
@@ -161,38 +161,38 @@ class SumoProcess {
    * Retries connecting until SUMO accepts. Rejects with `SumoError` on timeout or if SUMO exits.
    */
   async connect(msMax: number): Promise<Socket> {
-    const tooLate = Date.now() + msMax;
-    while (!this.#ending) {
+    const deadlineMs = Date.now() + msMax;
+    while (!this.#exit) {
       const socket = await connectTo(this.#port).catch(() => undefined);
       if (socket) return socket;
-      if (Date.now() > tooLate)
+      if (Date.now() > deadlineMs)
         throw new SumoError(`SUMO did not start listening within ${msMax} ms`);
       await wait(CONNECT_RETRY_MS);
     }
-    throw new SumoError(endingText(this.#ending));
+    throw new SumoError(describeExit(this.#exit));
   }
 
   /**
    * Returns the reason why the connection closed, taken from SUMO's error output if it exits in
    * time.
    */
-  async explainEnding(why: string): Promise<string> {
-    await Promise.race([this.ended, patience(EXIT_MS_MAX)]);
-    return this.#ending ? endingText(this.#ending) : why;
+  async explainDisconnect(reason: string): Promise<string> {
+    await Promise.race([this.ended, timeout(EXIT_MS_MAX)]);
+    return this.#exit ? describeExit(this.#exit) : reason;
   }
 
   async kill(): Promise<void> {
     for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-      if (this.#ending) return;
+      if (this.#exit) return;
       this.#child.kill(signal);
-      await Promise.race([this.ended, patience(EXIT_MS_MAX)]);
+      await Promise.race([this.ended, timeout(EXIT_MS_MAX)]);
     }
     await this.ended;
   }
 }
 
 /** Returns the SUMO options that this client needs. They follow the caller's arguments. */
-const ownArguments = ({ args, program }: SumoOptions, port: number): string[] => [
+const buildClientArguments = ({ args, program }: SumoOptions, port: number): string[] => [
   '--remote-port',
   `${port}`,
   '--num-clients',
@@ -208,22 +208,22 @@ const ownArguments = ({ args, program }: SumoOptions, port: number): string[] =>
   ...(program === 'sumo-gui' ? ['--start', '--quit-on-end', '--delay', GUI_DELAY_MS] : []),
 ];
 
-const endingText = ({ code, signal, errors }: Ending): string => {
-  const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`;
+const describeExit = ({ code, signal, errors }: SumoExit): string => {
+  const status = signal ? `was terminated by ${signal}` : `exited with code ${code}`;
   const [assertion] = errors.match(/^.*: Assertion .* failed.*/m) ?? [];
   if (assertion !== undefined) {
-    return `SUMO ${how} because of an internal error; try another --seed or a newer SUMO:\n  ${assertion}`;
+    return `SUMO ${status} because of an internal error; try another --seed or a newer SUMO:\n  ${assertion}`;
   }
   const lines = errors.split('\n').filter(Boolean);
   // Indented lines after an error line are part of that error.
-  const complaints = errors.match(/^Error.*(\n .*)*/gm)?.flatMap((one) => one.split('\n')) ?? [];
-  const words = (complaints.length > 0 ? complaints : lines).slice(-10).join('\n  ');
+  const errorLines = errors.match(/^Error.*(\n .*)*/gm)?.flatMap((one) => one.split('\n')) ?? [];
+  const details = (errorLines.length > 0 ? errorLines : lines).slice(-10).join('\n  ');
   // Some options, such as `save-configuration`, make SUMO write a file and exit.
-  const cause = words === '' && code === 0 ? '; an option in the scenario made it exit early' : '';
-  return `SUMO ${how}${cause}${words && `:\n  ${words}`}`;
+  const cause = details === '' && code === 0 ? '; an option in the scenario made it exit early' : '';
+  return `SUMO ${status}${cause}${details && `:\n  ${details}`}`;
 };
 
-const freePort = async (): Promise<number> => {
+const findFreePort = async (): Promise<number> => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -2,7 +2,7 @@
  * Parses a SUMO time value: either seconds, or colon-separated days, hours, minutes and seconds
  * (`--human-readable-time`). Returns `NaN` for any other input.
  */
-export const secondsOf = (text: string): number => {
+export const parseSumoTime = (text: string): number => {
   const [, sign = '', rest = ''] = /^\s*(-?)(.*?)\s*$/s.exec(text) ?? [];
   const weights = [1, 60, 3600, 86_400];
   const seconds = rest

@@ -5,8 +5,8 @@
  * that never departed.
  */
 import { SumoError } from './error.ts';
-import { secondsOf } from './time.ts';
-import { type XmlReader, xmlReader } from './xml.ts';
+import { parseSumoTime } from './time.ts';
+import { type XmlReader, createXmlReader } from './xml.ts';
 
 export interface Trips {
   /** Number of vehicles that were scheduled to depart. */
@@ -37,8 +37,8 @@ export interface Statistics {
 
 type Attributes = Record<string, string | undefined>;
 
-const readerOf = (open: (name: string, attributes: Attributes) => void): XmlReader =>
-  xmlReader({
+const createReader = (open: (name: string, attributes: Attributes) => void): XmlReader =>
+  createXmlReader({
     open,
     fail: (message) => {
       throw new SumoError(message);
@@ -49,8 +49,8 @@ const readerOf = (open: (name: string, attributes: Attributes) => void): XmlRead
  * Parses a numeric attribute, which may be a time in `HH:MM:SS` format. Returns 0 if it is missing
  * or invalid.
  */
-const numberOf = (attributes: Attributes, name: string): number => {
-  const value = secondsOf(attributes[name] ?? '');
+const parseNumber = (attributes: Attributes, name: string): number => {
+  const value = parseSumoTime(attributes[name] ?? '');
   return Number.isFinite(value) ? value : 0;
 };
 
@@ -65,44 +65,44 @@ export interface TripsReader {
 }
 
 export const readTrips = (text: string): Trips => {
-  const reader = tripsReader();
+  const reader = createTripsReader();
   reader.write(text);
   return reader.end();
 };
 
-export const tripsReader = (): TripsReader => {
+export const createTripsReader = (): TripsReader => {
   const sums = { vehicles: 0, arrived: 0, began: 0, delayS: 0, tripS: 0, waitingS: 0, stops: 0 };
   let co2Mg = 0;
-  const walkers = { count: 0, arrived: 0, delayS: 0, isNew: false, isOnTheWay: false };
-  const { write, end } = readerOf((name, attributes) => {
-    const of = (key: string) => numberOf(attributes, key);
-    if (name === 'emissions') co2Mg += of('CO2_abs');
+  const pedestrians = { count: 0, arrived: 0, delayS: 0, isNew: false, isOnTheWay: false };
+  const { write, end } = createReader((name, attributes) => {
+    const attribute = (key: string) => parseNumber(attributes, key);
+    if (name === 'emissions') co2Mg += attribute('CO2_abs');
     if (name === 'personinfo') {
-      walkers.isNew = true;
-      walkers.isOnTheWay = true;
+      pedestrians.isNew = true;
+      pedestrians.isOnTheWay = true;
     }
     if (name === 'walk') {
-      if (walkers.isNew) walkers.count += 1;
-      walkers.isNew = false;
+      if (pedestrians.isNew) pedestrians.count += 1;
+      pedestrians.isNew = false;
       // SUMO does not report the time loss of unfinished walks.
-      if (of('arrival') < 0) return;
-      if (walkers.isOnTheWay) walkers.arrived += 1;
-      walkers.isOnTheWay = false;
-      walkers.delayS += Math.max(0, of('timeLoss'));
+      if (attribute('arrival') < 0) return;
+      if (pedestrians.isOnTheWay) pedestrians.arrived += 1;
+      pedestrians.isOnTheWay = false;
+      pedestrians.delayS += Math.max(0, attribute('timeLoss'));
     }
     if (name !== 'tripinfo') return;
     sums.vehicles += 1;
-    sums.delayS += Math.max(0, of('departDelay'));
-    if (of('depart') < 0) return;
+    sums.delayS += Math.max(0, attribute('departDelay'));
+    if (attribute('depart') < 0) return;
     sums.began += 1;
-    sums.delayS += of('timeLoss');
-    sums.tripS += of('duration');
-    sums.waitingS += of('waitingTime');
-    sums.stops += of('waitingCount');
-    if (of('arrival') >= 0) sums.arrived += 1;
+    sums.delayS += attribute('timeLoss');
+    sums.tripS += attribute('duration');
+    sums.waitingS += attribute('waitingTime');
+    sums.stops += attribute('waitingCount');
+    if (attribute('arrival') >= 0) sums.arrived += 1;
   });
   const mean = (sum: number, count: number) => (count > 0 ? sum / count : 0);
-  const means = (): Trips => ({
+  const computeMeans = (): Trips => ({
     vehicles: sums.vehicles,
     arrived: sums.arrived,
     waitingOutside: sums.vehicles - sums.began,
@@ -111,14 +111,14 @@ export const tripsReader = (): TripsReader => {
     meanWaitingS: mean(sums.waitingS, sums.began),
     meanStops: mean(sums.stops, sums.began),
     co2Kg: co2Mg / 1e6,
-    people: walkers.count,
-    meanPeopleDelayS: mean(walkers.delayS, walkers.arrived),
+    people: pedestrians.count,
+    meanPeopleDelayS: mean(pedestrians.delayS, pedestrians.arrived),
   });
   return {
     write,
     end: () => {
       end();
-      return means();
+      return computeMeans();
     },
   };
 };
@@ -126,11 +126,11 @@ export const tripsReader = (): TripsReader => {
 /** Parses the numbers of teleports, collisions and emergency stops from SUMO's statistic output. */
 export const readStatistics = (text: string): Statistics => {
   let [teleports, collisions, emergencyStops] = [0, 0, 0];
-  const reader = readerOf((name, attributes) => {
-    if (name === 'teleports') teleports = numberOf(attributes, 'total');
+  const reader = createReader((name, attributes) => {
+    if (name === 'teleports') teleports = parseNumber(attributes, 'total');
     if (name !== 'safety') return;
-    collisions = numberOf(attributes, 'collisions');
-    emergencyStops = numberOf(attributes, 'emergencyStops');
+    collisions = parseNumber(attributes, 'collisions');
+    emergencyStops = parseNumber(attributes, 'emergencyStops');
   });
   reader.write(text);
   reader.end();

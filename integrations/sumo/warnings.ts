@@ -32,11 +32,11 @@ export class WarningCollector {
 
   #add(message: string): void {
     const kind = message.replaceAll(/'[^']*'|-?\d+(\.\d+)?/g, '#');
-    const known = this.#kinds.get(kind);
-    if (known) known.count += 1;
+    const existing = this.#kinds.get(kind);
+    if (existing) existing.count += 1;
     else if (this.#kinds.size < KINDS_MAX) this.#kinds.set(kind, { message, count: 1 });
   }
 }
 
-export const warningText = ({ message, count }: SumoWarning): string =>
+export const formatSumoWarning = ({ message, count }: SumoWarning): string =>
   `SUMO warning: ${message}${count > 1 ? ` (and ${count - 1} more of this kind)` : ''}`;

@@ -18,7 +18,7 @@ export const VALUE_CHARACTERS_MAX = 2 * 1024 ** 2;
 Object.assign(sax, { MAX_BUFFER_LENGTH: 2 * VALUE_CHARACTERS_MAX });
 
 /** Attribute names that would corrupt the object in which the parser collects attributes. */
-const REFUSED_NAMES = new Set(['__proto__', 'hasOwnProperty']);
+const FORBIDDEN_ATTRIBUTES = new Set(['__proto__', 'hasOwnProperty']);
 
 export interface XmlHandler {
   /** Called for each opening tag. Its `fail` argument adds the line number to the error. */
@@ -40,50 +40,50 @@ export interface XmlReader {
 }
 
 /** Creates a streaming XML parser whose errors include the line number. */
-export const xmlReader = ({ open, content, fail }: XmlHandler): XmlReader => {
+export const createXmlReader = ({ open, content, fail }: XmlHandler): XmlReader => {
   const parser = sax.parser(true);
-  const inside: string[] = [];
+  const openElements: string[] = [];
   let isEnding = false;
   let text = '';
-  const failHere = (message: string): never => fail(`line ${parser.line + 1}: ${message}`);
+  const failWithLine = (message: string): never => fail(`line ${parser.line + 1}: ${message}`);
   parser.onerror = (error) => {
     const [text = ''] = error.message.split('\n');
     const message = text.startsWith('Non-whitespace before first tag') ? 'not an XML file' : text;
-    failHere(isEnding ? `the file is truncated inside <${inside.at(-1) ?? 'nothing'}>` : message);
+    failWithLine(isEnding ? `the file is truncated inside <${openElements.at(-1) ?? 'nothing'}>` : message);
   };
   parser.ondoctype = () =>
-    failHere('the file has a DOCTYPE, which SUMO files do not need; remove it');
+    failWithLine('the file has a DOCTYPE, which SUMO files do not need; remove it');
   parser.onattribute = ({ name }) => {
-    if (REFUSED_NAMES.has(name))
-      failHere(`the attribute name ${name} is not allowed in a SUMO file`);
+    if (FORBIDDEN_ATTRIBUTES.has(name))
+      failWithLine(`the attribute name ${name} is not allowed in a SUMO file`);
   };
   parser.onopentag = ({ name, attributes }) => {
-    if (inside.length >= DEPTH_MAX)
-      failHere(`<${name}> is nested more than ${DEPTH_MAX} levels deep`);
-    inside.push(name);
+    if (openElements.length >= DEPTH_MAX)
+      failWithLine(`<${name}> is nested more than ${DEPTH_MAX} levels deep`);
+    openElements.push(name);
     text = '';
     const entries = Object.entries(attributes as Record<string, string>);
     if (entries.length > ATTRIBUTES_MAX) {
-      failHere(`<${name}> has ${entries.length} attributes, more than ${ATTRIBUTES_MAX}`);
+      failWithLine(`<${name}> has ${entries.length} attributes, more than ${ATTRIBUTES_MAX}`);
     }
     for (const [key, { length }] of entries) {
       if (length > VALUE_CHARACTERS_MAX) {
-        failHere(`${key} of <${name}> has ${length} characters, more than ${VALUE_CHARACTERS_MAX}`);
+        failWithLine(`${key} of <${name}> has ${length} characters, more than ${VALUE_CHARACTERS_MAX}`);
       }
     }
-    open(name, attributes as Record<string, string>, failHere);
+    open(name, attributes as Record<string, string>, failWithLine);
   };
   parser.onclosetag = () => {
-    const name = inside.pop();
+    const name = openElements.pop();
     if (name !== undefined) content?.(name, text);
     text = '';
   };
   if (content) {
-    const add = (more: string) => {
-      text += more;
+    const add = (chunk: string) => {
+      text += chunk;
       if (text.length > VALUE_CHARACTERS_MAX) {
-        failHere(
-          `the text of <${inside.at(-1)}> is longer than ${VALUE_CHARACTERS_MAX} characters`,
+        failWithLine(
+          `the text of <${openElements.at(-1)}> is longer than ${VALUE_CHARACTERS_MAX} characters`,
         );
       }
     };

@@ -2,7 +2,7 @@
  * Reads the actuation settings of the controllers in a UTDF file: the coordinated phases, the
  * vehicle extension times and the detector positions. Pretimed programs do not need these settings.
  */
-import { type Controller, controllersOf, type Phase } from './controllers.ts';
+import { type Controller, readControllers, type Phase } from './controllers.ts';
 import { unitsOf } from './streets.ts';
 import { readTables, type Tables } from './tables.ts';
 
@@ -36,21 +36,21 @@ export interface ActuatedController extends Controller {
 
 const PRETIMED = 0;
 /** Synchro’s default leading detector distance of 50 feet, in metres. */
-const SENSOR_M = 15.24;
+const DEFAULT_DETECTOR_DISTANCE_M = 15.24;
 
 /**
  * Reads the controllers of a UTDF file, keyed by id, with the timing of one plan. Throws
  * `SynchroError` if the file is incomplete.
  */
-export const actuatedControllers = (
+export const readActuatedControllers = (
   text: string,
   plan?: string,
 ): ReadonlyMap<string, ActuatedController> => {
   const tables = readTables(text, plan);
-  return new Map(controllersOf(tables).map((one) => [one.id, actuationOf(tables, one)]));
+  return new Map(readControllers(tables).map((one) => [one.id, readActuation(tables, one)]));
 };
 
-const actuationOf = (tables: Tables, controller: Controller): ActuatedController => {
+const readActuation = (tables: Tables, controller: Controller): ActuatedController => {
   const { id, phases } = controller;
   const { number } = tables;
   const setting = (name: string) => tables.timeplans.get(id)?.get(name)?.get('data');
@@ -59,7 +59,7 @@ const actuationOf = (tables: Tables, controller: Controller): ActuatedController
   return {
     ...controller,
     isPretimed: number(setting('controltype')) === PRETIMED,
-    referencePhases: referencesIn(number(setting('referencephase')) ?? 0),
+    referencePhases: decodeReferencePhases(number(setting('referencephase')) ?? 0),
     phases: phases.map((phase) => ({
       ...phase,
       gapS: value('vehext', phase.number),
@@ -67,28 +67,28 @@ const actuationOf = (tables: Tables, controller: Controller): ActuatedController
       isForcedOffByClock: value('inhibitmax', phase.number) === 1,
     })),
     sensorsM: {
-      left: reachOf(tables, controller, (turn) => turn === 'l'),
-      other: reachOf(tables, controller, (turn) => turn !== 'l'),
+      left: readDetectorDistanceM(tables, controller, (turn) => turn === 'l'),
+      other: readDetectorDistanceM(tables, controller, (turn) => turn !== 'l'),
     },
   };
 };
 
 /** Decodes `Reference Phase`, which packs two phases into one number: 206 means phases 2 and 6. */
-const referencesIn = (filed: number): number[] =>
-  [Math.floor(filed / 100), filed % 100].filter((phase) => phase > 0);
+const decodeReferencePhases = (encoded: number): number[] =>
+  [Math.floor(encoded / 100), encoded % 100].filter((phase) => phase > 0);
 
-const reachOf = (
+const readDetectorDistanceM = (
   tables: Tables,
   { movements }: Controller,
-  isWanted: (turn: string) => boolean,
+  matchesTurn: (turn: string) => boolean,
 ): number => {
   const { lengthM } = unitsOf(tables);
-  const reaches = movements
-    .filter(({ turn }) => isWanted(turn))
+  const distances = movements
+    .filter(({ turn }) => matchesTurn(turn))
     .flatMap(({ node, heading, turn }) => {
       const column = `${heading}${turn === 's' ? 't' : turn}`;
       return tables.number(tables.lanes.get(node)?.get('firstdetect')?.get(column)) ?? [];
     })
-    .filter((reach) => reach > 0);
-  return reaches.length === 0 ? SENSOR_M : Math.round(100 * Math.max(...reaches) * lengthM) / 100;
+    .filter((distance) => distance > 0);
+  return distances.length === 0 ? DEFAULT_DETECTOR_DISTANCE_M : Math.round(100 * Math.max(...distances) * lengthM) / 100;
 };

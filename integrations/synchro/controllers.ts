@@ -71,21 +71,21 @@ const COLUMN = /^(nb|sb|eb|wb|ne|nw|se|sw)(t|r2?|l2?|u)$/;
 /** The turns that share the through lane, indexed by the value of `Shared`. */
 const SHARED = ['', 'l', 'r', 'lr'];
 /** A movement has up to four protected phases and up to four permitted phases. */
-const PLACES = [1, 2, 3, 4];
+const PHASE_SLOTS = [1, 2, 3, 4];
 const COORDINATED = 3;
 
 /** Reads the controllers in file order. Throws `SynchroError` if a required value is missing. */
-export const controllersOf = (tables: Tables): Controller[] =>
+export const readControllers = (tables: Tables): Controller[] =>
   [...tables.timeplans].flatMap(([id, plan]) => {
     const records = tables.phases.get(id);
     if (!records) return [];
     const setting = (name: string) => tables.number(plan.get(name)?.get('data'));
-    const needed = (name: string, label: string) =>
-      setting(name) ?? missing(`node ${id} has no ${label} in [Timeplans]`);
-    const cycleS = needed('cyclelength', 'Cycle Length');
+    const required = (name: string, label: string) =>
+      setting(name) ?? throwMissing(`node ${id} has no ${label} in [Timeplans]`);
+    const cycleS = required('cyclelength', 'Cycle Length');
     const offsetS = setting('offset') ?? 0;
-    const phases = phasesOf(tables, { id, records, cycleS, offsetS });
-    const nodes = nodesOf(plan, id);
+    const phases = readPhases(tables, { id, records, cycleS, offsetS });
+    const nodes = readNodes(plan, id);
     return {
       id,
       nodes,
@@ -93,44 +93,44 @@ export const controllersOf = (tables: Tables): Controller[] =>
       offsetS,
       phases,
       isCoordinated: setting('controltype') === COORDINATED,
-      movements: nodes.flatMap((node) => movementsOf(tables, node, phases)),
+      movements: nodes.flatMap((node) => readMovements(tables, node, phases)),
     };
   });
 
 /** Returns the nodes that a controller serves, from the records `Node 0`, `Node 1` and so on. */
-const nodesOf = (plan: Records, id: string): string[] => {
-  const named = [...plan]
+const readNodes = (plan: Records, id: string): string[] => {
+  const listed = [...plan]
     .filter(([name]) => /^node\d+$/.test(name))
     .flatMap(([, row]) => row.get('data') ?? [])
     .filter((node) => node !== '0');
-  return named.length > 0 ? [...new Set(named)] : [id];
+  return listed.length > 0 ? [...new Set(listed)] : [id];
 };
 
-interface Timed {
+interface PhaseContext {
   readonly id: string;
   readonly records: Records;
   readonly cycleS: number;
   readonly offsetS: number;
 }
 
-const phasesOf = ({ number }: Tables, { id, records, cycleS, offsetS }: Timed): Phase[] =>
-  [...(records.get('brp') ?? missing(`node ${id} has no BRP in [Phases]`))].flatMap(
+const readPhases = ({ number }: Tables, { id, records, cycleS, offsetS }: PhaseContext): Phase[] =>
+  [...(records.get('brp') ?? throwMissing(`node ${id} has no BRP in [Phases]`))].flatMap(
     ([column, brp]) => {
       const value = (name: string) => number(records.get(name)?.get(column));
       // Every phase column has a barrier, ring and position (BRP), but only those with timings are
       // used.
       if (!/^d\d+$/.test(column) || value('mingreen') === undefined) return [];
       const phase = Number(column.slice(1));
-      const needed = (name: string, label: string) =>
-        value(name) ?? missing(`phase ${phase} of node ${id} has no ${label} in [Phases]`);
+      const required = (name: string, label: string) =>
+        value(name) ?? throwMissing(`phase ${phase} of node ${id} has no ${label} in [Phases]`);
       const [barrier = 0, ring = 0, position = 0] = [...brp].map(Number);
-      const [amberS, redClearanceS] = [needed('yellow', 'Yellow'), needed('allred', 'AllRed')];
+      const [amberS, redClearanceS] = [required('yellow', 'Yellow'), required('allred', 'AllRed')];
       const [start, end] = [value('start'), value('end')];
-      const startS = value('localstart') ?? (start ?? needed('start', 'Start')) - offsetS;
+      const startS = value('localstart') ?? (start ?? required('start', 'Start')) - offsetS;
       const splitS =
         start === undefined || end === undefined
-          ? needed('maxgreen', 'MaxGreen') + amberS + redClearanceS
-          : within(end - start, cycleS) || cycleS;
+          ? required('maxgreen', 'MaxGreen') + amberS + redClearanceS
+          : wrapToCycle(end - start, cycleS) || cycleS;
       const walkS = value('walk') ?? 0;
       return {
         number: phase,
@@ -141,38 +141,38 @@ const phasesOf = ({ number }: Tables, { id, records, cycleS, offsetS }: Timed): 
         redClearanceS,
         splitS,
         walkS,
-        minGreenS: needed('mingreen', 'MinGreen'),
-        startS: within(startS, cycleS),
+        minGreenS: required('mingreen', 'MinGreen'),
+        startS: wrapToCycle(startS, cycleS),
         recall: value('recall') ?? 0,
         flashingDontWalkS: walkS > 0 ? (value('dontwalk') ?? 0) : 0,
       };
     },
   );
 
-const movementsOf = (
+const readMovements = (
   { links, lanes, number }: Tables,
   node: string,
   phases: readonly Phase[],
 ): Movement[] => {
   const records = lanes.get(node);
   const upstream = links.get(node)?.get('upid');
-  const known = new Set(phases.map((phase) => phase.number));
+  const phaseNumbers = new Set(phases.map((phase) => phase.number));
   const phasesIn = (column: string, name: string) =>
-    PLACES.flatMap((k) => number(records?.get(`${name}${k}`)?.get(column)) ?? []).filter((phase) =>
-      known.has(phase),
+    PHASE_SLOTS.flatMap((k) => number(records?.get(`${name}${k}`)?.get(column)) ?? []).filter((phase) =>
+      phaseNumbers.has(phase),
     );
-  const sharersOf = (column: string) =>
+  const sharedTurnsOf = (column: string) =>
     SHARED[number(records?.get('shared')?.get(column)) ?? 0] ?? '';
   return [...(records?.get('destnode') ?? [])].flatMap(([column, to]) => {
-    const [, heading, letter = ''] = COLUMN.exec(column) ?? [];
-    const turn = TURNS[letter];
+    const [, heading, turnCode = ''] = COLUMN.exec(column) ?? [];
+    const turn = TURNS[turnCode];
     if (heading === undefined || turn === undefined) return [];
     const protectedBy = phasesIn(column, 'phase');
     const ownPermitted = phasesIn(column, 'permphase');
     // A turn without its own phases is permitted during the phases of the through lane that it
     // shares.
     const isSharing =
-      protectedBy.length + ownPermitted.length === 0 && sharersOf(`${heading}t`).includes(turn);
+      protectedBy.length + ownPermitted.length === 0 && sharedTurnsOf(`${heading}t`).includes(turn);
     const permittedBy = isSharing ? phasesIn(`${heading}t`, 'phase') : ownPermitted;
     if (protectedBy.length + permittedBy.length === 0) return [];
     const from = upstream?.get(heading) ?? '';
@@ -190,14 +190,14 @@ const movementsOf = (
   });
 };
 
-const missing = (what: string): never => {
-  throw new SynchroError(`${what}; export the file again with all timings`);
+const throwMissing = (problem: string): never => {
+  throw new SynchroError(`${problem}; export the file again with all timings`);
 };
 
 /** Rounds seconds to the nearest millisecond. */
-export const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+export const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;
 
-export const within = (seconds: number, cycleS: number): number => {
+export const wrapToCycle = (seconds: number, cycleS: number): number => {
   const rest = ((seconds % cycleS) + cycleS) % cycleS;
-  return rounded(rest) % cycleS;
+  return roundToMs(rest) % cycleS;
 };

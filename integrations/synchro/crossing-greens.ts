@@ -6,39 +6,39 @@
 
 import { COMPASS } from '../../runtime/import/group-names.ts';
 import { type Controller, HEADINGS, type Movement } from './controllers.ts';
-import { exitOf, runTogether } from './signal-groups.ts';
+import { defaultExitOf, areConcurrent } from './signal-groups.ts';
 
 const POINTS: readonly string[] = COMPASS;
 
-export interface Crossing {
+export interface GreenConflict {
   readonly movements: readonly [Movement, Movement];
   /**
    * True if one movement turns on the circular green of its through traffic, and so must yield by
    * law.
    */
-  readonly isSettled: boolean;
+  readonly isResolvedByYield: boolean;
 }
 
 /**
  * Returns the pairs of movements whose paths cross and whose protected greens can be concurrent.
  */
-export const crossingGreens = ({ movements, phases }: Controller): Crossing[] => {
-  const running = ({ protectedBy }: Movement) =>
+export const findGreenConflicts = ({ movements, phases }: Controller): GreenConflict[] => {
+  const protectedPhasesOf = ({ protectedBy }: Movement) =>
     phases.filter(({ number }) => protectedBy.includes(number));
-  const hasRoundGreen = ({ node, heading, turn, protectedBy }: Movement) =>
+  const hasCircularGreen = ({ node, heading, turn, protectedBy }: Movement) =>
     turn !== 's' &&
     movements.some(
-      (ahead) =>
-        ahead.turn === 's' &&
-        ahead.node === node &&
-        ahead.heading === heading &&
-        `${ahead.protectedBy}` === `${protectedBy}`,
+      (through) =>
+        through.turn === 's' &&
+        through.node === node &&
+        through.heading === heading &&
+        `${through.protectedBy}` === `${protectedBy}`,
     );
   return movements.flatMap((one, k) =>
-    movements.slice(k + 1).flatMap((other): Crossing[] => {
-      const isTogether = running(one).some((a) => running(other).some((b) => runTogether(a, b)));
-      if (!isTogether || !doCross(one, other)) return [];
-      return [{ movements: [one, other], isSettled: hasRoundGreen(one) || hasRoundGreen(other) }];
+    movements.slice(k + 1).flatMap((other): GreenConflict[] => {
+      const isConcurrent = protectedPhasesOf(one).some((a) => protectedPhasesOf(other).some((b) => areConcurrent(a, b)));
+      if (!isConcurrent || !pathsCross(one, other)) return [];
+      return [{ movements: [one, other], isResolvedByYield: hasCircularGreen(one) || hasCircularGreen(other) }];
     }),
   );
 };
@@ -47,14 +47,14 @@ export const crossingGreens = ({ movements, phases }: Controller): Crossing[] =>
  * True if the paths of two movements cross. Assumes right-hand traffic: going clockwise around the
  * node, each leg's entry comes before its exit.
  */
-const doCross = (one: Movement, other: Movement): boolean => {
+const pathsCross = (one: Movement, other: Movement): boolean => {
   if (one.node !== other.node || one.heading === other.heading) return false;
   const [from, to, otherFrom, otherTo] = [one, other].flatMap((movement) => [
     3 * POINTS.indexOf(HEADINGS[movement.heading]) - 1,
-    3 * POINTS.indexOf(movement.exit ?? exitOf(movement)) + 1,
+    3 * POINTS.indexOf(movement.exit ?? defaultExitOf(movement)) + 1,
   ]) as [number, number, number, number];
-  const around = 3 * POINTS.length;
-  const after = (place: number) => (place - from + around) % around;
-  const isBefore = (place: number) => after(place) < after(to);
+  const positionCount = 3 * POINTS.length;
+  const clockwiseDistance = (position: number) => (position - from + positionCount) % positionCount;
+  const isBefore = (position: number) => clockwiseDistance(position) < clockwiseDistance(to);
   return otherTo !== to && isBefore(otherFrom) !== isBefore(otherTo);
 };

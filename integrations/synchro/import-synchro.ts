@@ -8,11 +8,11 @@ import {
   validateImport,
   withImportErrors,
 } from '../../runtime/import/import-result.ts';
-import { controllersOf } from './controllers.ts';
+import { readControllers } from './controllers.ts';
 import { importUtdf } from './import-utdf.ts';
 import { isUtdf, readTables, SynchroError } from './tables.ts';
-import { type TimingPlan, timingPlansOf } from './timing-plans.ts';
-import { utdfText } from './utdf-text.ts';
+import { type TimingPlan, listTimingPlans } from './timing-plans.ts';
+import { readUtdfText } from './utdf-text.ts';
 
 /** Options of {@link importSynchro}. */
 export interface SynchroImportOptions {
@@ -52,7 +52,7 @@ export const importSynchro = async (
   const plans: TimingPlan[] = [];
   for (const planFile of planFiles) plans.push(...(await readTimingPlans(planFile)));
   const imported = await withImportErrors(file, [SynchroError], async () =>
-    importUtdf(await utdfText(file), {
+    importUtdf(await readUtdfText(file), {
       name,
       more: { ownId: defaultPlanId(file), plans },
       ...(plan !== undefined && { plan }),
@@ -88,9 +88,9 @@ const defaultPlanId = (file: string): string =>
 const readTimingPlans = async (file: string): Promise<TimingPlan[]> => {
   if (!(await isUtdfFile(file))) throw notUtdfError(file);
   return withImportErrors(file, [SynchroError], async () => {
-    const tables = readTables(await utdfText(file));
-    if (controllersOf(tables).length === 0)
+    const tables = readTables(await readUtdfText(file));
+    if (readControllers(tables).length === 0)
       throw new SynchroError('the file has no signal controllers');
-    return timingPlansOf(tables, defaultPlanId(file));
+    return listTimingPlans(tables, defaultPlanId(file));
   });
 };

@@ -4,22 +4,22 @@
  * cycle length and offset.
  */
 import { CITY_INTERSECTIONS_MAX, type Timetable } from '../../protocol/district/district.ts';
-import { timetableProblems } from '../../protocol/district/timetable.ts';
+import { checkTimetable } from '../../protocol/district/timetable.ts';
 import {
-  type Import,
-  importedDistrict,
-  type Named,
+  type ImportedDistrict,
+  buildImportedDistrict,
+  type DistrictNameOptions,
   type Warning,
 } from '../../runtime/import/imported-district.ts';
-import { type Controller, controllersOf, type Movement, within } from './controllers.ts';
-import { crossingGreens } from './crossing-greens.ts';
-import { lampsOf, relationsOf } from './signal-groups.ts';
-import { stagingOf } from './stages.ts';
-import { type Served, streetsOf, unitsOf } from './streets.ts';
+import { type Controller, readControllers, type Movement, wrapToCycle } from './controllers.ts';
+import { findGreenConflicts } from './crossing-greens.ts';
+import { buildSignalGroups, computeConflicts } from './signal-groups.ts';
+import { buildStaging } from './stages.ts';
+import { type ImportedController, findLinks, unitsOf } from './streets.ts';
 import { readTables, SynchroError, type Tables } from './tables.ts';
-import { districtPlans, type TimingPlan, timingPlansOf } from './timing-plans.ts';
+import { buildDistrictPlans, type TimingPlan, listTimingPlans } from './timing-plans.ts';
 
-export interface UtdfOptions extends Named {
+export interface UtdfOptions extends DistrictNameOptions {
   /**
    * The only timing plan to import. Default: the first plan, plus the compatible parts of the other
    * plans.
@@ -36,9 +36,9 @@ export interface UtdfOptions extends Named {
  * Converts UTDF text into a district. Throws `SynchroError` if the file is incomplete or has no
  * signal controllers.
  */
-export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions): Import => {
+export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions): ImportedDistrict => {
   const tables = readTables(text, plan);
-  const controllers = controllersOf(tables);
+  const controllers = readControllers(tables);
   if (controllers.length === 0) throw new SynchroError('the file has no signal controllers');
   if (controllers.length > CITY_INTERSECTIONS_MAX) {
     throw new SynchroError(
@@ -46,11 +46,11 @@ export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions):
         'export a part of the network',
     );
   }
-  const warnings = plansLeft(tables, plan !== undefined);
-  const served: Served[] = [];
+  const warnings = warnAboutOtherPlans(tables, plan !== undefined);
+  const importedControllers: ImportedController[] = [];
   const intersections = controllers.flatMap((controller) => {
     const { id, nodes } = controller;
-    const lamps = lampsOf(controller);
+    const lamps = buildSignalGroups(controller);
     if (lamps.length === 0) {
       warnings.push({
         place: id,
@@ -58,55 +58,55 @@ export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions):
       });
       return [];
     }
-    const crossings = crossingGreens(controller);
-    for (const { movements, isSettled } of crossings) {
-      const [one, other] = movements.map(nameOf);
-      const end = isSettled
+    const conflicts = findGreenConflicts(controller);
+    for (const { movements, isResolvedByYield } of conflicts) {
+      const [one, other] = movements.map(formatMovement);
+      const outcome = isResolvedByYield
         ? 'turning traffic yields on a circular green'
         : 'the controller is skipped';
       warnings.push({
         place: id,
-        message: `${one} and ${other} conflict but are green at the same time: ${end}`,
+        message: `${one} and ${other} conflict but are green at the same time: ${outcome}`,
       });
     }
-    if (crossings.some(({ isSettled }) => !isSettled)) return [];
-    served.push({ id, nodes, lamps });
-    const made = intersectionOf(controller, lamps);
-    warnings.push(...made.warnings);
-    const position = positionOf(tables, nodes);
-    return [{ id, node: `n${served.length}`, position, ...made.description }];
+    if (conflicts.some(({ isResolvedByYield }) => !isResolvedByYield)) return [];
+    importedControllers.push({ id, nodes, lamps });
+    const converted = buildIntersection(controller, lamps);
+    warnings.push(...converted.warnings);
+    const position = computeCentroid(tables, nodes);
+    return [{ id, node: `n${importedControllers.length}`, position, ...converted.description }];
   });
-  const links = streetsOf(tables, served);
-  const district = importedDistrict(named, { intersections, links });
+  const links = findLinks(tables, importedControllers);
+  const district = buildImportedDistrict(named, { intersections, links });
   if (plan !== undefined) return { district, warnings };
-  const plans = [...timingPlansOf(tables, more?.ownId ?? ''), ...(more?.plans ?? [])];
+  const plans = [...listTimingPlans(tables, more?.ownId ?? ''), ...(more?.plans ?? [])];
   if (plans.length < 2) return { district, warnings };
-  const filed = districtPlans(plans, intersections);
-  warnings.push(...filed.warnings);
-  return { district: { ...district, plans: [...filed.plans] }, warnings };
+  const convertedPlans = buildDistrictPlans(plans, intersections);
+  warnings.push(...convertedPlans.warnings);
+  return { district: { ...district, plans: [...convertedPlans.plans] }, warnings };
 };
 
 /**
  * Returns a warning that the file has other timing plans. They may not be importable in full,
  * because a district has one set of stages and amber times, while each Synchro plan has its own.
  */
-const plansLeft = ({ plans, plan }: Tables, isWanted: boolean): Warning[] => {
+const warnAboutOtherPlans = ({ plans, plan }: Tables, isPlanSelected: boolean): Warning[] => {
   const others = plans.filter((id) => id !== plan);
   if (plan === undefined || others.length === 0) return [];
-  const message = isWanted
+  const message = isPlanSelected
     ? `imported; the file also contains ${others.join(', ')}`
     : `imported, along with the compatible parts of ${others.join(', ')} (use --plan ID to import only one plan)`;
   return [{ place: `timing plan ${plan}`, message }];
 };
 
 /** Formats a movement as in the UTDF column headers, such as `NBT`. */
-const nameOf = ({ heading, turn }: Movement): string =>
+const formatMovement = ({ heading, turn }: Movement): string =>
   `${heading}${turn === 's' ? 't' : turn}`.toUpperCase();
 
-const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
-  const { stages, adaptiveStages, program, startS } = stagingOf(controller, lamps);
+const buildIntersection = (controller: Controller, lamps: ImportedController['lamps']) => {
+  const { stages, adaptiveStages, program, startS } = buildStaging(controller, lamps);
   const groups = lamps.map(({ group }) => group);
-  const relations = relationsOf(lamps, controller.phases);
+  const relations = computeConflicts(lamps, controller.phases);
   const warnings: Warning[] = [];
   const warn = (message: string) => warnings.push({ place: controller.id, message });
   const { timetable, ...steps } = program;
@@ -117,7 +117,7 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
   const [vehicles, crossings] = [unserved('vehicle'), unserved('pedestrian')];
   const problem = vehicles
     ? `the splits are too short for the minimum green of ${vehicles}`
-    : timetable && timetableProblems({ groups, ...relations }, timetable)[0]?.message;
+    : timetable && checkTimetable({ groups, ...relations }, timetable)[0]?.message;
   if (problem)
     warn(
       `the timing cannot be reproduced exactly (${problem}); only the stage sequence is imported`,
@@ -128,7 +128,7 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
         'which will stay red under fixed-time control',
     );
   }
-  const skipped = timetable && !problem ? skippedIn(timetable, controller, lamps) : [];
+  const skipped = timetable && !problem ? findSkippedPhases(timetable, controller, lamps) : [];
   if (skipped.length > 0) {
     warn(
       `the splits are too short for the minimum green of ${skipped.join(', ')}, ` +
@@ -137,7 +137,7 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
   }
   // Steps are relative to the first stage, which may not start at the beginning of the controller’s
   // cycle.
-  const offsetS = within(program.offsetS + startS, controller.cycleS);
+  const offsetS = wrapToCycle(program.offsetS + startS, controller.cycleS);
   return {
     description: {
       groups,
@@ -154,19 +154,19 @@ const intersectionOf = (controller: Controller, lamps: Served['lamps']) => {
  * Lists the protected vehicle phases at whose start the timetable has no green for the signal
  * group.
  */
-const skippedIn = ({ greens, cycleS }: Timetable, { phases }: Controller, lamps: Served['lamps']) =>
+const findSkippedPhases = ({ greens, cycleS }: Timetable, { phases }: Controller, lamps: ImportedController['lamps']) =>
   lamps.flatMap(({ group: { id, kind }, protectedBy }) =>
     phases
       .filter(({ number }) => kind === 'vehicle' && protectedBy.includes(number))
       .filter(
         ({ startS }) =>
-          !greens[id]?.some(({ fromS, untilS }) => within(startS - fromS, cycleS) < untilS - fromS),
+          !greens[id]?.some(({ fromS, untilS }) => wrapToCycle(startS - fromS, cycleS) < untilS - fromS),
       )
       .map(({ number }) => `${id} in phase ${number}`),
   );
 
 /** Returns the centroid of a controller's nodes, in metres. */
-const positionOf = (tables: Tables, nodes: readonly string[]): [number, number] => {
+const computeCentroid = (tables: Tables, nodes: readonly string[]): [number, number] => {
   const { lengthM } = unitsOf(tables);
   const mean = (axis: 'x' | 'y') => {
     const values = nodes.map((node) => tables.number(tables.nodes.get(node)?.get(axis)) ?? 0);

@@ -3,13 +3,13 @@
  * phases share a signal group. Compatibility between groups is derived from rings and barriers.
  */
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
-import { COMPASS, numbered } from '../../runtime/import/group-names.ts';
-import { type Controller, HEADINGS, type Movement, type Phase, rounded } from './controllers.ts';
+import { COMPASS, numberDuplicates } from '../../runtime/import/group-names.ts';
+import { type Controller, HEADINGS, type Movement, type Phase, roundToMs } from './controllers.ts';
 
 type NumberedGroup = NumberedIntersection['groups'][number];
 
 /** A signal group with its protected and permitted phases. */
-export interface Lamps {
+export interface PhasedGroup {
   readonly group: NumberedGroup;
   readonly protectedBy: readonly number[];
   readonly permittedBy: readonly number[];
@@ -20,23 +20,23 @@ export interface Lamps {
 /** The values of the UTDF record `Recall`. 0 means no recall. */
 const RECALL = { minimum: 1, pedestrian: 2, maximum: 3 };
 
-export const lampsOf = (controller: Controller): Lamps[] => {
-  const vehicles = vehicleSets(controller);
+export const buildSignalGroups = (controller: Controller): PhasedGroup[] => {
+  const vehicles = groupMovements(controller);
   const walks = controller.phases.filter(({ walkS }) => walkS > 0);
-  const names = numbered([
-    ...vehicles.map(({ movements }) => vehicleName(movements, controller)),
-    ...walks.map((phase) => walkName(phase, controller)),
+  const names = numberDuplicates([
+    ...vehicles.map(({ movements }) => vehicleGroupName(movements, controller)),
+    ...walks.map((phase) => pedestrianGroupName(phase, controller)),
   ]);
   const taken = new Set<number>();
-  const groups = vehicles.map((set, k): Lamps => {
+  const groups = vehicles.map((set, k): PhasedGroup => {
     const number = set.protectedBy.find((phase) => !taken.has(phase));
     if (number !== undefined) taken.add(number);
-    return { ...set, group: vehicleGroup(names[k] ?? '', number, set, controller) };
+    return { ...set, group: buildVehicleGroup(names[k] ?? '', number, set, controller) };
   });
-  const crossings = walks.map((phase, k): Lamps => {
+  const crossings = walks.map((phase, k): PhasedGroup => {
     const id = names[vehicles.length + k] ?? '';
     return {
-      group: walkGroup(id, phase),
+      group: buildPedestrianGroup(id, phase),
       movements: [],
       protectedBy: [phase.number],
       permittedBy: [],
@@ -45,13 +45,13 @@ export const lampsOf = (controller: Controller): Lamps[] => {
   return [...groups, ...crossings];
 };
 
-type LampSet = Omit<Lamps, 'group'>;
+type MovementSet = Omit<PhasedGroup, 'group'>;
 
 /**
  * Groups movements by approach and phases. A permitted-only right turn, or a left turn without its
  * own signal, has the same phases as the through movement and shares its signal group.
  */
-const vehicleSets = ({ movements }: Controller): LampSet[] => {
+const groupMovements = ({ movements }: Controller): MovementSet[] => {
   const sets = new Map<string, Movement[]>();
   for (const movement of movements) {
     const { node, heading, protectedBy, permittedBy } = movement;
@@ -59,33 +59,33 @@ const vehicleSets = ({ movements }: Controller): LampSet[] => {
     const key = `${node} ${heading} ${phases}`;
     sets.set(key, [...(sets.get(key) ?? []), movement]);
   }
-  return [...sets.values()].map((alike) => {
-    const own = [...new Set(alike.flatMap(({ protectedBy }) => protectedBy))];
-    const others = [...new Set(alike.flatMap(({ permittedBy }) => permittedBy))];
+  return [...sets.values()].map((members) => {
+    const own = [...new Set(members.flatMap(({ protectedBy }) => protectedBy))];
+    const others = [...new Set(members.flatMap(({ permittedBy }) => permittedBy))];
     // A group without a protected phase shows a circular green, on which turning traffic yields by
     // law.
-    if (own.length === 0) return { movements: alike, protectedBy: others, permittedBy: [] };
+    if (own.length === 0) return { movements: members, protectedBy: others, permittedBy: [] };
     const permittedBy = others.filter((phase) => !own.includes(phase));
-    return { movements: alike, protectedBy: own, permittedBy };
+    return { movements: members, protectedBy: own, permittedBy };
   });
 };
 
-const vehicleGroup = (
+const buildVehicleGroup = (
   id: string,
   number: number | undefined,
-  { protectedBy, movements }: LampSet,
+  { protectedBy, movements }: MovementSet,
   { phases, isCoordinated, movements: all }: Controller,
 ): NumberedGroup => {
   const own = phases.filter((phase) => protectedBy.includes(phase.number));
-  const longest = (of: (phase: Phase) => number) => Math.max(...own.map(of));
+  const longest = (getValue: (phase: Phase) => number) => Math.max(...own.map(getValue));
   const minGreenS = longest((phase) => phase.minGreenS);
   const greenS = longest((phase) => phase.splitS - phase.amberS - phase.redClearanceS);
-  const has = (recall: number) => own.some((phase) => phase.recall === recall);
+  const hasRecall = (recall: number) => own.some((phase) => phase.recall === recall);
   // Coordinated phases have maximum recall only for coordination, so it becomes minimum recall.
   const recall =
-    has(RECALL.maximum) && !isCoordinated
+    hasRecall(RECALL.maximum) && !isCoordinated
       ? 'maximum'
-      : has(RECALL.maximum) || has(RECALL.minimum)
+      : hasRecall(RECALL.maximum) || hasRecall(RECALL.minimum)
         ? 'minimum'
         : undefined;
   return {
@@ -93,14 +93,14 @@ const vehicleGroup = (
     kind: 'vehicle',
     ...(number !== undefined && { number }),
     minGreenS,
-    maxGreenS: Math.max(minGreenS, rounded(greenS)),
+    maxGreenS: Math.max(minGreenS, roundToMs(greenS)),
     amberS: longest((phase) => phase.amberS),
     redClearanceS: longest((phase) => phase.redClearanceS),
     ...(recall && { recall }),
     movements: movements.map((movement) => ({
       link: all.indexOf(movement),
       from: `${movement.node}.${HEADINGS[movement.heading]}-${movement.from}`,
-      to: `${movement.node}.${exitOf(movement)}-${movement.to}`,
+      to: `${movement.node}.${defaultExitOf(movement)}-${movement.to}`,
       direction: movement.turn,
     })),
   };
@@ -110,14 +110,14 @@ const vehicleGroup = (
  * Builds a pedestrian signal group. Flashing don't walk becomes its amber time, and its green also
  * leaves time for the vehicle amber and red clearance.
  */
-const walkGroup = (id: string, phase: Phase): NumberedGroup => {
+const buildPedestrianGroup = (id: string, phase: Phase): NumberedGroup => {
   const greenS = phase.splitS - phase.amberS - phase.redClearanceS - phase.flashingDontWalkS;
   return {
     id,
     kind: 'pedestrian',
     number: phase.number,
     minGreenS: phase.walkS,
-    maxGreenS: Math.max(phase.walkS, rounded(greenS)),
+    maxGreenS: Math.max(phase.walkS, roundToMs(greenS)),
     amberS: Math.max(phase.flashingDontWalkS, 1),
     redClearanceS: 0,
     ...(phase.recall === RECALL.pedestrian && { recall: 'minimum' as const }),
@@ -133,59 +133,59 @@ const EIGHTHS = { s: 4, l: 2, r: 6, t: 0 };
  * Returns the compass direction of a movement's exit leg, assuming that streets meet at right
  * angles.
  */
-export const exitOf = ({ heading, turn }: Movement): string =>
+export const defaultExitOf = ({ heading, turn }: Movement): string =>
   COMPASS[(COMPASS.indexOf(HEADINGS[heading]) + EIGHTHS[turn]) % COMPASS.length] ?? '';
 
 /**
  * Names a vehicle group, such as `S-sr` for straight and right from the south. The node id is
  * prefixed if it differs from the controller id.
  */
-const vehicleName = (movements: readonly Movement[], { id }: Controller): string => {
+const vehicleGroupName = (movements: readonly Movement[], { id }: Controller): string => {
   const [first] = movements;
   if (!first) return '';
-  const turns = [...'srlt'].filter((letter) => movements.some(({ turn }) => turn === letter));
+  const turns = [...'srlt'].filter((turnCode) => movements.some(({ turn }) => turn === turnCode));
   const name = `${HEADINGS[first.heading]}-${turns.join('')}`;
   return first.node === id ? name : `${first.node}.${name}`;
 };
 
 /** Names a pedestrian group after the parallel through movements that have the same phase. */
-const walkName = ({ number }: Phase, { movements }: Controller): string => {
-  const along = movements
+const pedestrianGroupName = ({ number }: Phase, { movements }: Controller): string => {
+  const parallel = movements
     .filter(({ turn, protectedBy }) => turn === 's' && protectedBy.includes(number))
     .map(({ heading }) => HEADINGS[heading]);
-  return along.length > 0 ? `${[...new Set(along)].sort().join('')}-ped` : `ped${number}`;
+  return parallel.length > 0 ? `${[...new Set(parallel)].sort().join('')}-ped` : `ped${number}`;
 };
 
 /**
  * True if two phases can run concurrently: they are in different rings on the same side of the
  * barrier.
  */
-export const runTogether = (a: Phase, b: Phase): boolean =>
+export const areConcurrent = (a: Phase, b: Phase): boolean =>
   a.number === b.number || (a.ring !== b.ring && a.barrier === b.barrier);
 
 /**
  * Computes the pairs of conflicting groups, and the pairs that may be green together if the first
  * yields.
  */
-export const relationsOf = (lamps: readonly Lamps[], phases: readonly Phase[]) => {
+export const computeConflicts = (lamps: readonly PhasedGroup[], phases: readonly Phase[]) => {
   const byNumber = new Map(phases.map((phase) => [phase.number, phase]));
-  const meet = (some: readonly number[], others: readonly number[]) =>
+  const overlap = (some: readonly number[], others: readonly number[]) =>
     some.some((a) =>
       others.some((b) => {
         const [one, other] = [byNumber.get(a), byNumber.get(b)];
-        return one !== undefined && other !== undefined && runTogether(one, other);
+        return one !== undefined && other !== undefined && areConcurrent(one, other);
       }),
     );
   const conflicts: [string, string][] = [];
   const yields: [string, string][] = [];
   lamps.forEach((a, k) => {
     for (const b of lamps.slice(k + 1)) {
-      if (meet(a.protectedBy, b.protectedBy)) continue;
+      if (overlap(a.protectedBy, b.protectedBy)) continue;
       const [one, other] = [a.group.id, b.group.id];
-      const bothYield = meet(a.permittedBy, b.permittedBy);
+      const bothYield = overlap(a.permittedBy, b.permittedBy);
       conflicts.push([one, other]);
-      if (bothYield || meet(a.permittedBy, b.protectedBy)) yields.push([one, other]);
-      if (bothYield || meet(b.permittedBy, a.protectedBy)) yields.push([other, one]);
+      if (bothYield || overlap(a.permittedBy, b.protectedBy)) yields.push([one, other]);
+      if (bothYield || overlap(b.permittedBy, a.protectedBy)) yields.push([other, one]);
     }
   });
   return { conflicts, yields };

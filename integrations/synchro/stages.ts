@@ -4,8 +4,8 @@
  */
 import type { Program, Stage, Timetable } from '../../protocol/district/district.ts';
 import { RED_S_MIN } from '../../protocol/district/timetable.ts';
-import { type Controller, type Phase, rounded, within } from './controllers.ts';
-import type { Lamps } from './signal-groups.ts';
+import { type Controller, type Phase, roundToMs, wrapToCycle } from './controllers.ts';
+import type { PhasedGroup } from './signal-groups.ts';
 
 /**
  * Concurrent phases that form a stage. `startS` is the latest start among the phases that begin in
@@ -30,34 +30,34 @@ export interface Staging {
  * other concurrent combinations become stages for adaptive control, like those an actuated
  * controller can run.
  */
-export const stagingOf = (controller: Controller, lamps: readonly Lamps[]): Staging => {
+export const buildStaging = (controller: Controller, lamps: readonly PhasedGroup[]): Staging => {
   const columns = new Map<string, Column>();
   const others = new Map<string, Stage>();
-  for (const rings of sidesOf(controller.phases)) {
+  for (const rings of groupByBarrier(controller.phases)) {
     const length = Math.max(...rings.map((ring) => ring.length));
-    for (let place = 0; place < length; place += 1) {
-      const phases = rings.flatMap((ring) => ring[Math.min(place, ring.length - 1)] ?? []);
-      const beginning = rings.flatMap((ring) => ring[place] ?? []);
-      const stage = stageOf(phases, lamps);
+    for (let position = 0; position < length; position += 1) {
+      const phases = rings.flatMap((ring) => ring[Math.min(position, ring.length - 1)] ?? []);
+      const beginning = rings.flatMap((ring) => ring[position] ?? []);
+      const stage = buildStage(phases, lamps);
       const last = beginning.reduce((a, b) => (b.startS > a.startS ? b : a));
       if (stage) columns.set(stage.id, { stage, phases, startS: last.startS });
     }
-    for (const phases of together(rings)) {
-      const stage = stageOf(phases, lamps);
+    for (const phases of combinePhases(rings)) {
+      const stage = buildStage(phases, lamps);
       if (stage) others.set(stage.id, stage);
     }
   }
-  const inOrder = [...columns.values()].sort((a, b) => a.startS - b.startS);
+  const sorted = [...columns.values()].sort((a, b) => a.startS - b.startS);
   return {
-    stages: inOrder.map(({ stage }) => stage),
+    stages: sorted.map(({ stage }) => stage),
     adaptiveStages: [...others.values()].filter(({ id }) => !columns.has(id)),
-    program: programOf(controller, inOrder, lamps),
-    startS: inOrder[0]?.startS ?? 0,
+    program: buildProgram(controller, sorted, lamps),
+    startS: sorted[0]?.startS ?? 0,
   };
 };
 
 /** Groups phases by barrier and then by ring. The phases of each ring are sorted by position. */
-const sidesOf = (phases: readonly Phase[]): Phase[][][] => {
+const groupByBarrier = (phases: readonly Phase[]): Phase[][][] => {
   const sides = new Map<number, Map<number, Phase[]>>();
   for (const phase of [...phases].sort((a, b) => a.position - b.position)) {
     const rings = sides.get(phase.barrier) ?? new Map<number, Phase[]>();
@@ -68,7 +68,7 @@ const sidesOf = (phases: readonly Phase[]): Phase[][][] => {
 };
 
 /** Returns every combination of one phase from each ring. */
-const together = (rings: readonly (readonly Phase[])[]): Phase[][] =>
+const combinePhases = (rings: readonly (readonly Phase[])[]): Phase[][] =>
   rings.reduce<Phase[][]>(
     (chosen, ring) => chosen.flatMap((some) => ring.map((phase) => [...some, phase])),
     [[]],
@@ -78,13 +78,13 @@ const together = (rings: readonly (readonly Phase[])[]): Phase[][] =>
  * Builds the stage for concurrent phases. Returns undefined if they serve no signal group, as in an
  * all-red phase.
  */
-const stageOf = (phases: readonly Phase[], lamps: readonly Lamps[]): Stage | undefined => {
+const buildStage = (phases: readonly Phase[], lamps: readonly PhasedGroup[]): Stage | undefined => {
   const numbers = phases.map(({ number }) => number).sort((a, b) => a - b);
   const has = (list: readonly number[]) => list.some((number) => numbers.includes(number));
   const green = lamps.filter(({ protectedBy }) => has(protectedBy));
   const permissive = lamps.filter((one) => has(one.permittedBy) && !green.includes(one));
   if (green.length + permissive.length === 0) return undefined;
-  const ids = (some: readonly Lamps[]) => some.map(({ group }) => group.id);
+  const ids = (some: readonly PhasedGroup[]) => some.map(({ group }) => group.id);
   return {
     id: numbers.join('+'),
     green: ids(green),
@@ -92,28 +92,28 @@ const stageOf = (phases: readonly Phase[], lamps: readonly Lamps[]): Stage | und
   };
 };
 
-const programOf = (
+const buildProgram = (
   { cycleS, offsetS, phases }: Controller,
   columns: readonly Column[],
-  lamps: readonly Lamps[],
+  lamps: readonly PhasedGroup[],
 ): Program => {
   const steps = columns.map(({ stage, phases: running, startS }, k) => {
     const next = columns[(k + 1) % columns.length]?.startS ?? 0;
-    const splitS = within(next - startS, cycleS) || cycleS;
+    const splitS = wrapToCycle(next - startS, cycleS) || cycleS;
     const changeS = Math.max(...running.map((one) => one.amberS + one.redClearanceS));
-    return { stage: stage.id, greenS: Math.max(1, rounded(splitS - changeS)), splitS };
+    return { stage: stage.id, greenS: Math.max(1, roundToMs(splitS - changeS)), splitS };
   });
-  return { id: 'synchro', offsetS, steps, timetable: timetableOf({ cycleS, phases }, lamps) };
+  return { id: 'synchro', offsetS, steps, timetable: buildTimetable({ cycleS, phases }, lamps) };
 };
 
-const timetableOf = (
+const buildTimetable = (
   { cycleS, phases }: Pick<Controller, 'cycleS' | 'phases'>,
-  lamps: readonly Lamps[],
+  lamps: readonly PhasedGroup[],
 ): Timetable => ({
   cycleS,
   greens: Object.fromEntries(
     lamps.flatMap((one) => {
-      const greens = greensOf(one, phases, cycleS);
+      const greens = computeGreens(one, phases, cycleS);
       return greens.length > 0 ? [[one.group.id, greens]] : [];
     }),
   ),
@@ -123,8 +123,8 @@ type Green = Timetable['greens'][string][number];
 
 type Span = readonly [fromS: number, untilS: number];
 
-const greensOf = (
-  { group, protectedBy, permittedBy }: Lamps,
+const computeGreens = (
+  { group, protectedBy, permittedBy }: PhasedGroup,
   phases: readonly Phase[],
   cycleS: number,
 ): Green[] => {
@@ -153,61 +153,61 @@ const greensOf = (
    * True if an overlap stays green into its next phase, because one of the two phases is too short
    * alone.
    */
-  const goesOn = (phase: Phase) =>
+  const continuesIntoNext = (phase: Phase) =>
     own.some(
       (next) =>
         next !== phase &&
-        within(phase.startS + phase.splitS, cycleS) === next.startS &&
+        wrapToCycle(phase.startS + phase.splitS, cycleS) === next.startS &&
         (isShort(phase) || isShort(next)),
     );
-  const apart = own
+  const separate = own
     .toSorted((a, b) => a.startS - b.startS)
-    .map((phase) => green(phase, [0, goesOn(phase) ? phase.splitS : greenS(phase)]));
-  const safe = own.some(goesOn) ? joined(apart, group.amberS, cycleS) : apart;
-  const yielding = others.flatMap((phase) =>
+    .map((phase) => green(phase, [0, continuesIntoNext(phase) ? phase.splitS : greenS(phase)]));
+  const protectedGreens = own.some(continuesIntoNext) ? mergeGreens(separate, group.amberS, cycleS) : separate;
+  const permittedGreens = others.flatMap((phase) =>
     // A permitted green excludes the group's protected phases, including their amber and red
     // clearance.
-    without(
+    subtractSpans(
       [0, greenS(phase)],
       own.flatMap((one) => {
-        const fromS = within(one.startS - phase.startS, cycleS);
-        const lastsS = one.splitS + Math.max(0, RED_S_MIN - one.redClearanceS);
-        return [fromS, fromS - cycleS].map((at): Span => [at, at + lastsS]);
+        const fromS = wrapToCycle(one.startS - phase.startS, cycleS);
+        const durationS = one.splitS + Math.max(0, RED_S_MIN - one.redClearanceS);
+        return [fromS, fromS - cycleS].map((at): Span => [at, at + durationS]);
       }),
     ).map((span) => ({ ...green(phase, span), permissive: true })),
   );
-  const greens = [...safe, ...yielding]
+  const greens = [...protectedGreens, ...permittedGreens]
     .filter(({ fromS, untilS }) => untilS - fromS >= group.minGreenS - 1e-6)
-    .map((one) => inCycle(one, cycleS))
+    .map((one) => wrapGreen(one, cycleS))
     .sort((a, b) => a.fromS - b.fromS);
-  return joined(greens, group.amberS, cycleS);
+  return mergeGreens(greens, group.amberS, cycleS);
 };
 
 /**
  * Merges consecutive greens that leave no time for amber and red between them, as can happen when a
  * group has phases in both rings. `greens` must be sorted by start time.
  */
-const joined = (greens: readonly Green[], amberS: number, cycleS: number): Green[] => {
+const mergeGreens = (greens: readonly Green[], amberS: number, cycleS: number): Green[] => {
   const all = [...greens];
   for (let k = 0; k < all.length && all.length > 1; k += 1) {
     const after = (k + 1) % all.length;
     const [one, next] = [all[k], all[after]] as [Green, Green];
-    const lapS = after === 0 ? cycleS : 0;
-    const redS = rounded(next.fromS + lapS - one.untilS - (one.amberS ?? amberS));
+    const wrapS = after === 0 ? cycleS : 0;
+    const redS = roundToMs(next.fromS + wrapS - one.untilS - (one.amberS ?? amberS));
     if (redS >= RED_S_MIN) continue;
     if (one.permissive === next.permissive) {
-      const untilS = Math.min(Math.max(one.untilS, next.untilS + lapS), one.fromS + cycleS);
-      all[k] = { ...(untilS > one.untilS ? next : one), fromS: one.fromS, untilS: rounded(untilS) };
+      const untilS = Math.min(Math.max(one.untilS, next.untilS + wrapS), one.fromS + cycleS);
+      all[k] = { ...(untilS > one.untilS ? next : one), fromS: one.fromS, untilS: roundToMs(untilS) };
       all.splice(after, 1);
-      return joined(all, amberS, cycleS);
+      return mergeGreens(all, amberS, cycleS);
     }
-    if (one.permissive) all[k] = { ...one, untilS: rounded(next.fromS + lapS) };
+    if (one.permissive) all[k] = { ...one, untilS: roundToMs(next.fromS + wrapS) };
   }
   return all;
 };
 
 /** Returns the parts of a time span that remain after subtracting other spans. */
-const without = (span: Span, cuts: readonly Span[]): Span[] =>
+const subtractSpans = (span: Span, cuts: readonly Span[]): Span[] =>
   cuts.reduce<Span[]>(
     (left, [cutFrom, cutUntil]) =>
       left
@@ -220,7 +220,7 @@ const without = (span: Span, cuts: readonly Span[]): Span[] =>
   );
 
 /** Shifts a green so that it starts within the cycle. It may end in the next cycle. */
-const inCycle = (green: Green, cycleS: number): Green => {
-  const fromS = within(green.fromS, cycleS);
-  return { ...green, fromS, untilS: rounded(fromS + green.untilS - green.fromS) };
+const wrapGreen = (green: Green, cycleS: number): Green => {
+  const fromS = wrapToCycle(green.fromS, cycleS);
+  return { ...green, fromS, untilS: roundToMs(fromS + green.untilS - green.fromS) };
 };

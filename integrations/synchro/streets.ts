@@ -4,14 +4,14 @@
  */
 import type { Link } from '../../protocol/district/district.ts';
 import { HEADINGS, type Heading } from './controllers.ts';
-import type { Lamps } from './signal-groups.ts';
+import type { PhasedGroup } from './signal-groups.ts';
 import type { Tables } from './tables.ts';
 
 /** A controller that is imported into the district, with its nodes and signal groups. */
-export interface Served {
+export interface ImportedController {
   readonly id: string;
   readonly nodes: readonly string[];
-  readonly lamps: readonly Lamps[];
+  readonly lamps: readonly PhasedGroup[];
 }
 
 /** Factors that convert the file's units to metres and to metres per second. */
@@ -28,23 +28,23 @@ export const unitsOf = ({ settings, number }: Tables): Units =>
 
 const headings = Object.keys(HEADINGS) as Heading[];
 
-export const streetsOf = (tables: Tables, served: readonly Served[]): Link[] => {
-  const owners = new Map(served.flatMap((one) => one.nodes.map((node) => [node, one] as const)));
+export const findLinks = (tables: Tables, controllers: readonly ImportedController[]): Link[] => {
+  const owners = new Map(controllers.flatMap((one) => one.nodes.map((node) => [node, one] as const)));
   const found = new Map<string, Link>();
-  for (const to of served) {
+  for (const to of controllers) {
     for (const node of to.nodes) {
       for (const heading of headings) {
-        const way = wayTo(tables, { node, heading }, (at) => owners.has(at));
-        const from = way && owners.get(way.from);
+        const route = traceUpstream(tables, { node, heading }, (at) => owners.has(at));
+        const from = route && owners.get(route.from);
         if (!from || from === to) continue;
         const link: Link = {
           from: from.id,
           to: to.id,
-          lengthM: way.lengthM,
-          speedMps: way.speedMps,
-          ...(way.lanes > 0 && { lanes: way.lanes }),
-          fromGroups: groupsOf(from, (one) => one.node === way.from && one.to === way.next),
-          toGroups: groupsOf(to, (one) => one.node === node && one.heading === heading),
+          lengthM: route.lengthM,
+          speedMps: route.speedMps,
+          ...(route.lanes > 0 && { lanes: route.lanes }),
+          fromGroups: findGroupIds(from, (one) => one.node === route.from && one.to === route.next),
+          toGroups: findGroupIds(to, (one) => one.node === node && one.heading === heading),
         };
         const key = `${from.id} ${to.id}`;
         // If several streets connect two controllers, keep only the shortest.
@@ -56,18 +56,18 @@ export const streetsOf = (tables: Tables, served: readonly Served[]): Link[] => 
   return [...found.values()];
 };
 
-const groupsOf = (
-  { lamps }: Served,
-  isWanted: (movement: Lamps['movements'][number]) => boolean,
+const findGroupIds = (
+  { lamps }: ImportedController,
+  matches: (movement: PhasedGroup['movements'][number]) => boolean,
 ): string[] =>
-  lamps.filter(({ movements }) => movements.some(isWanted)).map(({ group }) => group.id);
+  lamps.filter(({ movements }) => movements.some(matches)).map(({ group }) => group.id);
 
-interface Arm {
+interface Approach {
   readonly node: string;
   readonly heading: Heading;
 }
 
-interface Way {
+interface Route {
   readonly from: string;
   /** The first node downstream of `from`. */
   readonly next: string;
@@ -79,50 +79,50 @@ interface Way {
 /**
  * Traces an approach upstream to the nearest signalised node. Returns undefined if there is none.
  */
-const wayTo = (
+const traceUpstream = (
   tables: Tables,
-  last: Arm,
+  last: Approach,
   hasSignals: (node: string) => boolean,
-): Way | undefined => {
+): Route | undefined => {
   const units = unitsOf(tables);
-  const passed = new Set<string>();
-  let arm: Arm | undefined = last;
+  const visited = new Set<string>();
+  let approach: Approach | undefined = last;
   let lengthM = 0;
   let seconds = 0;
-  while (arm && !passed.has(arm.node)) {
-    passed.add(arm.node);
-    const { node, heading }: Arm = arm;
+  while (approach && !visited.has(approach.node)) {
+    visited.add(approach.node);
+    const { node, heading }: Approach = approach;
     const records = tables.links.get(node);
     const value = (name: string) => tables.number(records?.get(name)?.get(heading)) ?? 0;
-    const before = records?.get('upid')?.get(heading);
+    const upstreamNode = records?.get('upid')?.get(heading);
     const [partM, speedMps] = [value('distance') * units.lengthM, value('speed') * units.speedMps];
-    if (before === undefined || !(partM > 0 && speedMps > 0)) return undefined;
+    if (upstreamNode === undefined || !(partM > 0 && speedMps > 0)) return undefined;
     lengthM += partM;
     seconds += partM / speedMps;
-    if (hasSignals(before)) {
+    if (hasSignals(upstreamNode)) {
       const lanes = tables.number(tables.links.get(last.node)?.get('lanes')?.get(last.heading));
       return {
-        from: before,
+        from: upstreamNode,
         next: node,
         lanes: lanes ?? 0,
-        lengthM: rounded(lengthM),
-        speedMps: rounded(lengthM / seconds),
+        lengthM: roundToHundredths(lengthM),
+        speedMps: roundToHundredths(lengthM / seconds),
       };
     }
-    arm = armBefore(tables, before, node);
+    approach = findUpstreamApproach(tables, upstreamNode, node);
   }
   return undefined;
 };
 
 /** Returns the approach of `node` whose through movement continues to `next`. */
-const armBefore = (tables: Tables, node: string, next: string): Arm | undefined => {
+const findUpstreamApproach = (tables: Tables, node: string, next: string): Approach | undefined => {
   const upstream = tables.links.get(node)?.get('upid');
-  const arms = headings.filter((heading) => (upstream?.get(heading) ?? next) !== next);
+  const approaches = headings.filter((heading) => (upstream?.get(heading) ?? next) !== next);
   const targets = tables.lanes.get(node)?.get('destnode');
-  const ahead =
-    arms.find((heading) => targets?.get(`${heading}t`) === next) ??
-    (arms.length === 1 ? arms[0] : undefined);
-  return ahead && { node, heading: ahead };
+  const through =
+    approaches.find((heading) => targets?.get(`${heading}t`) === next) ??
+    (approaches.length === 1 ? approaches[0] : undefined);
+  return through && { node, heading: through };
 };
 
-const rounded = (value: number): number => Math.round(value * 100) / 100;
+const roundToHundredths = (value: number): number => Math.round(value * 100) / 100;

@@ -3,7 +3,7 @@
  * parser also accepts files saved by spreadsheets: any separator, decimal commas, titles, empty
  * lines and any letter case.
  */
-import { plain, splitLine } from '../../protocol/csv-line.ts';
+import { normaliseName, splitLine } from '../../protocol/csv-line.ts';
 
 /** An error in a UTDF file. The message is intended to be printed after the file name. */
 export class SynchroError extends Error {
@@ -38,7 +38,7 @@ export interface Tables {
   number(text: string | undefined): number | undefined;
 }
 
-const NEEDED = ['nodes', 'links', 'lanes', 'timeplans', 'phases'] as const;
+const REQUIRED_TABLES = ['nodes', 'links', 'lanes', 'timeplans', 'phases'] as const;
 const SEPARATOR = /record\s*name["']?\s*([,;\t|])/i;
 /** Matches the header of a single-table UTDF file, such as Timing.csv. */
 const SINGLE_TABLE = /^"?(planid|intid)"?[,;\t]/im;
@@ -50,7 +50,7 @@ export const isUtdf = (head: string): boolean => SEPARATOR.test(head) || SINGLE_
  * Parses UTDF text. `requestedPlan` selects a timing plan by id, and defaults to the first plan.
  * Throws `SynchroError` if a required table or the requested plan is missing.
  */
-export const readTables = (text: string, planWanted?: string): Tables => {
+export const readTables = (text: string, requestedPlan?: string): Tables => {
   const separator = SEPARATOR.exec(text)?.[1] ?? ',';
   const tables = new Map<string, Table>();
   let table: Table | undefined;
@@ -60,33 +60,33 @@ export const readTables = (text: string, planWanted?: string): Tables => {
     const title = /^\[(.*)\]$/.exec(first)?.[1];
     if (title !== undefined) {
       // Some files repeat a table for each timing plan, so tables with the same title are merged.
-      table = tables.get(plain(title)) ?? new Table();
-      table.begin();
-      tables.set(plain(title), table);
+      table = tables.get(normaliseName(title)) ?? new Table();
+      table.startSection();
+      tables.set(normaliseName(title), table);
     } else if (first !== '') table?.add(fields);
   }
-  const missing = NEEDED.filter((name) => !tables.has(name));
+  const missing = REQUIRED_TABLES.filter((name) => !tables.has(name));
   if (missing.length > 0) {
     const names = missing.map((name) => `[${name[0]?.toUpperCase()}${name.slice(1)}]`).join(', ');
     throw new SynchroError(`the file has no table ${names}; export all tables into one UTDF file`);
   }
   const plans = [...new Set([...tables.values()].flatMap((one) => [...one.plans]))];
   const plan =
-    planWanted === undefined ? plans[0] : plans.find((id) => plain(id) === plain(planWanted));
-  if (planWanted !== undefined && plan === undefined) {
-    const known =
+    requestedPlan === undefined ? plans[0] : plans.find((id) => normaliseName(id) === normaliseName(requestedPlan));
+  if (requestedPlan !== undefined && plan === undefined) {
+    const available =
       plans.length > 0 ? `available plans: ${plans.join(', ')}` : 'the file has no named plans';
-    throw new SynchroError(`timing plan ${planWanted} not found (${known})`);
+    throw new SynchroError(`timing plan ${requestedPlan} not found (${available})`);
   }
-  return inPlan(tables, { plans, plan, separator });
+  return selectPlan(tables, { plans, plan, separator });
 };
 
-const inPlan = (
+const selectPlan = (
   tables: ReadonlyMap<string, Table>,
-  chosen: Pick<Tables, 'plans' | 'plan'> & { readonly separator: string },
+  selection: Pick<Tables, 'plans' | 'plan'> & { readonly separator: string },
 ): Tables => {
-  const { plans, plan, separator } = chosen;
-  const recordsOf = (name: string) => tables.get(name)?.recordsIn(plan) ?? new Map();
+  const { plans, plan, separator } = selection;
+  const recordsOf = (name: string) => tables.get(name)?.recordsForPlan(plan) ?? new Map();
   return {
     plans,
     plan,
@@ -96,13 +96,13 @@ const inPlan = (
     lanes: recordsOf('lanes'),
     timeplans: recordsOf('timeplans'),
     phases: recordsOf('phases'),
-    withPlan: (id) => inPlan(tables, { ...chosen, plan: id }),
-    number: (given) => numberIn(given, separator),
+    withPlan: (id) => selectPlan(tables, { ...selection, plan: id }),
+    number: (text) => parseNumber(text, separator),
   };
 };
 
 /** A table row with its node id and record name. */
-interface Filed {
+interface NodeRecord {
   readonly node: string;
   readonly name: string;
   readonly row: Row;
@@ -114,7 +114,7 @@ interface Filed {
  */
 class Table {
   /** The rows, keyed by timing plan. The key `undefined` holds the rows that apply to all plans. */
-  readonly #records = new Map<string | undefined, Filed[]>();
+  readonly #records = new Map<string | undefined, NodeRecord[]>();
   /** The rows keyed by node id, for a table that has one row per node. */
   readonly rows = new Map<string, Row>();
   #columns: readonly string[] | undefined;
@@ -124,13 +124,13 @@ class Table {
   }
 
   /** Resets the columns. Called at each section title, because a new header follows it. */
-  begin(): void {
+  startSection(): void {
     this.#columns = undefined;
   }
 
   add(fields: readonly string[]): void {
     if (!this.#columns) {
-      const names = fields.map(plain);
+      const names = fields.map(normaliseName);
       if (names[0] === 'recordname' || names[0] === 'intid') this.#columns = names;
       return;
     }
@@ -145,7 +145,7 @@ class Table {
       const plan = row.get('planid');
       const records = this.#records.get(plan) ?? [];
       this.#records.set(plan, records);
-      records.push({ node, name: plain(fields[0] ?? ''), row });
+      records.push({ node, name: normaliseName(fields[0] ?? ''), row });
     }
   }
 
@@ -153,7 +153,7 @@ class Table {
    * Returns the rows of a plan, keyed by node id and then by record name. Network settings have an
    * empty node id. Rows without a plan id apply to all plans.
    */
-  recordsIn(plan: string | undefined): Map<string, Map<string, Row>> {
+  recordsForPlan(plan: string | undefined): Map<string, Map<string, Row>> {
     const nodes = new Map<string, Map<string, Row>>();
     const own = plan === undefined ? [] : (this.#records.get(plan) ?? []);
     for (const { node, name, row } of [...(this.#records.get(undefined) ?? []), ...own]) {
@@ -169,9 +169,9 @@ const THOUSANDS = /^-?\d{1,3}(,\d{3})+(\.\d+)?$/;
  * Parses a number. A comma is a decimal separator, unless it groups thousands in a comma-separated
  * file.
  */
-const numberIn = (given: string | undefined, separator: string): number | undefined => {
-  if (given === undefined) return undefined;
-  const isThousands = separator === ',' && THOUSANDS.test(given);
-  const value = Number(isThousands ? given.replaceAll(',', '') : given.replace(',', '.'));
+const parseNumber = (text: string | undefined, separator: string): number | undefined => {
+  if (text === undefined) return undefined;
+  const isThousands = separator === ',' && THOUSANDS.test(text);
+  const value = Number(isThousands ? text.replaceAll(',', '') : text.replace(',', '.'));
   return Number.isFinite(value) ? value : undefined;
 };

@@ -3,19 +3,19 @@
  * amber times, and each of its plans has one cycle length. An intersection is omitted from any plan
  * whose timing is incompatible with these.
  */
-import { readPlan } from '../../protocol/district/check-district.ts';
+import { validatePlanSchema } from '../../protocol/district/check-district.ts';
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import { type Intersection, PLANS_MAX } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
-import { numbered } from '../../runtime/import/group-names.ts';
+import { numberDuplicates } from '../../runtime/import/group-names.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
-import { type Controller, controllersOf, rounded, within } from './controllers.ts';
-import { lampsOf } from './signal-groups.ts';
-import { stagingOf } from './stages.ts';
+import { type Controller, readControllers, roundToMs, wrapToCycle } from './controllers.ts';
+import { buildSignalGroups } from './signal-groups.ts';
+import { buildStaging } from './stages.ts';
 import { SynchroError, type Tables } from './tables.ts';
 
 const ID_CHARACTERS_MAX = 64;
-const NAMED_MAX = 10;
+const LISTED_IDS_MAX = 10;
 
 export interface DistrictPlans {
   readonly plans: readonly Plan[];
@@ -30,7 +30,7 @@ export interface TimingPlan {
 }
 
 /** Lists the timing plans of a file. A single plan without an id is given the id `name`. */
-export const timingPlansOf = (tables: Tables, name: string): TimingPlan[] =>
+export const listTimingPlans = (tables: Tables, name: string): TimingPlan[] =>
   tables.plans.length === 0
     ? [{ id: name, tables }]
     : tables.plans.map((id) => ({ id, tables: tables.withPlan(id) }));
@@ -39,40 +39,40 @@ export const timingPlansOf = (tables: Tables, name: string): TimingPlan[] =>
  * Converts timing plans into district plans. `intersections` must be those imported from the first
  * plan.
  */
-export const districtPlans = (
-  all: readonly TimingPlan[],
+export const buildDistrictPlans = (
+  timingPlans: readonly TimingPlan[],
   intersections: readonly Intersection[],
 ): DistrictPlans => {
-  const timings = all.map(({ tables }) => new Map(readable(tables).map((one) => [one.id, one])));
+  const timings = timingPlans.map(({ tables }) => new Map(tryReadControllers(tables).map((one) => [one.id, one])));
   const [first = new Map<string, Controller>()] = timings;
-  const ids = distinct(all.map(({ id }) => id));
+  const ids = makeIdsUnique(timingPlans.map(({ id }) => id));
   const plans: Plan[] = [];
   const warnings: Warning[] = [];
   // Later plans are limited to the first plan's intersections. Otherwise a complete later plan
   // would be active all day in place of an incomplete first plan.
-  let served = intersections;
+  let eligible = intersections;
   for (const [k, controllers] of timings.entries()) {
     const id = ids[k] ?? '';
-    const place = `timing plan ${id}`;
+    const location = `timing plan ${id}`;
     if (plans.length === PLANS_MAX) {
       warnings.push({
-        place,
+        place: location,
         message: `skipped because a district can have at most ${PLANS_MAX} plans`,
       });
       continue;
     }
-    const { plan, remarks } = planOf(id, controllers, { intersections: served, first });
-    if (served.length < intersections.length)
+    const { plan, remarks } = buildPlan(id, controllers, { intersections: eligible, first });
+    if (eligible.length < intersections.length)
       remarks.push(`omits the intersections that ${ids[0]} omits`);
-    warnings.push(...remarks.map((message) => ({ place, message })));
+    warnings.push(...remarks.map((message) => ({ place: location, message })));
     if (k === 0) {
-      const fitting = new Set(plan.intersections.map((one) => one.id));
-      served = served.filter((one) => fitting.has(one.id));
+      const includedIds = new Set(plan.intersections.map((one) => one.id));
+      eligible = eligible.filter((one) => includedIds.has(one.id));
     }
-    if (plan.intersections.length > 0 && 'plan' in readPlan(plan)) plans.push(plan);
+    if (plan.intersections.length > 0 && 'plan' in validatePlanSchema(plan)) plans.push(plan);
     else
       warnings.push({
-        place,
+        place: location,
         message: 'skipped because no part of the plan is compatible with the district',
       });
   }
@@ -80,45 +80,45 @@ export const districtPlans = (
 };
 
 /** Truncates plan ids to the maximum length, and numbers any duplicates. */
-const distinct = (given: readonly string[]): string[] => {
-  const ids = given.map((id) => id.slice(0, ID_CHARACTERS_MAX));
+const makeIdsUnique = (rawIds: readonly string[]): string[] => {
+  const ids = rawIds.map((id) => id.slice(0, ID_CHARACTERS_MAX));
   if (new Set(ids).size === ids.length) return ids;
-  return numbered(ids.map((id) => id.slice(0, ID_CHARACTERS_MAX - `${PLANS_MAX}`.length)));
+  return numberDuplicates(ids.map((id) => id.slice(0, ID_CHARACTERS_MAX - `${PLANS_MAX}`.length)));
 };
 
 type Controllers = ReadonlyMap<string, Controller>;
 
-interface First {
+interface BasePlan {
   readonly intersections: readonly Intersection[];
   readonly first: Controllers;
 }
 
 /** Builds one district plan, with a remark for each deviation from the file. */
-const planOf = (planId: string, controllers: Controllers, { intersections, first }: First) => {
-  const misfits = new Map<string, string[]>();
+const buildPlan = (planId: string, controllers: Controllers, { intersections, first }: BasePlan) => {
+  const omittedByReason = new Map<string, string[]>();
   const lengthened: string[] = [];
-  const slower: string[] = [];
+  const withLongerClearance: string[] = [];
   const cycleS = mostFrequent(intersections.flatMap(({ id }) => controllers.get(id)?.cycleS ?? []));
   const parts = intersections.flatMap((intersection) => {
     const { id } = intersection;
     const [own, base] = [controllers.get(id), first.get(id)];
-    const filed = partOf(intersection, own, { cycleS, first: base });
-    const made = typeof filed === 'string' ? filed : withMinimums(filed, intersection, cycleS);
-    if (typeof made === 'string') {
-      misfits.set(made, [...(misfits.get(made) ?? []), id]);
+    const original = buildIntersectionPlan(intersection, own, { cycleS, first: base });
+    const adjusted = typeof original === 'string' ? original : enforceMinimumSplits(original, intersection, cycleS);
+    if (typeof adjusted === 'string') {
+      omittedByReason.set(adjusted, [...(omittedByReason.get(adjusted) ?? []), id]);
       return [];
     }
-    if (made.movedS > 0) lengthened.push(`${id} (${made.movedS} s)`);
-    if (own && base && !coversChanges(own, base)) slower.push(id);
-    return made.part;
+    if (adjusted.movedS > 0) lengthened.push(`${id} (${adjusted.movedS} s)`);
+    if (own && base && !coversClearances(own, base)) withLongerClearance.push(id);
+    return adjusted.part;
   });
-  const remarks = [...misfits].map(([reason, ids]) => `omits ${listed(ids)}: ${reason}`);
-  const strangers = [...controllers.keys()].filter((id) => !first.has(id));
-  if (strangers.length > 0) {
-    remarks.push(`omits ${listed(strangers)}: these controllers are not in the first plan`);
+  const remarks = [...omittedByReason].map(([reason, ids]) => `omits ${formatIds(ids)}: ${reason}`);
+  const unknownIds = [...controllers.keys()].filter((id) => !first.has(id));
+  if (unknownIds.length > 0) {
+    remarks.push(`omits ${formatIds(unknownIds)}: these controllers are not in the first plan`);
   }
-  if (slower.length > 0) {
-    remarks.push(`uses the first plan's longer amber or red clearance times at ${listed(slower)}`);
+  if (withLongerClearance.length > 0) {
+    remarks.push(`uses the first plan's longer amber or red clearance times at ${formatIds(withLongerClearance)}`);
   }
   if (lengthened.length > 0) {
     remarks.push(
@@ -130,17 +130,17 @@ const planOf = (planId: string, controllers: Controllers, { intersections, first
   return { plan, remarks };
 };
 
-const listed = (ids: readonly string[]): string => {
-  const more = ids.length > NAMED_MAX ? ` and ${ids.length - NAMED_MAX} more` : '';
-  return `${ids.slice(0, NAMED_MAX).join(', ')}${more}`;
+const formatIds = (ids: readonly string[]): string => {
+  const more = ids.length > LISTED_IDS_MAX ? ` and ${ids.length - LISTED_IDS_MAX} more` : '';
+  return `${ids.slice(0, LISTED_IDS_MAX).join(', ')}${more}`;
 };
 
 /**
  * Reads the controllers of a plan. Returns an empty array if the plan is incomplete in the file.
  */
-const readable = (tables: Tables): Controller[] => {
+const tryReadControllers = (tables: Tables): Controller[] => {
   try {
-    return controllersOf(tables);
+    return readControllers(tables);
   } catch (error) {
     if (error instanceof SynchroError) return [];
     throw error;
@@ -148,21 +148,21 @@ const readable = (tables: Tables): Controller[] => {
 };
 
 /** Builds the plan for one intersection, or returns the reason why its timing is incompatible. */
-const partOf = (
+const buildIntersectionPlan = (
   intersection: Intersection,
   controller: Controller | undefined,
-  wanted: { readonly cycleS: number; readonly first: Controller | undefined },
+  expected: { readonly cycleS: number; readonly first: Controller | undefined },
 ): IntersectionPlan | string => {
-  const { cycleS, first } = wanted;
+  const { cycleS, first } = expected;
   if (!controller || !first) return 'their timing is missing or incomplete';
   if (`${controller.nodes}` !== `${first.nodes}`)
     return 'they control different nodes than in the first plan';
   if (controller.cycleS !== cycleS) return `their cycle length is not ${cycleS} s`;
-  if (!coversChanges(first, controller))
+  if (!coversClearances(first, controller))
     return 'they have different phases or longer clearance times than in the first plan';
-  if (!servesAlike(first, controller))
+  if (!servesSameMovements(first, controller))
     return 'their phases serve different movements than in the first plan';
-  const { program, startS } = stagingOf(controller, lampsOf(controller));
+  const { program, startS } = buildStaging(controller, buildSignalGroups(controller));
   const steps = program.steps.map(({ stage, splitS = 0 }) => ({ stage, splitS }));
   const from = steps.findIndex(({ stage }) => stage === intersection.stages[0]?.id);
   const splits = [...steps.slice(from), ...steps.slice(0, from)];
@@ -170,7 +170,7 @@ const partOf = (
     return 'their phase sequence differs from the first plan';
   }
   const beforeS = sum(steps.slice(0, from).map(({ splitS }) => splitS));
-  const offsetS = within(program.offsetS + startS + beforeS, cycleS);
+  const offsetS = wrapToCycle(program.offsetS + startS + beforeS, cycleS);
   return { id: intersection.id, offsetS, splits };
 };
 
@@ -180,32 +180,32 @@ const partOf = (
  * long enough for all its signal groups. The other stages give up time in proportion to their
  * slack. The longest stage carries the green wave, so its start time is preserved.
  */
-const withMinimums = (part: IntersectionPlan, intersection: Intersection, cycleS: number) => {
-  const filed = part.splits.map(({ splitS }) => splitS);
-  if (rounded(sum(filed) - cycleS) !== 0) return 'their splits do not add up to the cycle length';
-  const least = intersection.stages.map((stage) => stageSecondsMin(intersection, stage));
-  const spare = filed.map((splitS, k) => rounded(splitS - (least[k] ?? 0)));
-  const movedS = rounded(-sum(spare.filter((seconds) => seconds < 0)));
-  let [owedS, spareS] = [movedS, rounded(sum(spare.filter((seconds) => seconds > 0)))];
-  if (owedS > spareS)
+const enforceMinimumSplits = (part: IntersectionPlan, intersection: Intersection, cycleS: number) => {
+  const original = part.splits.map(({ splitS }) => splitS);
+  if (roundToMs(sum(original) - cycleS) !== 0) return 'their splits do not add up to the cycle length';
+  const minimumsS = intersection.stages.map((stage) => stageSecondsMin(intersection, stage));
+  const slacksS = original.map((splitS, k) => roundToMs(splitS - (minimumsS[k] ?? 0)));
+  const movedS = roundToMs(-sum(slacksS.filter((seconds) => seconds < 0)));
+  let [deficitS, totalSlackS] = [movedS, roundToMs(sum(slacksS.filter((seconds) => seconds > 0)))];
+  if (deficitS > totalSlackS)
     return 'the cycle is too short for the minimum green, pedestrian and clearance times of their stages';
-  const given = spare.map((seconds) => {
+  const reductionsS = slacksS.map((seconds) => {
     if (seconds <= 0) return seconds;
     const shareS = Math.min(
       seconds,
-      owedS,
-      Math.ceil(rounded((10 * owedS * seconds) / spareS)) / 10,
+      deficitS,
+      Math.ceil(roundToMs((10 * deficitS * seconds) / totalSlackS)) / 10,
     );
-    [owedS, spareS] = [owedS - shareS, spareS - seconds];
+    [deficitS, totalSlackS] = [deficitS - shareS, totalSlackS - seconds];
     return shareS;
   });
   const splits = part.splits.map(({ stage, splitS }, k) => ({
     stage,
-    splitS: rounded(splitS - (given[k] ?? 0)),
+    splitS: roundToMs(splitS - (reductionsS[k] ?? 0)),
   }));
-  const laterS = sum(given.slice(0, filed.indexOf(Math.max(...filed))));
+  const shiftS = sum(reductionsS.slice(0, original.indexOf(Math.max(...original))));
   return {
-    part: { ...part, offsetS: within(rounded(part.offsetS + laterS), cycleS), splits },
+    part: { ...part, offsetS: wrapToCycle(roundToMs(part.offsetS + shiftS), cycleS), splits },
     movedS,
   };
 };
@@ -216,14 +216,14 @@ const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b
  * True if the movements common to both controllers have the same phases. Only common movements are
  * compared, because UTDF files omit unused turns.
  */
-const servesAlike = (first: Controller, other: Controller): boolean => {
-  const [ours, theirs] = [phasesByWay(first), phasesByWay(other)];
-  const common = [...ours.keys()].filter((way) => theirs.has(way));
+const servesSameMovements = (first: Controller, other: Controller): boolean => {
+  const [ours, theirs] = [phasesByMovement(first), phasesByMovement(other)];
+  const common = [...ours.keys()].filter((movement) => theirs.has(movement));
   if (common.length === 0) return ours.size + theirs.size === 0;
-  return common.every((way) => ours.get(way) === theirs.get(way));
+  return common.every((movement) => ours.get(movement) === theirs.get(movement));
 };
 
-const phasesByWay = ({ movements }: Controller) =>
+const phasesByMovement = ({ movements }: Controller) =>
   new Map(
     movements.map(({ node, heading, to, protectedBy, permittedBy }) => [
       `${node} ${heading} ${to}`,
@@ -235,7 +235,7 @@ const phasesByWay = ({ movements }: Controller) =>
  * True if both controllers have the same phases, and `other` has no longer amber or red clearance
  * time.
  */
-const coversChanges = ({ phases }: Controller, other: Controller): boolean =>
+const coversClearances = ({ phases }: Controller, other: Controller): boolean =>
   phases.length === other.phases.length &&
   other.phases.every(({ number, amberS, redClearanceS }) =>
     phases.some(

@@ -10,8 +10,8 @@ const CHARACTERS_MAX = 200_000_000;
 /**
  * Reads a UTDF file as text. Throws `TextFileError` if the file is too large or cannot be decoded.
  */
-export const utdfText = async (file: string): Promise<string> => {
+export const readUtdfText = async (file: string): Promise<string> => {
   let text = '';
-  for await (const piece of streamText(file, CHARACTERS_MAX)) text += piece;
+  for await (const chunk of streamText(file, CHARACTERS_MAX)) text += chunk;
   return text;
 };

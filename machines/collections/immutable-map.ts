@@ -45,7 +45,7 @@ export type Pairs<V> = readonly (readonly [key: string, value: V])[];
  * Binary search: returns the index of the pair with `key`, or the index at which it would be
  * inserted.
  */
-const placeOf = (pairs: Pairs<unknown>, key: string): number => {
+const lowerBound = (pairs: Pairs<unknown>, key: string): number => {
   let low = 0;
   let high = pairs.length;
   while (low < high) {
@@ -58,18 +58,18 @@ const placeOf = (pairs: Pairs<unknown>, key: string): number => {
 
 /** Returns the value for `key`, or undefined if the key is absent. */
 export const valueAt = <V>(pairs: Pairs<V>, key: string): V | undefined => {
-  const pair = pairs[placeOf(pairs, key)];
+  const pair = pairs[lowerBound(pairs, key)];
   return pair?.[0] === key ? pair[1] : undefined;
 };
 
 /** Returns a copy of the sorted pairs with `key` set to `value`. */
 export const withPair = <V>(pairs: Pairs<V>, key: string, value: V): Pairs<V> => {
-  const place = placeOf(pairs, key);
-  return pairs.toSpliced(place, pairs[place]?.[0] === key ? 1 : 0, [key, value]);
+  const index = lowerBound(pairs, key);
+  return pairs.toSpliced(index, pairs[index]?.[0] === key ? 1 : 0, [key, value]);
 };
 
 /** Returns a copy of the sorted pairs without `key`, or the same array if the key is absent. */
 export const withoutPair = <V>(pairs: Pairs<V>, key: string): Pairs<V> => {
-  const place = placeOf(pairs, key);
-  return pairs[place]?.[0] === key ? pairs.toSpliced(place, 1) : pairs;
+  const index = lowerBound(pairs, key);
+  return pairs[index]?.[0] === key ? pairs.toSpliced(index, 1) : pairs;
 };

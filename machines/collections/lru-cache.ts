@@ -7,15 +7,15 @@
  * Creates an LRU cache of at most `max` entries. The returned function looks up `key` and calls
  * `create` on a cache miss.
  */
-export const lruCache = <V>(max: number) => {
-  const made = new Map<string, V>();
-  return (key: string, make: () => V): V => {
-    const value = made.get(key) ?? make();
-    made.delete(key);
-    made.set(key, value);
-    for (const oldest of made.keys()) {
-      if (made.size <= max) break;
-      made.delete(oldest);
+export const createLruCache = <V>(max: number) => {
+  const cache = new Map<string, V>();
+  return (key: string, create: () => V): V => {
+    const value = cache.get(key) ?? create();
+    cache.delete(key);
+    cache.set(key, value);
+    for (const oldest of cache.keys()) {
+      if (cache.size <= max) break;
+      cache.delete(oldest);
     }
     return value;
   };

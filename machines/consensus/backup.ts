@@ -2,10 +2,10 @@
  * Follower side of log replication: appends the leader's entries in order, acknowledges those that
  * are on disk, and requests missing ones. Pure helper functions for `replica.ts`.
  */
-import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { lruCache } from '../collections/lru-cache.ts';
+import { createLruCache } from '../collections/lru-cache.ts';
 import { entriesAfter, LOG_END, lastIndexOf, logKey, replaceAfter, termAt } from './log.ts';
 import {
   commitThrough,
@@ -48,7 +48,7 @@ export const isFromOtherLeader = (
  * Handles Raft's AppendEntries: appends the entries if the preceding entry matches, and otherwise
  * requests the missing entries.
  */
-export const appendEntries = (replica: Replica, event: HeardAs<'replica.prepare'>): Step => {
+export const appendEntries = (replica: Replica, event: InboundMessageOf<'replica.prepare'>): Step => {
   if (isFromOtherLeader(replica, event)) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
   const { log, base, commit } = following;
@@ -65,14 +65,14 @@ export const appendEntries = (replica: Replica, event: HeardAs<'replica.prepare'
   }
   const firstNew = entries.findIndex((entry, k) => termAt(log, prevIndex + 1 + k) !== entry.term);
   const matched = Math.max(following.matched, prevIndex + entries.length);
-  const taken = { ...following, matched };
+  const accepted = { ...following, matched };
   if (firstNew < 0)
-    return commitMatched(taken, event.commit, entries.length > 0 ? acknowledgements(taken) : []);
+    return commitMatched(accepted, event.commit, entries.length > 0 ? buildAcks(accepted) : []);
   const from = prevIndex + 1 + firstNew;
   const replaced = replaceAfter(log, from - 1, entries.slice(firstNew));
   // These entries may have filled the gap, so clear `nackedAt` to allow the next request
   // immediately.
-  const written = writeFrom({ ...taken, log: replaced, nackedAt: null }, from);
+  const written = writeFrom({ ...accepted, log: replaced, nackedAt: null }, from);
   return commitMatched(written.next, event.commit, written.emits);
 };
 
@@ -81,7 +81,7 @@ const commitMatched = (replica: Replica, commit: number, emits: readonly Emitted
   return { next: committed.next, emits: [...emits, ...committed.emits] };
 };
 
-const acknowledgements = (replica: Replica): Emitted[] => {
+const buildAcks = (replica: Replica): Emitted[] => {
   const { id, store, term, leader, durable, matched } = replica;
   if (!votersOf(replica).voters.some((voter) => voter.node === id && voter.store === store)) {
     return [];
@@ -101,12 +101,12 @@ const acknowledgements = (replica: Replica): Emitted[] => {
 export const acknowledge = (replica: Replica): Step =>
   replica.leader === null || replica.leader === replica.id
     ? unchanged(replica)
-    : { next: replica, emits: acknowledgements(replica) };
+    : { next: replica, emits: buildAcks(replica) };
 
 const requestMissing = (replica: Replica, index: number, now: number): Step => {
   const { nackedAt, leader, timing } = replica;
-  const isAsked = nackedAt !== null && now - nackedAt < timing.repairMs;
-  if (isAsked || leader === null) return unchanged(replica);
+  const isRateLimited = nackedAt !== null && now - nackedAt < timing.repairMs;
+  if (isRateLimited || leader === null) return unchanged(replica);
   return {
     next: { ...replica, nackedAt: now },
     emits: [
@@ -123,13 +123,13 @@ const requestMissing = (replica: Replica, index: number, now: number): Step => {
  * Handles the leader's heartbeat, which carries its last index and commit index: commits the
  * matching entries and requests the missing ones.
  */
-export const noteLeaderBeat = (replica: Replica, event: HeardAs<'detector.beat'>): Step => {
+export const handleLeaderHeartbeat = (replica: Replica, event: InboundMessageOf<'detector.beat'>): Step => {
   if (isFromOtherLeader(replica, event) || event.leader !== event.from) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
-  const settled = commitMatched(following, event.commit, []);
-  if (settled.next.matched >= event.index) return settled;
-  const asked = requestMissing(settled.next, settled.next.matched, event.at);
-  return { next: asked.next, emits: [...settled.emits, ...asked.emits] };
+  const committed = commitMatched(following, event.commit, []);
+  if (committed.next.matched >= event.index) return committed;
+  const requested = requestMissing(committed.next, committed.next.matched, event.at);
+  return { next: requested.next, emits: [...committed.emits, ...requested.emits] };
 };
 
 /** Requests the next snapshot chunk, starting at the end of the data received so far. */
@@ -151,28 +151,28 @@ export const fetchSnapshot = (replica: Replica): Step => {
 /** Appends a snapshot chunk, then requests the next chunk or installs the complete snapshot. */
 export const receiveChunk = (
   replica: Replica,
-  { index, indexTerm, offset, total, data }: HeardAs<'replica.chunk'>,
-): Step & { isWhole: boolean } => {
+  { index, indexTerm, offset, total, data }: InboundMessageOf<'replica.chunk'>,
+): Step & { isComplete: boolean } => {
   // The leader's snapshot is older than the local commit index. Abort the transfer, because a retry
   // would get the same response.
-  if (index < replica.commit) return { ...unchanged(dropPartialSnapshot(replica)), isWhole: false };
-  const so = index === replica.fetched.index ? replica.fetched.text : '';
-  if (offset !== so.length) return { ...unchanged(replica), isWhole: false };
-  const text = so + data;
+  if (index < replica.commit) return { ...unchanged(dropPartialSnapshot(replica)), isComplete: false };
+  const receivedText = index === replica.fetched.index ? replica.fetched.text : '';
+  if (offset !== receivedText.length) return { ...unchanged(replica), isComplete: false };
+  const text = receivedText + data;
   const fetched = { index, text };
-  if (text.length < total) return { ...fetchSnapshot({ ...replica, fetched }), isWhole: false };
+  if (text.length < total) return { ...fetchSnapshot({ ...replica, fetched }), isComplete: false };
   const state = parseState(text);
-  const empty = dropPartialSnapshot(replica);
-  if (!state) return { ...unchanged(empty), isWhole: false };
-  return { ...installSnapshot(empty, { index, term: indexTerm, state }), isWhole: true };
+  const cleared = dropPartialSnapshot(replica);
+  if (!state) return { ...unchanged(cleared), isComplete: false };
+  return { ...installSnapshot(cleared, { index, term: indexTerm, state }), isComplete: true };
 };
 
 /** Size of the cache of parsed snapshots, which all nodes in one process share. */
 const SNAPSHOTS_MAX = 2;
-const snapshots = lruCache<State | undefined>(SNAPSHOTS_MAX);
+const snapshotCache = createLruCache<State | undefined>(SNAPSHOTS_MAX);
 
 const parseState = (text: string): State | undefined =>
-  snapshots(text, () => {
+  snapshotCache(text, () => {
     try {
       const value: unknown = JSON.parse(text);
       return isState(value) ? value : undefined;
@@ -185,8 +185,8 @@ const installSnapshot = (replica: Replica, base: Snapshot): Step => {
   const { index, term, state } = base;
   const ticket = replica.ticket + 1;
   // Retain the entries after the snapshot if the log matches the snapshot's last index and term.
-  const agrees = termAt(replica.log, index) === term;
-  const entries = agrees ? entriesAfter(replica.log, index, Number.POSITIVE_INFINITY) : [];
+  const logMatches = termAt(replica.log, index) === term;
+  const entries = logMatches ? entriesAfter(replica.log, index, Number.POSITIVE_INFINITY) : [];
   const log = { offset: index, offsetTerm: term, entries };
   const next: Replica = {
     ...replica,
@@ -194,9 +194,9 @@ const installSnapshot = (replica: Replica, base: Snapshot): Step => {
     log,
     state,
     commit: index,
-    matched: Math.max(index, agrees ? replica.matched : index),
-    durable: agrees ? replica.durable : 0,
-    writes: [...replica.writes.filter(() => agrees), { ticket, index: lastIndexOf(log) }],
+    matched: Math.max(index, logMatches ? replica.matched : index),
+    durable: logMatches ? replica.durable : 0,
+    writes: [...replica.writes.filter(() => logMatches), { ticket, index: lastIndexOf(log) }],
     ticket,
   };
   return {
@@ -207,7 +207,7 @@ const installSnapshot = (replica: Replica, base: Snapshot): Step => {
         owner: 'replica',
         ticket,
         puts: [{ key: 'base', value: base }],
-        removes: [{ from: logKey(0), until: agrees ? logKey(index + 1) : LOG_END }],
+        removes: [{ from: logKey(0), until: logMatches ? logKey(index + 1) : LOG_END }],
       },
       { type: 'replica.restored', index, term, state },
     ],

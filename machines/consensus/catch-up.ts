@@ -2,9 +2,9 @@
  * Follower catch-up: the leader retransmits lost entries, and sends a snapshot to a follower that
  * is too far behind. Pure helper functions for `replica.ts`.
  */
-import { ALL, CHUNK_CHARS_MAX, type HeardAs } from '../../protocol/cluster/event.ts';
+import { ALL, CHUNK_CHARS_MAX, type InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { lastIndexOf, termAt } from './log.ts';
-import { followerOf, prepareMessage } from './primary.ts';
+import { followerOf, buildAppendMessage } from './primary.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
 
 /**
@@ -14,7 +14,7 @@ import { type Replica, type Step, votersOf } from './replica-state.ts';
 export const resendUncommitted = (replica: Replica): Step => {
   const { log, commit } = replica;
   if (commit >= lastIndexOf(log)) return { next: replica, emits: [] };
-  const message = prepareMessage(replica, commit);
+  const message = buildAppendMessage(replica, commit);
   return { next: replica, emits: [{ type: 'wire.send', to: ALL, message }] };
 };
 
@@ -23,7 +23,7 @@ export const resendAfter = (replica: Replica, peer: string, index: number): Step
   if (index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
   if (termAt(replica.log, index) === undefined)
     return sendChunk(replica, peer, { index: 0, offset: 0 });
-  const message = prepareMessage(replica, index);
+  const message = buildAppendMessage(replica, index);
   return { next: replica, emits: [{ type: 'wire.send', to: peer, message }] };
 };
 
@@ -36,19 +36,19 @@ export const resendAfter = (replica: Replica, peer: string, index: number): Step
  * - If the follower's commit index is beyond the end of the leader's log, the leader sends an empty
  *   append at its last index, so that the follower reports the lost entries.
  */
-export const noteFollowerBeat = (
+export const handleFollowerHeartbeat = (
   replica: Replica,
-  { from, term, leader, index, store, commit: committed }: HeardAs<'detector.beat'>,
+  { from, term, leader, index, store, commit: committed }: InboundMessageOf<'detector.beat'>,
 ): Step => {
   if (term !== replica.term || leader !== replica.id) return { next: replica, emits: [] };
-  const known = followerOf(replica, from, store);
+  const follower = followerOf(replica, from, store);
   // Reuse the state object while the cluster is idle, because a new object would have to be
   // compared with the old one.
-  const isNews = index !== known.beatIndex;
-  const followers = isNews && { ...replica.followers, [from]: { ...known, beatIndex: index } };
+  const hasIndexChanged = index !== follower.beatIndex;
+  const followers = hasIndexChanged && { ...replica.followers, [from]: { ...follower, beatIndex: index } };
   const next = followers ? { ...replica, followers } : replica;
   const { sent, commit } = replica;
-  if (isNews) {
+  if (hasIndexChanged) {
     const last = lastIndexOf(replica.log);
     return committed > last ? resendAfter(next, from, last) : { next, emits: [] };
   }
@@ -58,8 +58,8 @@ export const noteFollowerBeat = (
   const isVoter = votersOf(next).voters.some(
     (voter) => voter.node === from && voter.store === store,
   );
-  const isUnknown = isVoter && known.match < sent && commit < sent;
-  return isUnknown ? resendAfter(next, from, commit) : { next, emits: [] };
+  const isAckMissing = isVoter && follower.match < sent && commit < sent;
+  return isAckMissing ? resendAfter(next, from, commit) : { next, emits: [] };
 };
 
 /**
@@ -72,9 +72,9 @@ export const sendChunk = (
   { index, offset }: { index: number; offset: number },
 ): Step => {
   const { serving, commit, log } = replica;
-  const isKept = serving !== null && (index === serving.index || serving.index >= log.offset);
+  const isCacheUsable = serving !== null && (index === serving.index || serving.index >= log.offset);
   const snapshot =
-    isKept && (index !== 0 || serving.index === commit)
+    isCacheUsable && (index !== 0 || serving.index === commit)
       ? serving
       : {
           index: commit,

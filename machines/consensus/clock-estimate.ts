@@ -4,7 +4,7 @@
  * estimate.
  */
 import type { Timing } from '../../protocol/district/timing.ts';
-import { driftMs } from '../replicated-state/right-of-way.ts';
+import { maxDriftMs } from '../replicated-state/right-of-way.ts';
 
 export interface Sample {
   /** Time on the timescale minus time on the local clock. */
@@ -35,7 +35,7 @@ export const boundAt = (
   { boundMs, takenMs, isOwn = false }: Sample & { readonly isOwn?: boolean },
   atMs: number,
   { clockDriftPpmMax }: Pick<Timing, 'clockDriftPpmMax'>,
-): number => boundMs + (isOwn ? 0 : driftMs(atMs - takenMs, clockDriftPpmMax));
+): number => boundMs + (isOwn ? 0 : maxDriftMs(atMs - takenMs, clockDriftPpmMax));
 
 /**
  * Adds an estimate, replacing any estimate of the same timescale. Drops the oldest beyond

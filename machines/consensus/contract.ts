@@ -40,14 +40,14 @@
  * keep their original duration.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
-import type { Emitted, Fact, FactAs, Only } from '../../protocol/cluster/event.ts';
+import type { Emitted, Fact, FactOf, Only } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { type ContractState, changesBetween } from '../../protocol/cluster/timing-change.ts';
+import { type ContractState, listTimingChanges } from '../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
-import { initialState, stateAfter } from '../replicated-state/apply-command.ts';
-import { unreadyOf } from '../replicated-state/contract-commands.ts';
+import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
+import { findUnreadyMembers } from '../replicated-state/contract-commands.ts';
 
 export interface ContractInput {
   readonly id: string;
@@ -73,31 +73,31 @@ export interface Context {
    * The newest cluster configuration that this node has seen. It is tracked separately from
    * `state`, because the log may be replayed from an earlier entry.
    */
-  readonly known: ContractState | null;
+  readonly latestContract: ContractState | null;
   /** Store id of each peer in the view. */
   readonly peers: Pairs<string>;
   /**
    * Tickets of the last requested write (`ticket`) and the last completed write (`writtenTicket`).
    */
   readonly ticket: number;
-  readonly written: number;
+  readonly writtenTicket: number;
   /** Local time since which this node has been leader with a configuration change pending. */
-  readonly sinceAt: number;
+  readonly pendingSinceAt: number;
 }
 
 export type Events =
-  | FactAs<'genesis.formed' | 'storage.written' | 'membership.joined' | 'membership.left'>
-  | FactAs<'replica.committed' | 'replica.restored'>
-  | FactAs<'election.elected' | 'election.lost' | 'clock.due'>;
+  | FactOf<'genesis.formed' | 'storage.written' | 'membership.joined' | 'membership.left'>
+  | FactOf<'replica.committed' | 'replica.restored'>
+  | FactOf<'election.elected' | 'election.lost' | 'clock.due'>;
 
-const WAKE = 'contract:look';
+const TIMER_ID = 'contract:look';
 const TICKET = 1;
 
 /**
  * Builds the `contract.changed` event that notifies the node's other machines of a new
  * configuration.
  */
-const changeFact = (
+const buildChangedEvent = (
   { timing, former, next }: Pick<ContractState, 'timing' | 'former' | 'next'>,
   before: Timing,
 ): Only<Fact, 'contract.changed'> => ({
@@ -105,27 +105,27 @@ const changeFact = (
   timing,
   former,
   ...(next && { next: next.timing }),
-  changes: changesBetween(before, timing),
+  changes: listTimingChanges(before, timing),
 });
 
 /**
  * Returns the pending configuration change, or undefined if there is none or the log replay has not
  * reached it yet.
  */
-const pendingChange = ({ state: { contract }, known }: Context) =>
-  contract?.version === known?.version ? contract?.next : undefined;
+const pendingChangeOf = ({ state: { contract }, latestContract }: Context) =>
+  contract?.version === latestContract?.version ? contract?.next : undefined;
 
 /**
  * True if this member has persisted a pending configuration change but the log does not record it
  * as ready yet.
  */
-const isToTell = (context: Context): boolean =>
+const mustReportReady = (context: Context): boolean =>
   !context.isObserver &&
-  pendingChange(context) !== undefined &&
-  context.written >= context.ticket &&
-  unreadyOf(context.state).includes(context.id);
+  pendingChangeOf(context) !== undefined &&
+  context.writtenTicket >= context.ticket &&
+  findUnreadyMembers(context.state).includes(context.id);
 
-const requestFor = (command: Command) => ({
+const buildRequest = (command: Command) => ({
   type: 'replica.request' as const,
   owner: 'contract',
   ticket: TICKET,
@@ -136,11 +136,11 @@ const requestFor = (command: Command) => ({
  * Returns the `contract.switch` command once all members in the view are ready and absent members
  * have had `settleMs` to return.
  */
-const switchCommand = (context: Context, now: number): Command | undefined => {
-  const { id, state, peers, timing, sinceAt } = context;
-  const next = pendingChange(context);
-  if (!next || now - sinceAt < timing.settleMs) return undefined;
-  const absent = unreadyOf(state);
+const buildSwitchCommand = (context: Context, now: number): Command | undefined => {
+  const { id, state, peers, timing, pendingSinceAt } = context;
+  const next = pendingChangeOf(context);
+  if (!next || now - pendingSinceAt < timing.settleMs) return undefined;
+  const absent = findUnreadyMembers(state);
   if (absent.some((node) => node === id || valueAt(peers, node) !== undefined)) return undefined;
   return { kind: 'contract.switch', next: digestOf(next.timing), absent };
 };
@@ -153,42 +153,42 @@ export const contractMachine = setup({
   types: {} as { input: ContractInput; context: Context; events: Events; emitted: Emitted },
   delays: { retry: ({ context }) => context.timing.retryMs },
   guards: {
-    mustReportReady: ({ context }) => isToTell(context),
-    isSelf: ({ context, event }) => {
+    mustReportReady: ({ context }) => mustReportReady(context),
+    isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
-    isCheck: ({ event }) => {
+    isCheckDue: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE;
+      return event.id === TIMER_ID;
     },
-    isWritten: ({ event }) => {
+    isOwnWrite: ({ event }) => {
       assertEvent(event, 'storage.written');
       return event.owner === 'contract';
     },
-    hasPendingChange: ({ context }) => pendingChange(context) !== undefined,
+    hasPendingChange: ({ context }) => pendingChangeOf(context) !== undefined,
   },
   actions: {
     /**
      * Notifies the other machines of the persisted cluster configuration, which takes precedence
      * over the district file.
      */
-    announceStored: enqueueActions(({ context, event, enqueue }) => {
+    emitStoredContract: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'genesis.formed');
       enqueue.assign({ group: event.group });
-      if (context.known) enqueue.emit(changeFact(context.known, context.filed));
+      if (context.latestContract) enqueue.emit(buildChangedEvent(context.latestContract, context.filed));
     }),
     applyEntry: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const state = stateAfter(context.state, event);
+      const state = applyEventToState(context.state, event);
       if (state === context.state) return;
       enqueue.assign({ state });
       const { contract } = state;
-      if (!contract || contract.version <= (context.known?.version ?? 0)) return;
+      if (!contract || contract.version <= (context.latestContract?.version ?? 0)) return;
       const { timing } = contract;
       const ticket = context.ticket + 1;
-      enqueue.assign({ timing, ticket, known: contract });
-      enqueue.emit(changeFact(contract, context.timing));
+      enqueue.assign({ timing, ticket, latestContract: contract });
+      enqueue.emit(buildChangedEvent(contract, context.timing));
       enqueue.emit({
         type: 'storage.write',
         owner: 'contract',
@@ -197,11 +197,11 @@ export const contractMachine = setup({
         removes: [],
       });
     }),
-    noteWritten: assign(({ event }) => {
+    recordWrite: assign(({ event }) => {
       assertEvent(event, 'storage.written');
-      return { written: event.ticket };
+      return { writtenTicket: event.ticket };
     }),
-    notePeer: assign(({ context, event }) => {
+    updatePeers: assign(({ context, event }) => {
       assertEvent(event, ['membership.joined', 'membership.left']);
       if (event.type === 'membership.joined') {
         return { peers: withPair(context.peers, event.peer, event.store) };
@@ -209,22 +209,22 @@ export const contractMachine = setup({
       return { peers: withoutPair(context.peers, event.peer) };
     }),
     proposeReady: emit(({ context: { id: node, store, state } }) =>
-      requestFor({
+      buildRequest({
         kind: 'contract.ready',
         next: digestOf(state.contract?.next?.timing),
         node,
         store,
       }),
     ),
-    noteSince: assign({ sinceAt: ({ event }) => event.at }),
+    recordPendingSince: assign({ pendingSinceAt: ({ event }) => event.at }),
     scheduleCheck: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
-      id: WAKE,
+      id: TIMER_ID,
       atMs: event.at + context.timing.retryMs,
     })),
     proposeSwitch: enqueueActions(({ context, event, enqueue }) => {
-      const command = switchCommand(context, event.at);
-      if (command) enqueue.emit(requestFor(command));
+      const command = buildSwitchCommand(context, event.at);
+      if (command) enqueue.emit(buildRequest(command));
     }),
   },
 }).createMachine({
@@ -233,18 +233,18 @@ export const contractMachine = setup({
     ...input,
     group: '',
     state: initialState([]),
-    known: agreed,
+    latestContract: agreed,
     peers: [],
     ticket: 0,
-    written: 0,
-    sinceAt: 0,
+    writtenTicket: 0,
+    pendingSinceAt: 0,
   }),
   type: 'parallel',
   on: {
-    'genesis.formed': { actions: 'announceStored' },
-    'membership.joined': { actions: 'notePeer' },
-    'membership.left': { actions: 'notePeer' },
-    'storage.written': { guard: 'isWritten', actions: 'noteWritten' },
+    'genesis.formed': { actions: 'emitStoredContract' },
+    'membership.joined': { actions: 'updatePeers' },
+    'membership.left': { actions: 'updatePeers' },
+    'storage.written': { guard: 'isOwnWrite', actions: 'recordWrite' },
   },
   states: {
     part: {
@@ -265,20 +265,20 @@ export const contractMachine = setup({
     office: {
       initial: 'following',
       states: {
-        following: { on: { 'election.elected': { guard: 'isSelf', target: 'leading' } } },
+        following: { on: { 'election.elected': { guard: 'isSelfElected', target: 'leading' } } },
         leading: {
           initial: 'quiet',
           on: {
-            'election.elected': [{ guard: 'isSelf' }, { target: 'following' }],
+            'election.elected': [{ guard: 'isSelfElected' }, { target: 'following' }],
             'election.lost': 'following',
           },
           states: {
             quiet: { always: { guard: 'hasPendingChange', target: 'changing' } },
             changing: {
-              entry: ['noteSince', 'scheduleCheck'],
+              entry: ['recordPendingSince', 'scheduleCheck'],
               always: { guard: not('hasPendingChange'), target: 'quiet' },
               on: {
-                'clock.due': { guard: 'isCheck', actions: ['proposeSwitch', 'scheduleCheck'] },
+                'clock.due': { guard: 'isCheckDue', actions: ['proposeSwitch', 'scheduleCheck'] },
               },
             },
           },

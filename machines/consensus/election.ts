@@ -22,7 +22,7 @@
  *   would pick a voter that lacks the last entries and cannot win.
  */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
-import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
+import { ALL, type Emitted, type FactOf, type InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import {
@@ -31,13 +31,13 @@ import {
   isUpToDate,
   isVoter,
   type LogEnd,
-  logEnd,
+  logEndOf,
   ownVote,
-  placeInLine,
+  candidateRank,
   recentReport,
-  reply,
-  successorOf,
-  voteWrite,
+  buildVoteResponse,
+  chooseSuccessor,
+  buildVoteWrite,
 } from './quorum.ts';
 
 /** Number of failed election attempts after which the backoff stops growing. */
@@ -59,33 +59,33 @@ export interface Context extends LogEnd {
   readonly votedFor: string | null;
   readonly voters: readonly Voter[];
   /** The voter set before the last voter change, while that change may still be uncommitted. */
-  readonly former: readonly Voter[];
+  readonly formerVoters: readonly Voter[];
   readonly leader: string | null;
   /** The most recently lost leader, which is excluded from the candidate order. */
-  readonly lost: string | null;
+  readonly lostLeader: string | null;
   /** Number of failed election rounds since a leader was last known. */
   readonly attempt: number;
   /** Voters that have granted their vote or pre-vote in the current round. */
   readonly granted: readonly string[];
   readonly ticket: number;
   /** The vote request (RequestVote) for which a vote is currently being persisted. */
-  readonly claim: (LogEnd & { readonly from: string; readonly term: number }) | null;
+  readonly pendingVote: (LogEnd & { readonly from: string; readonly term: number }) | null;
   /**
    * The last pre-vote request that was rejected because a leader was live. It is granted if that
    * leader is lost.
    */
-  readonly refusedPoll: (LogEnd & { readonly from: string; readonly term: number }) | null;
+  readonly rejectedPreVote: (LogEnd & { readonly from: string; readonly term: number }) | null;
   /** Leader only: the latest heartbeat from each follower. */
   readonly followers: Readonly<Record<string, FollowerReport>>;
   readonly isTransfer: boolean;
 }
 
 export type Events =
-  | HeardAs<'election.poll' | 'election.lean' | 'election.claim' | 'election.vote'>
-  | HeardAs<'election.handover' | 'detector.beat' | 'replica.prepare'>
-  | FactAs<'detector.suspected' | 'membership.left' | 'storage.written' | 'clock.due'>
-  | FactAs<'clock.jumped' | 'contract.changed'>
-  | FactAs<'replica.appended' | 'replica.configured' | 'replica.drained'>;
+  | InboundMessageOf<'election.poll' | 'election.lean' | 'election.claim' | 'election.vote'>
+  | InboundMessageOf<'election.handover' | 'detector.beat' | 'replica.prepare'>
+  | FactOf<'detector.suspected' | 'membership.left' | 'storage.written' | 'clock.due'>
+  | FactOf<'clock.jumped' | 'contract.changed'>
+  | FactOf<'replica.appended' | 'replica.configured' | 'replica.drained'>;
 
 /**
  * Raft leader election with pre-vote and leadership transfer. Elects at most one leader per term.
@@ -106,8 +106,8 @@ export const electionMachine = setup({
   delays: {
     leaderSilence: ({ context }) => context.timing.leaderSilenceMs,
     place: ({ context }) => {
-      const waits = placeInLine(context) + Math.min(context.attempt, BACKOFF_MAX);
-      return waits * context.timing.placeSpacingMs;
+      const slots = candidateRank(context) + Math.min(context.attempt, BACKOFF_MAX);
+      return slots * context.timing.placeSpacingMs;
     },
     round: ({ context }) => context.timing.placeSpacingMs,
     /**
@@ -123,7 +123,7 @@ export const electionMachine = setup({
      * A node whose log contains its own uncommitted removal may still campaign, because it may be
      * the only node that can win (Raft dissertation, section 4.2.2).
      */
-    mayStand: ({ context }) => isVoter(context) || isVoter({ ...context, voters: context.former }),
+    canCampaign: ({ context }) => isVoter(context) || isVoter({ ...context, voters: context.formerVoters }),
     hasMajority: ({ context }) => isMajority(context.granted.length, context),
     isFromLeader: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
@@ -135,7 +135,7 @@ export const electionMachine = setup({
           (event.term === context.term && [event.from, null].includes(context.leader)))
       );
     },
-    isFromMyLeader: ({ context, event }) => {
+    isFromCurrentLeader: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
       return (
         event.from === context.leader &&
@@ -144,7 +144,7 @@ export const electionMachine = setup({
       );
     },
     /** True if the current leader's heartbeat shows that it has stepped down. */
-    hasResigned: ({ context, event }) => {
+    hasLeaderSteppedDown: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
       return (
         event.from === context.leader && event.term === context.term && event.leader !== event.from
@@ -154,7 +154,7 @@ export const electionMachine = setup({
      * True if the event proves that a higher term exists. A granted pre-vote does not, because it
      * only carries a prospective term.
      */
-    isNewer: ({ context, event }) => {
+    hasHigherTerm: ({ context, event }) => {
       assertEvent(event, [
         'detector.beat',
         'election.claim',
@@ -169,12 +169,12 @@ export const electionMachine = setup({
       assertEvent(event, ['detector.suspected', 'membership.left']);
       return event.peer === context.leader;
     },
-    isWritten: ({ context, event }) => {
+    isOwnWrite: ({ context, event }) => {
       assertEvent(event, 'storage.written');
       return event.owner === 'election' && event.ticket === context.ticket;
     },
     /** True if the candidate's term and log allow this node to vote for it. */
-    isEligible: ({ context, event }) => {
+    canGrantVote: ({ context, event }) => {
       assertEvent(event, 'election.claim');
       return (
         event.from !== context.id &&
@@ -182,7 +182,7 @@ export const electionMachine = setup({
         (event.term > context.term || (event.term === context.term && context.votedFor === null))
       );
     },
-    isRepeated: ({ context, event }) => {
+    isRepeatedVoteRequest: ({ context, event }) => {
       assertEvent(event, 'election.claim');
       return event.term === context.term && event.from === context.votedFor;
     },
@@ -190,19 +190,19 @@ export const electionMachine = setup({
       assertEvent(event, 'election.claim');
       return event.transfer;
     },
-    isOther: ({ context, event }) => {
+    isFromPeer: ({ context, event }) => {
       assertEvent(event, 'election.claim');
       return event.from !== context.id;
     },
-    isClaimStillGood: ({ context }) =>
-      context.claim !== null &&
-      context.claim.term === context.term &&
-      isUpToDate(context.claim, context),
+    isPendingVoteValid: ({ context }) =>
+      context.pendingVote !== null &&
+      context.pendingVote.term === context.term &&
+      isUpToDate(context.pendingVote, context),
     /**
      * True if the pre-vote was rejected by a voter with a more up-to-date log. That voter should
      * campaign instead.
      */
-    isAhead: ({ context, event }) => {
+    isVoterLogAhead: ({ context, event }) => {
       assertEvent(event, 'election.lean');
       return !event.granted && !isUpToDate(context, event);
     },
@@ -217,18 +217,18 @@ export const electionMachine = setup({
     },
     hasQuorum: ({ context, event }) => {
       const { voters, id, store } = context;
-      const heard = voters.filter(
+      const activeVoters = voters.filter(
         (voter) =>
           (voter.node === id && voter.store === store) ||
           recentReport(context, voter, event.at) !== undefined,
       );
-      return isMajority(heard.length, context);
+      return isMajority(activeVoters.length, context);
     },
     isQuorumCheck: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'election:quorum';
     },
-    isForMyTerm: ({ context, event }) => {
+    isCurrentTerm: ({ context, event }) => {
       assertEvent(event, 'election.handover');
       return event.term === context.term;
     },
@@ -238,11 +238,11 @@ export const electionMachine = setup({
      * Emits the persisted term, so that the replica does not acknowledge entries from an older
      * term.
      */
-    announceStoredTerm: enqueueActions(({ context: { term }, enqueue }) => {
+    emitStoredTerm: enqueueActions(({ context: { term }, enqueue }) => {
       if (term > 0) enqueue.emit({ type: 'election.advanced', term });
     }),
     /** Advances to the event's term and clears the vote of the previous term. */
-    advance: enqueueActions(({ context, event, enqueue }) => {
+    advanceTerm: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, [
         'detector.beat',
         'election.claim',
@@ -252,24 +252,24 @@ export const electionMachine = setup({
         'replica.prepare',
       ]);
       if (event.term <= context.term) return;
-      enqueue.assign({ term: event.term, votedFor: null, leader: null, claim: null });
+      enqueue.assign({ term: event.term, votedFor: null, leader: null, pendingVote: null });
       enqueue.emit({ type: 'election.advanced', term: event.term });
     }),
-    noteVoters: assign(({ event }) => {
+    recordVoters: assign(({ event }) => {
       assertEvent(event, 'replica.configured');
-      return { voters: event.voters, former: event.former ?? [] };
+      return { voters: event.voters, formerVoters: event.former ?? [] };
     }),
-    noteLogEnd: assign(({ event }) => {
+    recordLogEnd: assign(({ event }) => {
       assertEvent(event, 'replica.appended');
       return { lastTerm: event.term, lastIndex: event.index };
     }),
-    noteLeader: enqueueActions(({ context, event, enqueue }) => {
+    recordLeader: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
       if (context.leader === event.from) return;
-      enqueue.assign({ leader: event.from, lost: null, attempt: 0, refusedPoll: null });
+      enqueue.assign({ leader: event.from, lostLeader: null, attempt: 0, rejectedPreVote: null });
       enqueue.emit({ type: 'election.elected', leader: event.from, term: context.term });
     }),
-    loseLeader: enqueueActions(({ context, event, enqueue }) => {
+    clearLeader: enqueueActions(({ context, event, enqueue }) => {
       if (context.leader === null) return;
       const reason =
         event.type === 'detector.suspected' || event.type === 'membership.left'
@@ -277,57 +277,57 @@ export const electionMachine = setup({
           : event.type === 'detector.beat'
             ? 'the leader stepped down'
             : `no heartbeat for ${context.timing.leaderSilenceMs} ms`;
-      enqueue.assign({ leader: null, lost: context.leader });
+      enqueue.assign({ leader: null, lostLeader: context.leader });
       enqueue.emit({ type: 'election.lost', term: context.term, reason });
     }),
     stepDown: enqueueActions(({ context, event, enqueue }) => {
-      enqueue.assign({ leader: null, lost: null, followers: {} });
+      enqueue.assign({ leader: null, lostLeader: null, followers: {} });
       const reason =
         event.type === 'clock.jumped'
           ? 'stepped down: the local clock, which defines cluster time in this term, paused or jumped'
           : 'stepped down: lost contact with a majority of voters, or saw a higher term';
       enqueue.emit({ type: 'election.lost', term: context.term, reason });
     }),
-    countAttempt: assign({ attempt: ({ context }) => context.attempt + 1 }),
-    refusePoll: enqueueActions(({ context, event, enqueue }) => {
+    incrementAttempt: assign({ attempt: ({ context }) => context.attempt + 1 }),
+    rejectPreVote: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.poll');
       if (event.from === context.id) return;
       const { from, term } = event;
-      enqueue.assign({ refusedPoll: { from, term, ...logEnd(event) } });
-      enqueue.emit(reply(context, { type: 'election.lean', to: from, granted: false }));
+      enqueue.assign({ rejectedPreVote: { from, term, ...logEndOf(event) } });
+      enqueue.emit(buildVoteResponse(context, { type: 'election.lean', to: from, granted: false }));
     }),
-    answerPoll: enqueueActions(({ context, event, enqueue }) => {
+    replyToPreVote: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.poll');
       if (event.from === context.id) return;
       const granted = event.term > context.term && isUpToDate(event, context);
       const { term } = granted ? event : context;
-      enqueue.emit(reply(context, { type: 'election.lean', to: event.from, term, granted }));
+      enqueue.emit(buildVoteResponse(context, { type: 'election.lean', to: event.from, term, granted }));
     }),
     /** Grants the pre-vote that was rejected while the leader appeared to be alive. */
-    grantRefusedPoll: enqueueActions(({ context, enqueue }) => {
-      const poll = context.refusedPoll;
-      if (!poll) return;
-      enqueue.assign({ refusedPoll: null });
-      if (poll.term <= context.term || !isUpToDate(poll, context)) return;
-      const { from: to, term } = poll;
-      enqueue.emit(reply(context, { type: 'election.lean', to, term, granted: true }));
+    grantRejectedPreVote: enqueueActions(({ context, enqueue }) => {
+      const preVote = context.rejectedPreVote;
+      if (!preVote) return;
+      enqueue.assign({ rejectedPreVote: null });
+      if (preVote.term <= context.term || !isUpToDate(preVote, context)) return;
+      const { from: to, term } = preVote;
+      enqueue.emit(buildVoteResponse(context, { type: 'election.lean', to, term, granted: true }));
     }),
-    poll: enqueueActions(({ context, enqueue }) => {
+    requestPreVotes: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ granted: ownVote(context) });
       enqueue.emit({
         type: 'wire.send',
         to: ALL,
-        message: { type: 'election.poll', term: context.term + 1, ...logEnd(context) },
+        message: { type: 'election.poll', term: context.term + 1, ...logEndOf(context) },
       });
     }),
-    stand: enqueueActions(({ context, enqueue }) => {
+    becomeCandidate: enqueueActions(({ context, enqueue }) => {
       const term = context.term + 1;
       const ticket = context.ticket + 1;
       enqueue.assign({ term, votedFor: context.id, ticket, granted: [], leader: null });
       enqueue.emit({ type: 'election.advanced', term });
-      enqueue.emit(voteWrite(ticket, { term, votedFor: context.id }));
+      enqueue.emit(buildVoteWrite(ticket, { term, votedFor: context.id }));
     }),
-    claim: enqueueActions(({ context, enqueue }) => {
+    requestVotes: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ granted: ownVote(context), isTransfer: false });
       enqueue.emit({
         type: 'wire.send',
@@ -336,46 +336,46 @@ export const electionMachine = setup({
           type: 'election.claim',
           term: context.term,
           transfer: context.isTransfer,
-          ...logEnd(context),
+          ...logEndOf(context),
         },
       });
     }),
-    count: assign(({ context, event }) => {
+    recordGrant: assign(({ context, event }) => {
       assertEvent(event, ['election.lean', 'election.vote']);
       return { granted: [...context.granted, event.from].sort() };
     }),
     /** Starts persisting the vote. The vote is sent only after the write completes. */
-    promiseVote: enqueueActions(({ context, event, enqueue }) => {
+    persistVote: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.claim');
       const { from, term } = event;
       const ticket = context.ticket + 1;
-      enqueue.assign({ votedFor: from, ticket, claim: { from, term, ...logEnd(event) } });
-      enqueue.emit(voteWrite(ticket, { term, votedFor: from }));
+      enqueue.assign({ votedFor: from, ticket, pendingVote: { from, term, ...logEndOf(event) } });
+      enqueue.emit(buildVoteWrite(ticket, { term, votedFor: from }));
     }),
-    castVote: enqueueActions(({ context, enqueue }) => {
-      if (!context.claim) return;
-      enqueue.assign({ claim: null });
-      const { from: to } = context.claim;
-      enqueue.emit(reply(context, { type: 'election.vote', to, granted: true }));
+    sendVote: enqueueActions(({ context, enqueue }) => {
+      if (!context.pendingVote) return;
+      enqueue.assign({ pendingVote: null });
+      const { from: to } = context.pendingVote;
+      enqueue.emit(buildVoteResponse(context, { type: 'election.vote', to, granted: true }));
     }),
-    answerClaim: enqueueActions(({ context, event, enqueue }) => {
+    replyToVoteRequest: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.claim');
       if (event.from === context.id) return;
       // While `pendingVote` is set, the vote is not on disk yet and must not be granted.
-      const isCast = context.votedFor === event.from && context.claim === null;
+      const isCast = context.votedFor === event.from && context.pendingVote === null;
       const granted = event.term === context.term && isCast;
-      enqueue.emit(reply(context, { type: 'election.vote', to: event.from, granted }));
+      enqueue.emit(buildVoteResponse(context, { type: 'election.vote', to: event.from, granted }));
     }),
-    lead: enqueueActions(({ context, enqueue }) => {
-      enqueue.assign({ leader: context.id, followers: {}, attempt: 0, refusedPoll: null });
+    becomeLeader: enqueueActions(({ context, enqueue }) => {
+      enqueue.assign({ leader: context.id, followers: {}, attempt: 0, rejectedPreVote: null });
       enqueue.emit({ type: 'election.elected', leader: context.id, term: context.term });
     }),
-    noteFollower: assign(({ context, event }) => {
+    recordFollowerHeartbeat: assign(({ context, event }) => {
       assertEvent(event, 'detector.beat');
       if (event.leader !== context.id) return {};
       if (event.term !== context.term) return {};
-      const { from, at: heardAt, store, index } = event;
-      return { followers: { ...context.followers, [from]: { at: heardAt, store, index } } };
+      const { from, at: receivedAt, store, index } = event;
+      return { followers: { ...context.followers, [from]: { at: receivedAt, store, index } } };
     }),
     scheduleQuorumCheck: enqueueActions(({ context, event, enqueue }) => {
       const atMs = event.at + context.timing.leaderSilenceMs;
@@ -385,9 +385,9 @@ export const electionMachine = setup({
      * Transfers leadership (Raft's TimeoutNow) to a live voter, preferably one that has all
      * entries.
      */
-    handOver: enqueueActions(({ context, event, enqueue }) => {
+    transferLeadership: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'replica.drained');
-      const to = successorOf(context, event.holders, event.at);
+      const to = chooseSuccessor(context, event.holders, event.at);
       if (to === undefined) return;
       const message = { type: 'election.handover' as const, term: context.term };
       enqueue.emit({ type: 'wire.send', to, message });
@@ -401,16 +401,16 @@ export const electionMachine = setup({
     timing,
     ...stored,
     voters: [],
-    former: [],
+    formerVoters: [],
     leader: null,
-    lost: null,
+    lostLeader: null,
     lastTerm: 0,
     lastIndex: 0,
     attempt: 0,
     granted: [],
     ticket: 0,
-    claim: null,
-    refusedPoll: null,
+    pendingVote: null,
+    rejectedPreVote: null,
     followers: {},
     isTransfer: false,
   }),
@@ -421,35 +421,35 @@ export const electionMachine = setup({
     // entries are persisted but the leader's term is not. Raft (section 5.1) requires the current
     // term to be at least the term of the last entry.
     'replica.appended': [
-      { guard: 'isNewer', target: '.follower.leaderless', actions: ['advance', 'noteLogEnd'] },
-      { actions: 'noteLogEnd' },
+      { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: ['advanceTerm', 'recordLogEnd'] },
+      { actions: 'recordLogEnd' },
     ],
-    'replica.configured': { actions: 'noteVoters' },
-    'election.poll': { actions: 'answerPoll' },
+    'replica.configured': { actions: 'recordVoters' },
+    'election.poll': { actions: 'replyToPreVote' },
     'election.claim': [
       {
-        guard: and(['isOther', 'isEligible']),
+        guard: and(['isFromPeer', 'canGrantVote']),
         target: '.follower.voting',
-        actions: ['advance', 'promiseVote'],
+        actions: ['advanceTerm', 'persistVote'],
       },
       {
-        guard: and(['isOther', 'isNewer']),
+        guard: and(['isFromPeer', 'hasHigherTerm']),
         target: '.follower.leaderless',
-        actions: ['advance', 'answerClaim'],
+        actions: ['advanceTerm', 'replyToVoteRequest'],
       },
-      { actions: 'answerClaim' },
+      { actions: 'replyToVoteRequest' },
     ],
-    'election.lean': { guard: 'isNewer', target: '.follower.leaderless', actions: 'advance' },
-    'election.vote': { guard: 'isNewer', target: '.follower.leaderless', actions: 'advance' },
+    'election.lean': { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: 'advanceTerm' },
+    'election.vote': { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: 'advanceTerm' },
     'detector.beat': {
       guard: 'isFromLeader',
       target: '.follower.following',
-      actions: ['advance', 'noteLeader'],
+      actions: ['advanceTerm', 'recordLeader'],
     },
     'replica.prepare': {
       guard: 'isFromLeader',
       target: '.follower.following',
-      actions: ['advance', 'noteLeader'],
+      actions: ['advanceTerm', 'recordLeader'],
     },
   },
   states: {
@@ -458,157 +458,157 @@ export const electionMachine = setup({
       states: {
         /** No election starts until the voter set is known. */
         waiting: {
-          entry: 'announceStoredTerm',
+          entry: 'emitStoredTerm',
           on: {
-            'replica.appended': { actions: ['advance', 'noteLogEnd'] },
+            'replica.appended': { actions: ['advanceTerm', 'recordLogEnd'] },
             'replica.configured': {
               target: 'leaderless',
-              actions: 'noteVoters',
+              actions: 'recordVoters',
             },
           },
         },
         following: {
-          after: { leaderSilence: { target: 'leaderless', actions: 'loseLeader' } },
+          after: { leaderSilence: { target: 'leaderless', actions: 'clearLeader' } },
           on: {
             'detector.suspected': {
               guard: 'isAboutLeader',
               target: 'leaderless',
-              actions: 'loseLeader',
+              actions: 'clearLeader',
             },
             'membership.left': {
               guard: 'isAboutLeader',
               target: 'leaderless',
-              actions: 'loseLeader',
+              actions: 'clearLeader',
             },
             'detector.beat': [
-              { guard: 'hasResigned', target: 'leaderless', actions: 'loseLeader' },
-              { guard: 'isFromMyLeader', target: 'following', reenter: true },
+              { guard: 'hasLeaderSteppedDown', target: 'leaderless', actions: 'clearLeader' },
+              { guard: 'isFromCurrentLeader', target: 'following', reenter: true },
               {
                 guard: 'isFromLeader',
                 target: 'following',
                 reenter: true,
-                actions: ['advance', 'noteLeader'],
+                actions: ['advanceTerm', 'recordLeader'],
               },
             ],
             'replica.prepare': [
-              { guard: 'isFromMyLeader', target: 'following', reenter: true },
+              { guard: 'isFromCurrentLeader', target: 'following', reenter: true },
               {
                 guard: 'isFromLeader',
                 target: 'following',
                 reenter: true,
-                actions: ['advance', 'noteLeader'],
+                actions: ['advanceTerm', 'recordLeader'],
               },
             ],
-            'election.poll': { actions: 'refusePoll' },
+            'election.poll': { actions: 'rejectPreVote' },
             // A node with a live leader ignores vote requests, except during a leadership transfer
             // (Raft dissertation, section 4.2.3).
             'election.claim': [
               {
-                guard: and(['isTransfer', 'isOther', 'isEligible']),
+                guard: and(['isTransfer', 'isFromPeer', 'canGrantVote']),
                 target: 'voting',
-                actions: ['advance', 'promiseVote'],
+                actions: ['advanceTerm', 'persistVote'],
               },
-              { guard: 'isRepeated', actions: 'answerClaim' },
+              { guard: 'isRepeatedVoteRequest', actions: 'replyToVoteRequest' },
               {},
             ],
             'election.handover': {
-              guard: and(['isForMyTerm', 'isVoter']),
+              guard: and(['isCurrentTerm', 'isVoter']),
               target: '#election.candidate',
               actions: assign({ isTransfer: true }),
             },
           },
         },
         leaderless: {
-          entry: ['grantRefusedPoll', assign({ granted: [], isTransfer: false })],
+          entry: ['grantRejectedPreVote', assign({ granted: [], isTransfer: false })],
           after: {
             place: [
-              { guard: 'mayStand', target: '#election.prospective' },
+              { guard: 'canCampaign', target: '#election.prospective' },
               { target: 'leaderless', reenter: true },
             ],
           },
         },
         voting: {
           on: {
-            'election.claim': { guard: 'isRepeated' },
+            'election.claim': { guard: 'isRepeatedVoteRequest' },
             'storage.written': [
               {
-                guard: and(['isWritten', 'isClaimStillGood']),
+                guard: and(['isOwnWrite', 'isPendingVoteValid']),
                 target: 'leaderless',
-                actions: ['castVote', 'countAttempt'],
+                actions: ['sendVote', 'incrementAttempt'],
               },
-              { guard: 'isWritten', target: 'leaderless' },
+              { guard: 'isOwnWrite', target: 'leaderless' },
             ],
           },
         },
       },
     },
     prospective: {
-      entry: 'poll',
+      entry: 'requestPreVotes',
       always: { guard: 'hasMajority', target: 'candidate' },
       on: {
         'election.lean': [
-          { guard: 'isGrant', actions: 'count' },
-          { guard: 'isNewer', target: 'follower.leaderless', actions: 'advance' },
-          { guard: 'isAhead', target: 'follower.leaderless', actions: 'countAttempt' },
+          { guard: 'isGrant', actions: 'recordGrant' },
+          { guard: 'hasHigherTerm', target: 'follower.leaderless', actions: 'advanceTerm' },
+          { guard: 'isVoterLogAhead', target: 'follower.leaderless', actions: 'incrementAttempt' },
         ],
       },
-      after: { round: { target: 'follower.leaderless', actions: 'countAttempt' } },
+      after: { round: { target: 'follower.leaderless', actions: 'incrementAttempt' } },
     },
     candidate: {
       initial: 'writing',
-      entry: 'stand',
+      entry: 'becomeCandidate',
       states: {
-        writing: { on: { 'storage.written': { guard: 'isWritten', target: 'asking' } } },
+        writing: { on: { 'storage.written': { guard: 'isOwnWrite', target: 'asking' } } },
         asking: {
-          entry: 'claim',
+          entry: 'requestVotes',
           always: { guard: 'hasMajority', target: '#election.leader' },
           on: {
             'election.vote': [
-              { guard: 'isGrant', actions: 'count' },
-              { guard: 'isNewer', target: '#election.follower.leaderless', actions: 'advance' },
+              { guard: 'isGrant', actions: 'recordGrant' },
+              { guard: 'hasHigherTerm', target: '#election.follower.leaderless', actions: 'advanceTerm' },
             ],
           },
         },
       },
-      after: { voteRound: { target: 'follower.leaderless', actions: 'countAttempt' } },
+      after: { voteRound: { target: 'follower.leaderless', actions: 'incrementAttempt' } },
     },
     leader: {
-      entry: ['lead', 'scheduleQuorumCheck'],
+      entry: ['becomeLeader', 'scheduleQuorumCheck'],
       on: {
         'detector.beat': [
-          { guard: 'isNewer', target: 'follower.leaderless', actions: ['stepDown', 'advance'] },
-          { actions: 'noteFollower' },
+          { guard: 'hasHigherTerm', target: 'follower.leaderless', actions: ['stepDown', 'advanceTerm'] },
+          { actions: 'recordFollowerHeartbeat' },
         ],
         'replica.prepare': {
-          guard: 'isNewer',
+          guard: 'hasHigherTerm',
           target: 'follower.following',
-          actions: ['stepDown', 'advance', 'noteLeader'],
+          actions: ['stepDown', 'advanceTerm', 'recordLeader'],
         },
-        'election.poll': { actions: 'refusePoll' },
+        'election.poll': { actions: 'rejectPreVote' },
         'election.claim': [
           {
-            guard: and(['isOther', 'isEligible']),
+            guard: and(['isFromPeer', 'canGrantVote']),
             target: 'follower.voting',
-            actions: ['stepDown', 'advance', 'promiseVote'],
+            actions: ['stepDown', 'advanceTerm', 'persistVote'],
           },
           {
-            guard: 'isNewer',
+            guard: 'hasHigherTerm',
             target: 'follower.leaderless',
-            actions: ['stepDown', 'advance', 'answerClaim'],
+            actions: ['stepDown', 'advanceTerm', 'replyToVoteRequest'],
           },
-          { actions: 'answerClaim' },
+          { actions: 'replyToVoteRequest' },
         ],
         'election.lean': {},
         'election.vote': {
-          guard: 'isNewer',
+          guard: 'hasHigherTerm',
           target: 'follower.leaderless',
-          actions: ['stepDown', 'advance'],
+          actions: ['stepDown', 'advanceTerm'],
         },
         'clock.due': [
           { guard: and(['isQuorumCheck', 'hasQuorum']), actions: 'scheduleQuorumCheck' },
           { guard: 'isQuorumCheck', target: 'follower.leaderless', actions: 'stepDown' },
         ],
-        'replica.drained': { actions: 'handOver' },
+        'replica.drained': { actions: 'transferLeadership' },
         // Rights of way and the lease are timed by the leader's clock, so the leader must step down
         // after a clock jump.
         'clock.jumped': { target: 'follower.leaderless', actions: 'stepDown' },

@@ -8,7 +8,7 @@
  * that it never depends on a single disk. The pure function `decideNextChange` makes the decision.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import {
   type Command,
   type State,
@@ -17,10 +17,10 @@ import {
 } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
-import { initialState, stateAfter } from '../replicated-state/apply-command.ts';
+import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
 
 /** A dead voter is not removed if fewer than this many live voters would remain. */
-const VOTERS_KEPT = 3;
+const LIVE_VOTERS_MIN = 3;
 
 export interface ElectorateInput {
   readonly id: string;
@@ -28,18 +28,18 @@ export interface ElectorateInput {
   readonly timing: Timing;
 }
 
-export interface Presence {
+export interface PeerStatus {
   readonly store: string;
   /** Local time at which the peer joined or left the view. */
   readonly sinceAt: number;
-  readonly standing: 'here' | 'failed' | 'departed';
+  readonly status: 'here' | 'failed' | 'departed';
 }
 
 export interface Context extends ElectorateInput {
   readonly state: State;
   /** The latest voter set in the log, whether or not it is committed. */
   readonly voters: readonly Voter[];
-  readonly peers: Pairs<Presence>;
+  readonly peers: Pairs<PeerStatus>;
   /** Sorted ids of the nodes that this node has seen removed from the district. */
   readonly dismissed: readonly string[];
   readonly ticket: number;
@@ -47,71 +47,71 @@ export interface Context extends ElectorateInput {
    * Local time at which this node became leader. A peer that it has never seen counts as absent
    * since that time.
    */
-  readonly ledAt: number;
+  readonly electedAt: number;
 }
 
 export type Events =
-  | FactAs<'membership.joined' | 'membership.left' | 'election.elected' | 'election.lost'>
-  | FactAs<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
-  | FactAs<'contract.changed'>;
+  | FactOf<'membership.joined' | 'membership.left' | 'election.elected' | 'election.lost'>
+  | FactOf<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
+  | FactOf<'contract.changed'>;
 
 /**
  * Returns the next membership change that the leader should propose, or undefined if none is
  * needed.
  */
-export const nextChange = (context: Context, now: number): Command | undefined => {
+export const decideNextChange = (context: Context, now: number): Command | undefined => {
   const { id, store, state, voters, peers, timing } = context;
-  const departed = state.members.find(({ node }) => valueAt(peers, node)?.standing === 'departed');
+  const departed = state.members.find(({ node }) => valueAt(peers, node)?.status === 'departed');
   if (departed) return { kind: 'district.dismiss', node: departed.node };
-  const isHere = (voter: Voter) => {
+  const isLive = (voter: Voter) => {
     if (voter.node === id) return voter.store === store;
     const peer = valueAt(peers, voter.node);
-    return peer?.standing === 'here' && peer.store === voter.store;
+    return peer?.status === 'here' && peer.store === voter.store;
   };
-  const isSettled = ({ node }: Voter) =>
-    node === id || now - (valueAt(peers, node)?.sinceAt ?? context.ledAt) >= timing.settleMs;
-  const isVoter = ({ node, store: of }: Voter) =>
-    voters.some((voter) => voter.node === node && voter.store === of);
-  const ready = state.members.filter(
-    (member) => isHere(member) && (isVoter(member) || isSettled(member)),
+  const isStable = ({ node }: Voter) =>
+    node === id || now - (valueAt(peers, node)?.sinceAt ?? context.electedAt) >= timing.settleMs;
+  const isVoter = ({ node, store: storeId }: Voter) =>
+    voters.some((voter) => voter.node === node && voter.store === storeId);
+  const eligible = state.members.filter(
+    (member) => isLive(member) && (isVoter(member) || isStable(member)),
   );
-  const living = voters.filter(isHere);
-  const target = Math.min(VOTERS_MAX, ready.length % 2 === 0 ? ready.length - 1 : ready.length);
-  const learner = ready.find((member) => !isVoter(member));
-  if (living.length < target && learner && voters.length <= VOTERS_MAX) {
-    const { node, store: of } = learner;
-    return { kind: 'voters.change', voters: [...voters, { node, store: of }] };
+  const liveVoters = voters.filter(isLive);
+  const target = Math.min(VOTERS_MAX, eligible.length % 2 === 0 ? eligible.length - 1 : eligible.length);
+  const learner = eligible.find((member) => !isVoter(member));
+  if (liveVoters.length < target && learner && voters.length <= VOTERS_MAX) {
+    const { node, store: storeId } = learner;
+    return { kind: 'voters.change', voters: [...voters, { node, store: storeId }] };
   }
-  const gone = voters.filter((voter) => !isHere(voter) && isSettled(voter));
+  const deadVoters = voters.filter((voter) => !isLive(voter) && isStable(voter));
   // An initial voter that crashed before enrolling has not left the district. It is treated like
   // any other dead voter.
   const hasLeft = ({ node }: Voter) =>
     !state.members.some((member) => member.node === node) &&
-    (context.dismissed.includes(node) || valueAt(peers, node)?.standing === 'departed');
+    (context.dismissed.includes(node) || valueAt(peers, node)?.status === 'departed');
   // Remove voters that have left first, because a dead voter may have to be retained.
-  const dead = gone.find(hasLeft) ?? gone[0];
+  const dead = deadVoters.find(hasLeft) ?? deadVoters[0];
   // A replacement learner is promoted before a dead voter is removed.
-  const isEnough = living.length >= Math.max(target, VOTERS_KEPT) || voters.length > VOTERS_MAX;
-  if (dead && (hasLeft(dead) || isEnough) && living.length * 2 > voters.length - 1) {
+  const hasEnoughVoters = liveVoters.length >= Math.max(target, LIVE_VOTERS_MIN) || voters.length > VOTERS_MAX;
+  if (dead && (hasLeft(dead) || hasEnoughVoters) && liveVoters.length * 2 > voters.length - 1) {
     return { kind: 'voters.change', voters: voters.filter((voter) => voter !== dead) };
   }
   // Initial voters can vote before they enrol, so shrink the voter set only when every voter is a
   // live, enrolled member.
-  const isSure = ready.filter(isVoter).length === voters.length;
-  if (isSure && voters.length > target) {
+  const areAllVotersEnrolled = eligible.filter(isVoter).length === voters.length;
+  if (areAllVotersEnrolled && voters.length > target) {
     const last = voters.findLast(({ node }) => node !== id);
     return { kind: 'voters.change', voters: voters.filter((voter) => voter !== last) };
   }
   return undefined;
 };
 
-const dismissedAfter = (dismissed: readonly string[], command: Command): readonly string[] => {
+const updateDismissed = (dismissed: readonly string[], command: Command): readonly string[] => {
   if (command.kind !== 'district.admit' && command.kind !== 'district.dismiss') return dismissed;
   const others = dismissed.filter((node) => node !== command.node);
   return command.kind === 'district.admit' ? others : [...others, command.node].sort();
 };
 
-const WAKE = 'electorate:look';
+const TIMER_ID = 'electorate:look';
 
 /**
  * Manages the voter set while this node is leader. Promotes learners and removes dead or departed
@@ -120,45 +120,45 @@ const WAKE = 'electorate:look';
 export const electorateMachine = setup({
   types: {} as { input: ElectorateInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isSelf: ({ context, event }) => {
+    isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
-    isCheck: ({ event }) => {
+    isCheckDue: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE;
+      return event.id === TIMER_ID;
     },
   },
   actions: {
-    notePeer: assign(({ context, event }) => {
+    updatePeers: assign(({ context, event }) => {
       assertEvent(event, ['membership.joined', 'membership.left']);
       if (event.type === 'membership.joined') {
         const { peer, store, at: sinceAt } = event;
-        return { peers: withPair(context.peers, peer, { store, sinceAt, standing: 'here' }) };
+        return { peers: withPair(context.peers, peer, { store, sinceAt, status: 'here' }) };
       }
       const { peer, how, at: sinceAt } = event;
-      const known = valueAt(context.peers, peer);
-      if (!known || how === 'restarted') return { peers: withoutPair(context.peers, peer) };
-      const standing = how === 'goodbye' ? ('departed' as const) : ('failed' as const);
-      return { peers: withPair(context.peers, peer, { ...known, sinceAt, standing }) };
+      const previous = valueAt(context.peers, peer);
+      if (!previous || how === 'restarted') return { peers: withoutPair(context.peers, peer) };
+      const status = how === 'goodbye' ? ('departed' as const) : ('failed' as const);
+      return { peers: withPair(context.peers, peer, { ...previous, sinceAt, status }) };
     }),
     applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const state = stateAfter(context.state, event);
+      const state = applyEventToState(context.state, event);
       if (event.type === 'replica.restored') return { state };
-      return { state, dismissed: dismissedAfter(context.dismissed, event.command) };
+      return { state, dismissed: updateDismissed(context.dismissed, event.command) };
     }),
-    noteVoters: assign(({ event }) => {
+    recordVoters: assign(({ event }) => {
       assertEvent(event, 'replica.configured');
       return { voters: event.voters };
     }),
     scheduleCheck: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
-      id: WAKE,
+      id: TIMER_ID,
       atMs: event.at + context.timing.retryMs,
     })),
     proposeChange: enqueueActions(({ context, event, enqueue }) => {
-      const command = nextChange(context, event.at);
+      const command = decideNextChange(context, event.at);
       if (!command) return;
       const ticket = context.ticket + 1;
       enqueue.assign({ ticket });
@@ -174,26 +174,26 @@ export const electorateMachine = setup({
     peers: [],
     dismissed: [],
     ticket: 0,
-    ledAt: 0,
+    electedAt: 0,
   }),
   initial: 'following',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'membership.joined': { actions: 'notePeer' },
-    'membership.left': { actions: 'notePeer' },
+    'membership.joined': { actions: 'updatePeers' },
+    'membership.left': { actions: 'updatePeers' },
     'replica.committed': { actions: 'applyEntry' },
     'replica.restored': { actions: 'applyEntry' },
-    'replica.configured': { actions: 'noteVoters' },
+    'replica.configured': { actions: 'recordVoters' },
   },
   states: {
-    following: { on: { 'election.elected': { guard: 'isSelf', target: 'leading' } } },
+    following: { on: { 'election.elected': { guard: 'isSelfElected', target: 'leading' } } },
     leading: {
-      entry: [assign({ ledAt: ({ event }) => event.at }), 'scheduleCheck'],
+      entry: [assign({ electedAt: ({ event }) => event.at }), 'scheduleCheck'],
       on: {
-        'clock.due': { guard: 'isCheck', actions: ['proposeChange', 'scheduleCheck'] },
+        'clock.due': { guard: 'isCheckDue', actions: ['proposeChange', 'scheduleCheck'] },
         // Restart the check timer. The next check removes a peer that left gracefully, without
         // waiting for `settleMs`.
-        'membership.left': { actions: ['notePeer', 'scheduleCheck'] },
+        'membership.left': { actions: ['updatePeers', 'scheduleCheck'] },
         'election.elected': {
           guard: ({ context, event }) => event.leader !== context.id,
           target: 'following',

@@ -44,14 +44,14 @@
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
 import {
   ALL,
-  type AskRead,
+  type LeaseReadRequest,
   type Emitted,
-  type FactAs,
-  type HeardAs,
+  type FactOf,
+  type InboundMessageOf,
   type Stamped,
 } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
-import { type Longest, longer } from '../../protocol/cluster/timing-change.ts';
+import { type LeaseBound, maxLeaseBound } from '../../protocol/cluster/timing-change.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { isMajority, isVoter } from './quorum.ts';
 
@@ -61,7 +61,7 @@ import { isMajority, isVoter } from './quorum.ts';
 const READS_MAX = 64;
 /** Maximum number of renewal rounds before the waiting reads get a retryable error. */
 const ROUNDS_MAX = 3;
-const WAKE = 'lease:round';
+const TIMER_ID = 'lease:round';
 
 export interface LeaseInput {
   readonly id: string;
@@ -76,12 +76,12 @@ export interface Context extends LeaseInput {
   /** Index and term of the last committed entry. */
   readonly commit: { readonly index: number; readonly term: number };
   /** The longest lease that any leader of this cluster may have held. */
-  readonly longest: Longest;
+  readonly longestLease: LeaseBound;
   /**
    * Leader only: reads are blocked until this time, because a previous leader's lease may still be
    * valid.
    */
-  readonly barredUntilMs: number;
+  readonly blockedUntilMs: number;
   /** Leader only: expiry time of this node's lease, or null if it has no lease. */
   readonly untilMs: number | null;
   readonly round: number;
@@ -91,51 +91,51 @@ export interface Context extends LeaseInput {
   readonly rounds: number;
   /** Nodes that have granted the current renewal round. Only voters count towards the majority. */
   readonly granted: readonly Voter[];
-  readonly waiting: readonly Read[];
+  readonly waiting: readonly ReadRequest[];
 }
 
 /** A read request, identified by its owner and the owner's ticket. */
-interface Read {
+interface ReadRequest {
   readonly owner: string;
   readonly ticket: number;
 }
 
 export type Events =
-  | Stamped<AskRead>
-  | HeardAs<'lease.renew' | 'lease.grant'>
-  | FactAs<'election.advanced' | 'election.elected' | 'election.lost' | 'node.stopping'>
-  | FactAs<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
-  | FactAs<'contract.changed'>;
+  | Stamped<LeaseReadRequest>
+  | InboundMessageOf<'lease.renew' | 'lease.grant'>
+  | FactOf<'election.advanced' | 'election.elected' | 'election.lost' | 'node.stopping'>
+  | FactOf<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
+  | FactOf<'contract.changed'>;
 
 /**
  * Returns how long a new leader must wait before serving reads: the duration of a previous lease on
  * the slowest clock, as measured by the fastest clock.
  */
-export const formerLeaseMs = ({ leaseMs, clockDriftPpmMax }: Longest): number =>
+export const formerLeaseMs = ({ leaseMs, clockDriftPpmMax }: LeaseBound): number =>
   (leaseMs * (1e6 + clockDriftPpmMax)) / (1e6 - clockDriftPpmMax);
 
 /**
  * Updates the longest known lease from a committed entry or snapshot. A new cluster configuration
  * counts from its prepare phase, before any leader can hold a lease of the new length.
  */
-const longestBy = (known: Longest, event: Learned): Longest => {
+const updateLongestLease = (current: LeaseBound, event: CommitEvent): LeaseBound => {
   if (event.type === 'replica.restored') {
     const { contract } = event.state;
-    return contract ? longer(known, contract.longest) : known;
+    return contract ? maxLeaseBound(current, contract.longest) : current;
   }
   const { command } = event;
   return command.kind === 'contract.prepare'
-    ? longer(longer(known, command.from), command.to)
-    : known;
+    ? maxLeaseBound(maxLeaseBound(current, command.from), command.to)
+    : current;
 };
-type Learned = FactAs<'replica.committed' | 'replica.restored'>;
+type CommitEvent = FactOf<'replica.committed' | 'replica.restored'>;
 
 /** Returns the reason why this leader cannot serve reads yet, or undefined if it can. */
-const reasonToWait = (
-  { term, commit, barredUntilMs }: Context,
+const findBlockingReason = (
+  { term, commit, blockedUntilMs }: Context,
   now: number,
 ): string | undefined => {
-  if (now < barredUntilMs) return 'the lease of a previous leader may not have expired yet';
+  if (now < blockedUntilMs) return 'the lease of a previous leader may not have expired yet';
   return commit.term === term ? undefined : 'no entry of the current term is committed yet';
 };
 
@@ -143,10 +143,10 @@ const includesVoter = (voters: readonly Voter[], { node, store }: Voter): boolea
   voters.some((voter) => voter.node === node && voter.store === store);
 
 /** Orders grants by node and store, so that the context does not depend on their arrival order. */
-const byNode = (a: Voter, b: Voter) =>
+const compareVoters = (a: Voter, b: Voter) =>
   a.node < b.node || (a.node === b.node && a.store < b.store) ? -1 : 1;
 
-const rejectRead = ({ owner, ticket }: Read, problem: string): Emitted => ({
+const buildReadRejection = ({ owner, ticket }: ReadRequest, problem: string): Emitted => ({
   type: 'lease.answered',
   owner,
   ticket,
@@ -154,7 +154,7 @@ const rejectRead = ({ owner, ticket }: Read, problem: string): Emitted => ({
   transient: true,
 });
 
-const answerRead = ({ owner, ticket }: Read, { commit }: Context): Emitted => ({
+const buildReadResult = ({ owner, ticket }: ReadRequest, { commit }: Context): Emitted => ({
   type: 'lease.answered',
   owner,
   ticket,
@@ -172,18 +172,18 @@ const noWaitingReads = { waiting: [], granted: [], rounds: 0 };
 export const leaseMachine = setup({
   types: {} as { input: LeaseInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isSelf: ({ context, event }) => {
+    isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
-    isBarred: ({ context, event }) => reasonToWait(context, event.at) !== undefined,
-    isHeld: ({ context, event }) => context.untilMs !== null && event.at < context.untilMs,
-    isFull: ({ context }) => context.waiting.length >= READS_MAX,
+    isBlocked: ({ context, event }) => findBlockingReason(context, event.at) !== undefined,
+    hasValidLease: ({ context, event }) => context.untilMs !== null && event.at < context.untilMs,
+    isQueueFull: ({ context }) => context.waiting.length >= READS_MAX,
     /**
      * A voter grants a lease only in exactly its current term. In a later term it may already have
      * voted for another leader.
      */
-    mayGrant: ({ context, event }) => {
+    canGrant: ({ context, event }) => {
       assertEvent(event, 'lease.renew');
       return event.term === context.term && isVoter(context);
     },
@@ -196,39 +196,39 @@ export const leaseMachine = setup({
       );
     },
     /** True if a majority has granted the round before the requested lease would expire. */
-    isWon: ({ context, event }) => {
+    hasTimelyMajority: ({ context, event }) => {
       const { voters, granted, sentAt, timing } = context;
       const count = voters.filter((voter) => includesVoter(granted, voter)).length;
       return isMajority(count, context) && event.at < sentAt + timing.leaseMs;
     },
-    isRoundOver: ({ event }) => {
+    isRoundTimeout: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE;
+      return event.id === TIMER_ID;
     },
-    mayTryAgain: ({ context }) => context.rounds < ROUNDS_MAX,
+    canRetry: ({ context }) => context.rounds < ROUNDS_MAX,
   },
   actions: {
-    noteTerm: assign(({ context, event }) => {
+    recordTerm: assign(({ context, event }) => {
       assertEvent(event, 'election.advanced');
       return event.term > context.term ? { term: event.term, leader: null } : {};
     }),
-    noteLeader: assign(({ event }) => {
+    recordLeader: assign(({ event }) => {
       assertEvent(event, 'election.elected');
       return { leader: event.leader, term: event.term };
     }),
-    noteCommit: assign(({ context, event }) => {
+    recordCommit: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const longest = longestBy(context.longest, event);
-      const moreMs = formerLeaseMs(longest) - formerLeaseMs(context.longest);
-      const barredUntilMs = context.barredUntilMs + moreMs;
-      return { commit: { index: event.index, term: event.term }, longest, barredUntilMs };
+      const longest = updateLongestLease(context.longestLease, event);
+      const extensionMs = formerLeaseMs(longest) - formerLeaseMs(context.longestLease);
+      const blockedUntilMs = context.blockedUntilMs + extensionMs;
+      return { commit: { index: event.index, term: event.term }, longestLease: longest, blockedUntilMs };
     }),
-    noteVoters: assign(({ event }) => {
+    recordVoters: assign(({ event }) => {
       assertEvent(event, 'replica.configured');
       return { voters: event.voters };
     }),
-    takeOffice: assign(({ context, event }) => ({
-      barredUntilMs: event.at + formerLeaseMs(context.longest),
+    blockReadsForOldLease: assign(({ context, event }) => ({
+      blockedUntilMs: event.at + formerLeaseMs(context.longestLease),
     })),
     /**
      * Rejects the waiting reads with a retryable error, because this node serves no more reads in
@@ -237,24 +237,24 @@ export const leaseMachine = setup({
     rejectWaiting: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ untilMs: null, ...noWaitingReads });
       for (const read of context.waiting)
-        enqueue.emit(rejectRead(read, 'this node is no longer the leader'));
+        enqueue.emit(buildReadRejection(read, 'this node is no longer the leader'));
     }),
     rejectAsFollower: enqueueActions(({ context: { leader, id }, event, enqueue }) => {
       assertEvent(event, 'lease.ask');
-      const isKnown = leader !== null && leader !== id;
-      enqueue.emit(rejectRead(event, isKnown ? `the leader is ${leader}` : 'no leader is known'));
+      const isLeaderKnown = leader !== null && leader !== id;
+      enqueue.emit(buildReadRejection(event, isLeaderKnown ? `the leader is ${leader}` : 'no leader is known'));
     }),
-    rejectBarred: enqueueActions(({ context, event, enqueue }) => {
+    rejectBlocked: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lease.ask');
-      enqueue.emit(rejectRead(event, reasonToWait(context, event.at) ?? ''));
+      enqueue.emit(buildReadRejection(event, findBlockingReason(context, event.at) ?? ''));
     }),
-    rejectFull: enqueueActions(({ event, enqueue }) => {
+    rejectQueueFull: enqueueActions(({ event, enqueue }) => {
       assertEvent(event, 'lease.ask');
-      enqueue.emit(rejectRead(event, 'too many reads are waiting'));
+      enqueue.emit(buildReadRejection(event, 'too many reads are waiting'));
     }),
-    answerRead: enqueueActions(({ context, event, enqueue }) => {
+    serveRead: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lease.ask');
-      enqueue.emit(answerRead(event, context));
+      enqueue.emit(buildReadResult(event, context));
     }),
     queueRead: assign(({ context, event }) => {
       assertEvent(event, 'lease.ask');
@@ -270,29 +270,29 @@ export const leaseMachine = setup({
         granted: [{ node: context.id, store: context.store }],
       });
       const atMs = event.at + context.timing.retryMs;
-      enqueue.emit({ type: 'clock.wake', id: WAKE, atMs });
+      enqueue.emit({ type: 'clock.wake', id: TIMER_ID, atMs });
       const message = { type: 'lease.renew' as const, term: context.term, round };
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),
-    grant: enqueueActions(({ context: { store }, event, enqueue }) => {
+    sendGrant: enqueueActions(({ context: { store }, event, enqueue }) => {
       assertEvent(event, 'lease.renew');
       const { from: to, term, round } = event;
       const message = { type: 'lease.grant' as const, term, round, store };
       enqueue.emit({ type: 'wire.send', to, message });
     }),
-    count: assign(({ context, event }) => {
+    recordGrant: assign(({ context, event }) => {
       assertEvent(event, 'lease.grant');
       const { from: node, store } = event;
-      return { granted: [...context.granted, { node, store }].sort(byNode) };
+      return { granted: [...context.granted, { node, store }].sort(compareVoters) };
     }),
-    win: enqueueActions(({ context, enqueue }) => {
+    acquireLease: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ untilMs: context.sentAt + context.timing.leaseMs, ...noWaitingReads });
-      for (const read of context.waiting) enqueue.emit(answerRead(read, context));
+      for (const read of context.waiting) enqueue.emit(buildReadResult(read, context));
     }),
-    rejectUnanswered: enqueueActions(({ context, enqueue }) => {
+    rejectOnTimeout: enqueueActions(({ context, enqueue }) => {
       enqueue.assign(noWaitingReads);
       for (const read of context.waiting) {
-        enqueue.emit(rejectRead(read, 'no response from a majority of voters'));
+        enqueue.emit(buildReadRejection(read, 'no response from a majority of voters'));
       }
     }),
   },
@@ -300,12 +300,12 @@ export const leaseMachine = setup({
   id: 'lease',
   context: ({ input }) => ({
     ...input,
-    longest: longer(input.timing, input.timing),
+    longestLease: maxLeaseBound(input.timing, input.timing),
     term: 0,
     leader: null,
     voters: [],
     commit: { index: 0, term: 0 },
-    barredUntilMs: 0,
+    blockedUntilMs: 0,
     untilMs: null,
     round: 0,
     sentAt: 0,
@@ -314,17 +314,17 @@ export const leaseMachine = setup({
   initial: 'following',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'election.advanced': { target: '.following', actions: 'noteTerm' },
+    'election.advanced': { target: '.following', actions: 'recordTerm' },
     'election.elected': [
-      { guard: 'isSelf', target: '.leading', reenter: true, actions: 'noteLeader' },
-      { target: '.following', actions: 'noteLeader' },
+      { guard: 'isSelfElected', target: '.leading', reenter: true, actions: 'recordLeader' },
+      { target: '.following', actions: 'recordLeader' },
     ],
     'election.lost': { target: '.following', actions: assign({ leader: null }) },
-    'replica.committed': { actions: 'noteCommit' },
-    'replica.restored': { actions: 'noteCommit' },
-    'replica.configured': { actions: 'noteVoters' },
+    'replica.committed': { actions: 'recordCommit' },
+    'replica.restored': { actions: 'recordCommit' },
+    'replica.configured': { actions: 'recordVoters' },
     'lease.ask': { actions: 'rejectAsFollower' },
-    'lease.renew': { guard: 'mayGrant', actions: 'grant' },
+    'lease.renew': { guard: 'canGrant', actions: 'sendGrant' },
     // The lease must end before leadership is transferred. The lease and replica machines both
     // receive `node.stopping` before any resulting message is sent.
     'node.stopping': '.stopping',
@@ -332,13 +332,13 @@ export const leaseMachine = setup({
   states: {
     following: {},
     leading: {
-      entry: 'takeOffice',
+      entry: 'blockReadsForOldLease',
       exit: 'rejectWaiting',
       initial: 'quiet',
       on: {
         'lease.ask': [
-          { guard: 'isBarred', actions: 'rejectBarred' },
-          { guard: 'isHeld', actions: 'answerRead' },
+          { guard: 'isBlocked', actions: 'rejectBlocked' },
+          { guard: 'hasValidLease', actions: 'serveRead' },
           { target: '.renewing', actions: 'queueRead' },
         ],
       },
@@ -348,13 +348,13 @@ export const leaseMachine = setup({
         /** A lease renewal round is in progress. */
         renewing: {
           entry: 'beginRound',
-          always: { guard: 'isWon', target: 'quiet', actions: 'win' },
+          always: { guard: 'hasTimelyMajority', target: 'quiet', actions: 'acquireLease' },
           on: {
-            'lease.ask': [{ guard: 'isFull', actions: 'rejectFull' }, { actions: 'queueRead' }],
-            'lease.grant': { guard: 'isGrant', actions: 'count' },
+            'lease.ask': [{ guard: 'isQueueFull', actions: 'rejectQueueFull' }, { actions: 'queueRead' }],
+            'lease.grant': { guard: 'isGrant', actions: 'recordGrant' },
             'clock.due': [
-              { guard: and(['isRoundOver', 'mayTryAgain']), target: 'renewing', reenter: true },
-              { guard: 'isRoundOver', target: 'quiet', actions: 'rejectUnanswered' },
+              { guard: and(['isRoundTimeout', 'canRetry']), target: 'renewing', reenter: true },
+              { guard: 'isRoundTimeout', target: 'quiet', actions: 'rejectOnTimeout' },
             ],
           },
         },
@@ -363,8 +363,8 @@ export const leaseMachine = setup({
     /** A stopping node serves no reads, even if it is still the leader. */
     stopping: {
       on: {
-        'election.advanced': { actions: 'noteTerm' },
-        'election.elected': { actions: 'noteLeader' },
+        'election.advanced': { actions: 'recordTerm' },
+        'election.elected': { actions: 'recordLeader' },
         'election.lost': { actions: assign({ leader: null }) },
         'node.stopping': {},
       },

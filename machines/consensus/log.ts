@@ -28,13 +28,13 @@ export const entriesAfter = (log: Log, index: number, max: number): readonly Ent
 /** Returns a copy of the log in which everything after `index` is replaced by `entries`. */
 export const replaceAfter = (log: Log, index: number, entries: readonly Entry[]): Log => {
   const isAppended = index === lastIndexOf(log);
-  const kept = isAppended ? log.entries : log.entries.slice(0, index - log.offset);
-  const replaced = { ...log, entries: kept.concat(entries) };
-  const before = lastChanges.get(log);
+  const retained = isAppended ? log.entries : log.entries.slice(0, index - log.offset);
+  const replaced = { ...log, entries: retained.concat(entries) };
+  const cached = voterChangeCache.get(log);
   // Most updates are appends, so search only the new entries for a voter change.
-  if (isAppended && before !== undefined) {
-    const last = lastChangeAmong(entries);
-    lastChanges.set(replaced, last < 0 ? before : kept.length + last);
+  if (isAppended && cached !== undefined) {
+    const last = findLastVoterChange(entries);
+    voterChangeCache.set(replaced, last < 0 ? cached : retained.length + last);
   }
   return replaced;
 };
@@ -43,9 +43,9 @@ export const replaceAfter = (log: Log, index: number, entries: readonly Entry[])
  * Caches the position of the last voter change in each log. Logs are immutable, so the cache needs
  * no invalidation.
  */
-const lastChanges = new WeakMap<Log, number>();
+const voterChangeCache = new WeakMap<Log, number>();
 
-const lastChangeAmong = (entries: readonly Entry[]): number => {
+const findLastVoterChange = (entries: readonly Entry[]): number => {
   for (let k = entries.length - 1; k >= 0; k -= 1) {
     if (entries[k]?.command.kind === 'voters.change') return k;
   }
@@ -53,11 +53,11 @@ const lastChangeAmong = (entries: readonly Entry[]): number => {
 };
 
 /** Returns the position of the last voter change in `log.entries`, or -1 if there is none. */
-export const lastChangeIn = (log: Log): number => {
-  const known = lastChanges.get(log);
-  if (known !== undefined) return known;
-  const last = lastChangeAmong(log.entries);
-  lastChanges.set(log, last);
+export const lastVoterChangeOf = (log: Log): number => {
+  const cached = voterChangeCache.get(log);
+  if (cached !== undefined) return cached;
+  const last = findLastVoterChange(log.entries);
+  voterChangeCache.set(log, last);
   return last;
 };
 

@@ -15,7 +15,7 @@
  *   a restored store detects the rollback before anything is lost. This doubles the state space of
  *   the model checker.
  */
-import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { isFromOtherLeader } from './backup.ts';
 import { termAt } from './log.ts';
 import type { Replica, Step } from './replica-state.ts';
@@ -24,27 +24,27 @@ import type { Replica, Step } from './replica-state.ts';
  * Follower only: if the leader's entries conflict with committed ones, adds a loss report and a
  * notification for the leader to `step`. Reports at most once per term.
  */
-export const noticeLoss = (
+export const detectLostEntries = (
   replica: Replica,
-  event: HeardAs<'replica.prepare'>,
+  event: InboundMessageOf<'replica.prepare'>,
   step: Step,
 ): Step => {
   const { id, commit, lossIn } = replica;
   const { from, term } = event;
-  if (lossIn === term || isFromOtherLeader(replica, event) || !isContradicted(replica, event)) {
+  if (lossIn === term || isFromOtherLeader(replica, event) || !conflictsWithCommitted(replica, event)) {
     return step;
   }
   const message = { type: 'replica.nack' as const, term, index: commit, lost: commit };
   return {
     next: { ...step.next, lossIn: term },
-    emits: [lossReport(commit, id, from), { type: 'wire.send', to: from, message }, ...step.emits],
+    emits: [buildLossReport(commit, id, from), { type: 'wire.send', to: from, message }, ...step.emits],
   };
 };
 
 /** True if the leader has a different entry at an index that this replica has committed. */
-const isContradicted = (
+const conflictsWithCommitted = (
   { log, commit }: Replica,
-  { prevIndex, prevTerm, entries }: HeardAs<'replica.prepare'>,
+  { prevIndex, prevTerm, entries }: InboundMessageOf<'replica.prepare'>,
 ): boolean => {
   if (commit === 0 || prevIndex > commit) return false;
   const terms = [prevTerm, ...entries.map(({ term }) => term)];
@@ -60,7 +60,7 @@ const isContradicted = (
  * Builds the event that both nodes emit when `leader` lacks entries that `follower` has committed
  * up to `index`.
  */
-export const lossReport = (index: number, follower: string, leader: string): Emitted => ({
+export const buildLossReport = (index: number, follower: string, leader: string): Emitted => ({
   type: 'replica.refused',
   peer: leader,
   reason:

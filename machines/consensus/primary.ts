@@ -9,13 +9,13 @@
 import {
   ALL,
   CHUNK_CHARS_MAX,
-  type HeardAs,
+  type InboundMessageOf,
   PREPARE_ENTRIES_MAX,
 } from '../../protocol/cluster/event.ts';
 import { type Command, type Entry, VOTERS_MAX } from '../../protocol/cluster/log-commands.ts';
 import { lookUp, withKey } from '../collections/immutable-map.ts';
-import { problemsOf } from '../replicated-state/apply-command.ts';
-import { notInForce } from '../replicated-state/contract-commands.ts';
+import { validateCommand } from '../replicated-state/apply-command.ts';
+import { validateActiveContract } from '../replicated-state/contract-commands.ts';
 import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,
@@ -63,27 +63,27 @@ export const openTerm = (replica: Replica, term: number): Step => {
 export const propose = (
   replica: Replica,
   command: Command,
-): { next: Replica; verdict: Verdict } => {
-  const refusal = checkCommand(replica, command);
-  if (refusal.problems.length > 0) return { next: replica, verdict: refusal };
+): { next: Replica; result: ProposalResult } => {
+  const validation = validateProposal(replica, command);
+  if (validation.problems.length > 0) return { next: replica, result: validation };
   const next = withEntry(replica, command);
-  return { next, verdict: { problems: [], transient: false, index: lastIndexOf(next.log) } };
+  return { next, result: { problems: [], transient: false, index: lastIndexOf(next.log) } };
 };
 
 /**
  * The log index of an accepted command, or the reasons for its rejection. If `transient` is true, a
  * retry may succeed.
  */
-export interface Verdict {
+export interface ProposalResult {
   readonly problems: readonly string[];
   readonly transient: boolean;
   readonly index?: number;
 }
 
-const retryLater = (problem: string): Verdict => ({ problems: [problem], transient: true });
-const reject = (problems: readonly string[]): Verdict => ({ problems, transient: false });
+const retryLater = (problem: string): ProposalResult => ({ problems: [problem], transient: true });
+const reject = (problems: readonly string[]): ProposalResult => ({ problems, transient: false });
 
-const checkCommand = (replica: Replica, command: Command): Verdict => {
+const validateProposal = (replica: Replica, command: Command): ProposalResult => {
   const { log, commit, term } = replica;
   if (lastIndexOf(log) - commit >= UNCOMMITTED_MAX)
     return retryLater('too many commands are waiting to be committed');
@@ -99,7 +99,7 @@ const checkCommand = (replica: Replica, command: Command): Verdict => {
   if (command.kind === 'contract.prepare') {
     // Check against the local timing, because the log does not contain the initial cluster
     // configuration.
-    const problems = notInForce(replica.timing, command.from);
+    const problems = validateActiveContract(replica.timing, command.from);
     if (problems.length > 0) return reject(problems);
   }
   if (command.kind === 'voters.change') {
@@ -114,7 +114,7 @@ const checkCommand = (replica: Replica, command: Command): Verdict => {
     if (command.voters.length > VOTERS_MAX + 1)
       return reject([`a cluster can have at most ${VOTERS_MAX} voters`]);
   }
-  return reject(problemsOf(tentativeState(replica), command));
+  return reject(validateCommand(tentativeState(replica), command));
 };
 
 const isOnTimescale = (command: Command) =>
@@ -135,7 +135,7 @@ export const flush = (replica: Replica): Step => {
   const written = writeFrom(replica, first);
   const emits = [...written.emits];
   for (let index = first; index <= last; ) {
-    const message = prepareMessage(replica, index - 1);
+    const message = buildAppendMessage(replica, index - 1);
     emits.push({ type: 'wire.send', to: ALL, message });
     index += message.entries.length;
   }
@@ -154,11 +154,11 @@ export const writeUnsent = (replica: Replica): Step => {
 };
 
 /** Returns the other voters that have acknowledged the leader's entire log. */
-export const holdersOf = (replica: Replica): string[] =>
+export const findCaughtUpVoters = (replica: Replica): string[] =>
   otherVotersOf(replica)
     .filter(({ node, store }) => {
-      const known = lookUp(replica.followers, node);
-      return known?.store === store && known.match >= lastIndexOf(replica.log);
+      const follower = lookUp(replica.followers, node);
+      return follower?.store === store && follower.match >= lastIndexOf(replica.log);
     })
     .map(({ node }) => node);
 
@@ -170,7 +170,7 @@ const otherVotersOf = (replica: Replica) =>
  * no other voter.
  */
 export const isDrained = (replica: Replica): boolean =>
-  otherVotersOf(replica).length === 0 || holdersOf(replica).length > 0;
+  otherVotersOf(replica).length === 0 || findCaughtUpVoters(replica).length > 0;
 
 /**
  * Returns the entries after `index` that fit in one message. A batch is limited by count and by
@@ -179,18 +179,18 @@ export const isDrained = (replica: Replica): boolean =>
 const batchAfter = (log: Log, index: number): Entry[] => {
   const entries = [...entriesAfter(log, index, PREPARE_ENTRIES_MAX)];
   let chars = 0;
-  const tooMany = entries.findIndex((entry, k) => {
+  const overflowIndex = entries.findIndex((entry, k) => {
     chars += JSON.stringify(entry).length;
     return k > 0 && chars > CHUNK_CHARS_MAX;
   });
-  return tooMany < 0 ? entries : entries.slice(0, tooMany);
+  return overflowIndex < 0 ? entries : entries.slice(0, overflowIndex);
 };
 
 /**
  * Builds an AppendEntries message (`replica.prepare`) with as many entries after `prevIndex` as
  * fit.
  */
-export const prepareMessage = (replica: Replica, prevIndex: number) => ({
+export const buildAppendMessage = (replica: Replica, prevIndex: number) => ({
   type: 'replica.prepare' as const,
   term: replica.term,
   prevIndex,
@@ -203,17 +203,17 @@ export const prepareMessage = (replica: Replica, prevIndex: number) => ({
  * Handles a completed local write: flushes pending entries and advances the commit index if
  * possible.
  */
-export const noteWritten = (replica: Replica): Step => {
+export const handleWriteCompleted = (replica: Replica): Step => {
   const flushed = flush(replica);
-  const counted = countAcks(flushed.next);
-  return { next: counted.next, emits: [...flushed.emits, ...counted.emits] };
+  const advanced = advanceCommit(flushed.next);
+  return { next: advanced.next, emits: [...flushed.emits, ...advanced.emits] };
 };
 
-export const noteAck = (replica: Replica, { from, index, store }: HeardAs<'replica.ack'>): Step => {
-  const known = followerOf(replica, from, store);
-  if (index <= known.match || index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
-  const followers = withKey(replica.followers, from, { ...known, match: index });
-  return countAcks({ ...replica, followers });
+export const handleAck = (replica: Replica, { from, index, store }: InboundMessageOf<'replica.ack'>): Step => {
+  const follower = followerOf(replica, from, store);
+  if (index <= follower.match || index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
+  const followers = withKey(replica.followers, from, { ...follower, match: index });
+  return advanceCommit({ ...replica, followers });
 };
 
 /**
@@ -221,20 +221,20 @@ export const noteAck = (replica: Replica, { from, index, store }: HeardAs<'repli
  * store.
  */
 export const followerOf = ({ followers }: Replica, peer: string, store: string): Follower => {
-  const known = lookUp(followers, peer);
-  return known?.store === store ? known : { store, match: 0, beatIndex: -1 };
+  const follower = lookUp(followers, peer);
+  return follower?.store === store ? follower : { store, match: 0, beatIndex: -1 };
 };
 
-const countAcks = (replica: Replica): Step => {
+const advanceCommit = (replica: Replica): Step => {
   const { voters } = votersOf(replica);
-  const reached = voters
+  const matchIndices = voters
     .map(({ node, store }) => {
       if (node === replica.id) return store === replica.store ? replica.durable : 0;
       const follower = lookUp(replica.followers, node);
       return follower?.store === store ? follower.match : 0;
     })
     .sort((a, b) => b - a);
-  const index = reached[Math.floor(voters.length / 2)] ?? 0;
+  const index = matchIndices[Math.floor(voters.length / 2)] ?? 0;
   if (index <= replica.commit || termAt(replica.log, index) !== replica.term) {
     return { next: replica, emits: [] };
   }
@@ -242,13 +242,13 @@ const countAcks = (replica: Replica): Step => {
   // Followers learn the commit index from the next append. If no entries are pending, send it
   // immediately.
   const isIdle = index >= lastIndexOf(committed.next.log);
-  const tell = {
+  const commitNotice = {
     type: 'wire.send' as const,
     to: ALL,
     message: {
-      ...prepareMessage(committed.next, lastIndexOf(committed.next.log)),
+      ...buildAppendMessage(committed.next, lastIndexOf(committed.next.log)),
       entries: [],
     },
   };
-  return { next: committed.next, emits: [...committed.emits, ...(isIdle ? [tell] : [])] };
+  return { next: committed.next, emits: [...committed.emits, ...(isIdle ? [commitNotice] : [])] };
 };

@@ -20,54 +20,54 @@ export interface FollowerReport {
   readonly index: number;
 }
 
-interface Self {
+interface VoterContext {
   readonly id: string;
   readonly store: string;
   readonly voters: readonly Voter[];
 }
 
-export const logEnd = ({ lastTerm, lastIndex }: LogEnd): LogEnd => ({ lastTerm, lastIndex });
+export const logEndOf = ({ lastTerm, lastIndex }: LogEnd): LogEnd => ({ lastTerm, lastIndex });
 
 /**
  * True if this node is a voter. A voter is identified by node id and store id, so a node that has
  * lost its disk is no longer the same voter.
  */
-export const isVoter = ({ voters, id, store }: Self): boolean =>
+export const isVoter = ({ voters, id, store }: VoterContext): boolean =>
   voters.some((voter) => voter.node === id && voter.store === store);
 
 /** Returns the initial votes of an election round: the node's own vote, if it is a voter. */
-export const ownVote = (self: Self): string[] => (isVoter(self) ? [self.id] : []);
+export const ownVote = (self: VoterContext): string[] => (isVoter(self) ? [self.id] : []);
 
-export const isMajority = (count: number, { voters }: Pick<Self, 'voters'>): boolean =>
+export const isMajority = (count: number, { voters }: Pick<VoterContext, 'voters'>): boolean =>
   count * 2 > voters.length;
 
 /**
  * Raft's up-to-date check (section 5.4.1): the log with the higher last term wins, and on a tie the
  * longer log wins.
  */
-export const isUpToDate = (theirs: LogEnd, mine: LogEnd): boolean =>
-  theirs.lastTerm > mine.lastTerm ||
-  (theirs.lastTerm === mine.lastTerm && theirs.lastIndex >= mine.lastIndex);
+export const isUpToDate = (candidate: LogEnd, local: LogEnd): boolean =>
+  candidate.lastTerm > local.lastTerm ||
+  (candidate.lastTerm === local.lastTerm && candidate.lastIndex >= local.lastIndex);
 
-interface Line extends Self {
+interface RankContext extends VoterContext {
   readonly attempt: number;
-  readonly lost: string | null;
+  readonly lostLeader: string | null;
 }
 
 /**
  * Returns the number of voters that campaign before this node. The order rotates with each attempt.
  */
-export const placeInLine = ({ attempt, lost, ...self }: Line): number => {
+export const candidateRank = ({ attempt, lostLeader, ...self }: RankContext): number => {
   const { voters, id } = self;
   // A node that is listed with two stores, one of them lost, still gets only one rank.
-  const line = [...new Set(voters.map(({ node }) => node))].filter((node) => node !== lost).sort();
-  const place = line.indexOf(id);
+  const candidates = [...new Set(voters.map(({ node }) => node))].filter((node) => node !== lostLeader).sort();
+  const position = candidates.indexOf(id);
   // A node that is not a candidate waits until every voter has had its turn, and then checks again.
-  if (place < 0 || !isVoter(self)) return line.length + 1;
-  return (place - (attempt % line.length) + line.length) % line.length;
+  if (position < 0 || !isVoter(self)) return candidates.length + 1;
+  return (position - (attempt % candidates.length) + candidates.length) % candidates.length;
 };
 
-interface Leadership {
+interface LeaderContext {
   readonly followers: Readonly<Record<string, FollowerReport>>;
   readonly timing: Timing;
 }
@@ -76,34 +76,34 @@ interface Leadership {
  * Returns a follower's latest heartbeat, or undefined if there is none within `leaderSilenceMs`.
  */
 export const recentReport = (
-  { followers, timing }: Leadership,
+  { followers, timing }: LeaderContext,
   { node, store }: Voter,
   now: number,
 ): FollowerReport | undefined => {
-  const known = lookUp(followers, node);
-  return known?.store === store && now - known.at <= timing.leaderSilenceMs ? known : undefined;
+  const report = lookUp(followers, node);
+  return report?.store === store && now - report.at <= timing.leaderSilenceMs ? report : undefined;
 };
 
 /**
  * Chooses the target of a leadership transfer among the live voters: one that has all entries, or
  * else the one with the longest log.
  */
-export const successorOf = (
-  office: Leadership & Pick<Self, 'voters'>,
-  holders: readonly string[],
+export const chooseSuccessor = (
+  context: LeaderContext & Pick<VoterContext, 'voters'>,
+  caughtUp: readonly string[],
   now: number,
 ): string | undefined =>
-  office.voters
+  context.voters
     .flatMap((voter) => {
-      const known = recentReport(office, voter, now);
-      const isHolder = holders.includes(voter.node);
-      const index = isHolder ? Number.POSITIVE_INFINITY : (known?.index ?? 0);
-      return known ? [{ node: voter.node, index }] : [];
+      const report = recentReport(context, voter, now);
+      const isCaughtUp = caughtUp.includes(voter.node);
+      const index = isCaughtUp ? Number.POSITIVE_INFINITY : (report?.index ?? 0);
+      return report ? [{ node: voter.node, index }] : [];
     })
     .sort((a, b) => (a.index === b.index ? (a.node < b.node ? -1 : 1) : b.index - a.index))[0]
     ?.node;
 
-interface Answer {
+interface VoteResponse {
   readonly type: 'election.lean' | 'election.vote';
   readonly to: string;
   readonly granted: boolean;
@@ -115,19 +115,19 @@ interface Answer {
  * Builds the response to a pre-vote or vote request. It includes the voter's last log term and
  * index, so that the candidate can see why it was rejected.
  */
-export const reply = (
+export const buildVoteResponse = (
   voter: LogEnd & { readonly term: number; readonly store: string },
-  { type, to, granted, term = voter.term }: Answer,
+  { type, to, granted, term = voter.term }: VoteResponse,
 ): Send => ({
   type: 'wire.send',
   to,
-  message: { type, term, store: voter.store, granted, ...logEnd(voter) },
+  message: { type, term, store: voter.store, granted, ...logEndOf(voter) },
 });
 
 /**
  * Builds the storage request that persists a vote. The vote counts only after the write completes.
  */
-export const voteWrite = (
+export const buildVoteWrite = (
   ticket: number,
   vote: { readonly term: number; readonly votedFor: string },
 ): Write => ({

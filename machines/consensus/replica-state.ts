@@ -12,7 +12,7 @@ import {
   entriesAfter,
   LOG_END,
   type Log,
-  lastChangeIn,
+  lastVoterChangeOf,
   lastIndexOf,
   lastTermOf,
   logKey,
@@ -21,12 +21,12 @@ import {
 } from './log.ts';
 
 /** Number of entries committed since the last snapshot that triggers log compaction. */
-const COMPACT_AFTER = 256;
+const COMPACTION_THRESHOLD = 256;
 /**
  * Number of entries retained before a snapshot, so that slightly lagging followers do not need the
  * snapshot.
  */
-const TAIL = 128;
+const TRAILING_ENTRIES = 128;
 
 /** The replicated state at `index`. It replaces all entries up to that index. */
 export interface Snapshot {
@@ -106,7 +106,7 @@ export interface Step {
  * committed.
  */
 export const votersOf = ({ base, log }: Replica): { voters: readonly Voter[]; index: number } => {
-  const last = lastChangeIn(log);
+  const last = lastVoterChangeOf(log);
   const change = log.entries[last]?.command;
   const index = log.offset + last + 1;
   if (change?.kind === 'voters.change' && index > base.index)
@@ -121,9 +121,9 @@ export const votersOf = ({ base, log }: Replica): { voters: readonly Voter[]; in
 const formerVotersOf = ({ state }: Replica, voters: readonly Voter[]): readonly Voter[] => {
   // Compare as sets: the state stores voters sorted, whereas an entry lists them in the leader's
   // order.
-  const isAmong = ({ node, store }: Voter) =>
+  const isCurrentVoter = ({ node, store }: Voter) =>
     voters.some((voter) => voter.node === node && voter.store === store);
-  const isSame = state.voters.length === voters.length && state.voters.every(isAmong);
+  const isSame = state.voters.length === voters.length && state.voters.every(isCurrentVoter);
   return isSame ? [] : state.voters;
 };
 
@@ -131,7 +131,7 @@ const formerVotersOf = ({ state }: Replica, voters: readonly Voter[]): readonly 
  * Builds the `replica.configured` event that reports the voter set. Returns no event if there are
  * no voters.
  */
-export const configurationEvents = (replica: Replica): Emitted[] => {
+export const buildVoterEvents = (replica: Replica): Emitted[] => {
   const { voters, index } = votersOf(replica);
   if (voters.length === 0) return [];
   const former = formerVotersOf(replica, voters);
@@ -144,18 +144,18 @@ export const configurationEvents = (replica: Replica): Emitted[] => {
  * validates each command against this state, and would otherwise reapply all uncommitted entries
  * every time.
  */
-const states = new WeakMap<Log, { readonly base: Snapshot; readonly state: State }>();
+const tentativeStateCache = new WeakMap<Log, { readonly base: Snapshot; readonly state: State }>();
 
 /** Returns the state that results from also applying the uncommitted entries. */
 export const tentativeState = ({ base, state, log, commit }: Replica): State => {
-  const known = states.get(log);
-  if (known?.base === base) return known.state;
-  const reached = entriesAfter(log, commit, Number.POSITIVE_INFINITY).reduce(
+  const cached = tentativeStateCache.get(log);
+  if (cached?.base === base) return cached.state;
+  const tentative = entriesAfter(log, commit, Number.POSITIVE_INFINITY).reduce(
     (before, { command }) => apply(before, command),
     state,
   );
-  states.set(log, { base, state: reached });
-  return reached;
+  tentativeStateCache.set(log, { base, state: tentative });
+  return tentative;
 };
 
 /** Returns a copy of the replica with `command` appended to its log in the current term. */
@@ -163,8 +163,8 @@ export const withEntry = (replica: Replica, command: Command): Replica => {
   const { base, term } = replica;
   const last = lastIndexOf(replica.log);
   const log = replaceAfter(replica.log, last, [{ term, command }]);
-  const known = states.get(replica.log);
-  if (known?.base === base) states.set(log, { base, state: apply(known.state, command) });
+  const cached = tentativeStateCache.get(replica.log);
+  if (cached?.base === base) tentativeStateCache.set(log, { base, state: apply(cached.state, command) });
   return { ...replica, log, matched: last + 1 };
 };
 
@@ -192,21 +192,21 @@ export const commitThrough = (replica: Replica, index: number): Step => {
 
 const compact = (replica: Replica): Step => {
   const { base, commit, log, state } = replica;
-  if (commit - base.index < COMPACT_AFTER || replica.durable < commit) {
+  if (commit - base.index < COMPACTION_THRESHOLD || replica.durable < commit) {
     return { next: replica, emits: [] };
   }
   const snapshot: Snapshot = { index: commit, term: termAt(log, commit) ?? log.offsetTerm, state };
-  const kept = dropThrough(log, Math.max(log.offset, commit - TAIL));
+  const retained = dropThrough(log, Math.max(log.offset, commit - TRAILING_ENTRIES));
   const ticket = replica.ticket + 1;
   return {
-    next: { ...replica, base: snapshot, log: kept, ticket },
+    next: { ...replica, base: snapshot, log: retained, ticket },
     emits: [
       {
         type: 'storage.write',
         owner: 'replica',
         ticket,
         puts: [{ key: 'base', value: snapshot }],
-        removes: [{ from: logKey(0), until: logKey(kept.offset + 1) }],
+        removes: [{ from: logKey(0), until: logKey(retained.offset + 1) }],
       },
     ],
   };
@@ -222,7 +222,7 @@ export const writeFrom = (replica: Replica, from: number): Step => {
   }));
   // Earlier writes may contain replaced entries, so they now only prove durability up to `from -
   // 1`.
-  const standing = replica.writes.map((write) => ({
+  const clampedWrites = replica.writes.map((write) => ({
     ...write,
     index: Math.min(write.index, from - 1),
   }));
@@ -231,7 +231,7 @@ export const writeFrom = (replica: Replica, from: number): Step => {
       ...replica,
       ticket,
       durable: Math.min(replica.durable, from - 1),
-      writes: [...standing, { ticket, index: last }],
+      writes: [...clampedWrites, { ticket, index: last }],
     },
     emits: [
       {
@@ -250,26 +250,26 @@ export const writeFrom = (replica: Replica, from: number): Step => {
  */
 export const reportChanges = (before: Replica, { next, emits }: Step): Step => {
   if (next === before) return { next, emits };
-  const more: Emitted[] = [];
-  if (!haveSameVoters(before, next)) more.push(...configurationEvents(next));
-  const [was, is] = [reportedEnd(before), reportedEnd(next)];
+  const notifications: Emitted[] = [];
+  if (!haveSameVoters(before, next)) notifications.push(...buildVoterEvents(next));
+  const [oldEnd, newEnd] = [reportedEnd(before), reportedEnd(next)];
   const { commit } = next;
-  const isMoved =
-    was.index !== is.index ||
-    was.term !== is.term ||
-    was.matched !== is.matched ||
+  const hasLogChanged =
+    oldEnd.index !== newEnd.index ||
+    oldEnd.term !== newEnd.term ||
+    oldEnd.matched !== newEnd.matched ||
     commit !== before.commit;
-  if (isMoved) more.push({ type: 'replica.appended', ...is, commit });
-  return { next, emits: [...more, ...emits] };
+  if (hasLogChanged) notifications.push({ type: 'replica.appended', ...newEnd, commit });
+  return { next, emits: [...notifications, ...emits] };
 };
 
 const haveSameVoters = (before: Replica, next: Replica): boolean => {
-  const [voted, vote] = [votersOf(before).voters, votersOf(next).voters];
+  const [oldVoters, newVoters] = [votersOf(before).voters, votersOf(next).voters];
   // Fast path: the voter lists are almost always the same objects.
-  if (voted === vote && before.state.voters === next.state.voters) return true;
+  if (oldVoters === newVoters && before.state.voters === next.state.voters) return true;
   return (
-    areSameVoters(voted, vote) &&
-    areSameVoters(formerVotersOf(before, voted), formerVotersOf(next, vote))
+    areSameVoters(oldVoters, newVoters) &&
+    areSameVoters(formerVotersOf(before, oldVoters), formerVotersOf(next, newVoters))
   );
 };
 

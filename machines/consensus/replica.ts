@@ -22,7 +22,7 @@
  *   machine's handover timeout.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Ask, Emitted, FactAs, HeardAs, Stamped } from '../../protocol/cluster/event.ts';
+import type { AppendRequest, Emitted, FactOf, InboundMessageOf, Stamped } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { initialState } from '../replicated-state/apply-command.ts';
 import {
@@ -31,25 +31,25 @@ import {
   dropPartialSnapshot,
   fetchSnapshot,
   followLeader,
-  noteLeaderBeat,
+  handleLeaderHeartbeat,
   receiveChunk,
 } from './backup.ts';
-import { noteFollowerBeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
+import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
 import { lastIndexOf } from './log.ts';
-import { lossReport, noticeLoss } from './lost-entries.ts';
+import { buildLossReport, detectLostEntries } from './lost-entries.ts';
 import {
   flush,
-  holdersOf,
+  findCaughtUpVoters,
   isDrained,
-  noteAck,
-  noteWritten,
+  handleAck,
+  handleWriteCompleted,
   openTerm,
   propose,
-  type Verdict,
+  type ProposalResult,
   writeUnsent,
 } from './primary.ts';
 import {
-  configurationEvents,
+  buildVoterEvents,
   type Replica,
   reportChanges,
   type Step,
@@ -57,7 +57,7 @@ import {
 } from './replica-state.ts';
 
 /** Maximum number of forwarded requests that can await the leader's response. */
-const ASKED_MAX = 64;
+const FORWARDED_MAX = 64;
 
 export interface ReplicaInput {
   readonly id: string;
@@ -67,13 +67,13 @@ export interface ReplicaInput {
 }
 
 export type Events =
-  | HeardAs<'replica.prepare' | 'replica.ack' | 'replica.nack' | 'replica.fetch' | 'replica.chunk'>
-  | HeardAs<'replica.propose' | 'replica.answer' | 'detector.beat'>
-  | FactAs<'genesis.formed' | 'election.advanced' | 'election.elected' | 'election.lost'>
-  | FactAs<'storage.written' | 'node.stopping' | 'contract.changed'>
-  | Stamped<Ask>;
+  | InboundMessageOf<'replica.prepare' | 'replica.ack' | 'replica.nack' | 'replica.fetch' | 'replica.chunk'>
+  | InboundMessageOf<'replica.propose' | 'replica.answer' | 'detector.beat'>
+  | FactOf<'genesis.formed' | 'election.advanced' | 'election.elected' | 'election.lost'>
+  | FactOf<'storage.written' | 'node.stopping' | 'contract.changed'>
+  | Stamped<AppendRequest>;
 
-const contextOf = ({ id, store, timing, stored }: ReplicaInput): Replica => {
+const createInitialContext = ({ id, store, timing, stored }: ReplicaInput): Replica => {
   const base = stored.base ?? { index: 0, term: 0, state: initialState([]) };
   const entries = stored.entries.slice(Math.max(0, base.index + 1 - stored.first));
   const log = { offset: base.index, offsetTerm: base.term, entries };
@@ -108,7 +108,7 @@ const hasBase = ({ base }: Replica) => base.state.voters.length > 0;
 /**
  * Wraps a pure replica transition as an XState action that also emits the resulting log changes.
  */
-const step = (transition: (replica: Replica, event: Events) => Step) =>
+const replicaAction = (transition: (replica: Replica, event: Events) => Step) =>
   enqueueActions<Replica, Events, undefined, Events, never, never, never, never, Emitted>(
     ({ context, event, enqueue }) => {
       const { next, emits } = reportChanges(context, transition(context, event));
@@ -117,48 +117,48 @@ const step = (transition: (replica: Replica, event: Events) => Step) =>
     },
   );
 
-const withDurable = (replica: Replica, event: FactAs<'storage.written'>): Replica => {
-  const done = replica.writes.filter(({ ticket }) => ticket <= event.ticket);
+const withDurable = (replica: Replica, event: FactOf<'storage.written'>): Replica => {
+  const completed = replica.writes.filter(({ ticket }) => ticket <= event.ticket);
   return {
     ...replica,
-    durable: Math.max(replica.durable, ...done.map(({ index }) => index)),
+    durable: Math.max(replica.durable, ...completed.map(({ index }) => index)),
     writes: replica.writes.filter(({ ticket }) => ticket > event.ticket),
   };
 };
 
 /** Builds the response to a local or forwarded request. */
-const answerRequest = (
-  asked: HeardAs<'replica.propose'> | Stamped<Ask>,
-  verdict: Verdict,
+const buildResponse = (
+  request: InboundMessageOf<'replica.propose'> | Stamped<AppendRequest>,
+  result: ProposalResult,
 ): Emitted[] => {
-  const { ticket } = asked;
-  const { problems, transient, index } = verdict;
-  const said = {
+  const { ticket } = request;
+  const { problems, transient, index } = result;
+  const response = {
     ticket,
     problems: problems.slice(0, 100),
     transient,
     ...(index !== undefined && { index }),
   };
-  if (asked.type === 'replica.request') {
-    return [{ type: 'replica.answered', owner: asked.owner, ...said }];
+  if (request.type === 'replica.request') {
+    return [{ type: 'replica.answered', owner: request.owner, ...response }];
   }
-  const message = { type: 'replica.answer' as const, ...said };
-  const emits: Emitted[] = [{ type: 'wire.send', to: asked.from, message }];
-  const reason = `${asked.command.kind}: ${problems.join('; ')}`;
+  const message = { type: 'replica.answer' as const, ...response };
+  const emits: Emitted[] = [{ type: 'wire.send', to: request.from, message }];
+  const reason = `${request.command.kind}: ${problems.join('; ')}`;
   return problems.length === 0 || transient
     ? emits
-    : [...emits, { type: 'replica.refused', peer: asked.from, reason }];
+    : [...emits, { type: 'replica.refused', peer: request.from, reason }];
 };
 
 /** Forwards a local request to the leader. The response is matched to the request by ticket. */
-const forwardRequest = (replica: Replica, { owner, ticket, command }: Stamped<Ask>): Step => {
+const forwardRequest = (replica: Replica, { owner, ticket, command }: Stamped<AppendRequest>): Step => {
   const { leader, id } = replica;
   if (leader === null || leader === id) {
-    const unled = { problems: ['no leader is known'], transient: true };
-    return { next: replica, emits: [{ type: 'replica.answered', owner, ticket, ...unled }] };
+    const noLeader = { problems: ['no leader is known'], transient: true };
+    return { next: replica, emits: [{ type: 'replica.answered', owner, ticket, ...noLeader }] };
   }
   const sent = replica.ticket + 1;
-  const asked = [...replica.asked.slice(1 - ASKED_MAX), { sent, owner, ticket }];
+  const asked = [...replica.asked.slice(1 - FORWARDED_MAX), { sent, owner, ticket }];
   const message = { type: 'replica.propose' as const, ticket: sent, command };
   return {
     next: { ...replica, ticket: sent, asked },
@@ -181,7 +181,7 @@ export const replicaMachine = setup({
     drain: ({ context }) => context.timing.probeTimeoutMs / 2,
   },
   guards: {
-    isSelf: ({ context, event }) => {
+    isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
@@ -203,7 +203,7 @@ export const replicaMachine = setup({
      * True if a leader's heartbeat carries a new term, leader, commit index or last index. Most
      * heartbeats do not.
      */
-    isNews: ({ context: { term, leader, commit, matched }, event }) => {
+    hasLeaderUpdate: ({ context: { term, leader, commit, matched }, event }) => {
       assertEvent(event, 'detector.beat');
       return (
         event.leader === event.from &&
@@ -212,15 +212,15 @@ export const replicaMachine = setup({
             (event.from !== leader || event.commit > commit || event.index > matched)))
       );
     },
-    isCurrent: ({ context, event }) => {
+    isCurrentTerm: ({ context, event }) => {
       assertEvent(event, ['replica.ack', 'replica.nack']);
       return event.term === context.term;
     },
-    isWritten: ({ event }) => {
+    isOwnWrite: ({ event }) => {
       assertEvent(event, 'storage.written');
       return event.owner === 'replica';
     },
-    isBehindLog: ({ context, event }) => {
+    isSnapshotAhead: ({ context, event }) => {
       assertEvent(event, 'replica.chunk');
       return event.index > context.commit;
     },
@@ -228,21 +228,21 @@ export const replicaMachine = setup({
      * Snapshot chunks are accepted only from the current leader, because any other node could send
      * a forged state.
      */
-    isOfLeader: ({ context, event }) => {
+    isFromLeader: ({ context, event }) => {
       assertEvent(event, 'replica.chunk');
       return event.from === context.leader && event.term === context.term;
     },
     isDrained: ({ context }) => isDrained(context),
-    isWhole: ({ context }) => context.fetched.text === '' && hasBase(context),
+    isSnapshotInstalled: ({ context }) => context.fetched.text === '' && hasBase(context),
   },
   actions: {
-    adoptFoundingState: assign(({ context: { base }, event }) => {
+    adoptBootstrapState: assign(({ context: { base }, event }) => {
       assertEvent(event, 'genesis.formed');
-      const founded = event.voters ?? [];
-      const state = base.state.voters.length > 0 ? base.state : initialState(founded);
+      const initialVoters = event.voters ?? [];
+      const state = base.state.voters.length > 0 ? base.state : initialState(initialVoters);
       return { base: { ...base, state }, state };
     }),
-    announceStart: enqueueActions(({ context, enqueue }) => {
+    emitInitialState: enqueueActions(({ context, enqueue }) => {
       const { base, log, matched, commit } = context;
       enqueue.emit({ type: 'replica.restored', ...base });
       enqueue.emit({
@@ -252,91 +252,91 @@ export const replicaMachine = setup({
         matched,
         commit,
       });
-      for (const emitted of configurationEvents(context)) enqueue.emit(emitted);
+      for (const emitted of buildVoterEvents(context)) enqueue.emit(emitted);
     }),
-    openTerm: step((replica, event) => {
+    openTerm: replicaAction((replica, event) => {
       assertEvent(event, 'election.elected');
       return openTerm(replica, event.term);
     }),
     /** Persists the unflushed entries without sending them, so that the stored log has no gaps. */
-    writeUnsent: step((replica) => writeUnsent(replica)),
-    followLeader: step((replica, event) => {
+    writeUnsent: replicaAction((replica) => writeUnsent(replica)),
+    followLeader: replicaAction((replica, event) => {
       assertEvent(event, 'election.elected');
       return { next: followLeader(replica, event.term, event.leader), emits: [] };
     }),
-    appendEntries: step((replica, event) => {
+    appendEntries: replicaAction((replica, event) => {
       assertEvent(event, 'replica.prepare');
-      return noticeLoss(replica, event, appendEntries(replica, event));
+      return detectLostEntries(replica, event, appendEntries(replica, event));
     }),
-    noteLeaderBeat: step((replica, event) => {
+    handleLeaderHeartbeat: replicaAction((replica, event) => {
       assertEvent(event, 'detector.beat');
-      return noteLeaderBeat(replica, event);
+      return handleLeaderHeartbeat(replica, event);
     }),
-    noteFollowerBeat: step((replica, event) => {
+    handleFollowerHeartbeat: replicaAction((replica, event) => {
       assertEvent(event, 'detector.beat');
-      return noteFollowerBeat(replica, event);
+      return handleFollowerHeartbeat(replica, event);
     }),
-    noteAck: step((replica, event) => {
+    handleAck: replicaAction((replica, event) => {
       assertEvent(event, 'replica.ack');
-      return noteAck(replica, event);
+      return handleAck(replica, event);
     }),
-    resend: step((replica, event) => {
+    handleNack: replicaAction((replica, event) => {
       assertEvent(event, 'replica.nack');
       const { from, index, lost } = event;
       if (lost === undefined) return resendAfter(replica, from, index);
-      return { next: replica, emits: [lossReport(lost, from, replica.id)] };
+      return { next: replica, emits: [buildLossReport(lost, from, replica.id)] };
     }),
-    sendChunk: step((replica, event) => {
+    sendChunk: replicaAction((replica, event) => {
       assertEvent(event, 'replica.fetch');
       return sendChunk(replica, event.from, event);
     }),
-    fetchSnapshot: step((replica) => fetchSnapshot(replica)),
-    dropPartialSnapshot: step((replica) => unchanged(dropPartialSnapshot(replica))),
-    receiveChunk: step((replica, event) => {
+    fetchSnapshot: replicaAction((replica) => fetchSnapshot(replica)),
+    dropPartialSnapshot: replicaAction((replica) => unchanged(dropPartialSnapshot(replica))),
+    receiveChunk: replicaAction((replica, event) => {
       assertEvent(event, 'replica.chunk');
       return receiveChunk(replica, event);
     }),
-    noteDurable: step((replica, event) => {
+    recordDurableIndex: replicaAction((replica, event) => {
       assertEvent(event, 'storage.written');
       return { next: withDurable(replica, event), emits: [] };
     }),
-    noteWritten: step((replica) => noteWritten(replica)),
-    acknowledge: step((replica) => acknowledge(replica)),
-    propose: step((replica, event) => {
+    handleWriteCompleted: replicaAction((replica) => handleWriteCompleted(replica)),
+    acknowledge: replicaAction((replica) => acknowledge(replica)),
+    propose: replicaAction((replica, event) => {
       assertEvent(event, ['replica.propose', 'replica.request']);
-      const { next, verdict } = propose(replica, event.command);
+      const { next, result } = propose(replica, event.command);
       const flushed = flush(next);
-      return { next: flushed.next, emits: [...flushed.emits, ...answerRequest(event, verdict)] };
+      return { next: flushed.next, emits: [...flushed.emits, ...buildResponse(event, result)] };
     }),
-    forward: step((replica, event) => {
+    forwardRequest: replicaAction((replica, event) => {
       assertEvent(event, 'replica.request');
       return forwardRequest(replica, event);
     }),
-    forwardAnswer: step((replica, event) => {
+    forwardResponse: replicaAction((replica, event) => {
       assertEvent(event, 'replica.answer');
-      const asked = replica.asked.find(({ sent }) => sent === event.ticket);
-      if (!asked) return unchanged(replica);
-      const { owner, ticket } = asked;
+      const request = replica.asked.find(({ sent }) => sent === event.ticket);
+      if (!request) return unchanged(replica);
+      const { owner, ticket } = request;
       const { index, problems, transient } = event;
-      const place = index !== undefined && { index };
+      const indexField = index !== undefined && { index };
       return {
-        next: { ...replica, asked: replica.asked.filter((other) => other !== asked) },
-        emits: [{ type: 'replica.answered', owner, ticket, problems, transient, ...place }],
+        next: { ...replica, asked: replica.asked.filter((other) => other !== request) },
+        emits: [{ type: 'replica.answered', owner, ticket, problems, transient, ...indexField }],
       };
     }),
-    resendUncommitted: step((replica) => resendUncommitted(replica)),
-    announceDrained: emit(({ context }) => ({
+    resendUncommitted: replicaAction((replica) => resendUncommitted(replica)),
+    emitDrained: emit(({ context }) => ({
       type: 'replica.drained' as const,
-      holders: holdersOf(context),
+      holders: findCaughtUpVoters(context),
     })),
-    rejectAsFollower: step((replica, event) => {
+    rejectAsFollower: replicaAction((replica, event) => {
       assertEvent(event, ['replica.propose', 'replica.request']);
       return {
         next: replica,
-        emits: answerRequest(event, { problems: ['this node is not the leader'], transient: true }),
+        emits: buildResponse(event, { problems: ['this node is not the leader'], transient: true }),
       };
     }),
-    advance: step((replica, event) => {
+    advanceTerm: replicaAction((replica, event) => {
       assertEvent(event, 'election.advanced');
       return event.term > replica.term
         ? unchanged({ ...replica, term: event.term, leader: null, matched: replica.commit })
@@ -345,14 +345,14 @@ export const replicaMachine = setup({
   },
 }).createMachine({
   id: 'replica',
-  context: ({ input }) => contextOf(input),
+  context: ({ input }) => createInitialContext(input),
   initial: 'alone',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'storage.written': { guard: 'isWritten', actions: ['noteDurable', 'acknowledge'] },
-    'replica.answer': { actions: 'forwardAnswer' },
+    'storage.written': { guard: 'isOwnWrite', actions: ['recordDurableIndex', 'acknowledge'] },
+    'replica.answer': { actions: 'forwardResponse' },
     'replica.propose': { actions: 'rejectAsFollower' },
-    'election.advanced': { actions: 'advance' },
+    'election.advanced': { actions: 'advanceTerm' },
   },
   states: {
     /** The node has not joined a cluster yet, so it has no log. */
@@ -360,7 +360,7 @@ export const replicaMachine = setup({
       on: {
         'genesis.formed': [
           { guard: 'isJoining', target: 'catchingUp' },
-          { target: 'backup', actions: ['adoptFoundingState', 'announceStart'] },
+          { target: 'backup', actions: ['adoptBootstrapState', 'emitInitialState'] },
         ],
       },
     },
@@ -368,34 +368,34 @@ export const replicaMachine = setup({
       on: {
         'election.elected': [
           { guard: 'isStale' },
-          { guard: 'isSelf', target: 'primary', actions: 'openTerm' },
+          { guard: 'isSelfElected', target: 'primary', actions: 'openTerm' },
           { actions: 'followLeader' },
         ],
         'replica.prepare': { actions: 'appendEntries' },
-        'detector.beat': { guard: 'isNews', actions: 'noteLeaderBeat' },
+        'detector.beat': { guard: 'hasLeaderUpdate', actions: 'handleLeaderHeartbeat' },
         'replica.chunk': {
-          guard: and(['isOfLeader', 'isBehindLog']),
+          guard: and(['isFromLeader', 'isSnapshotAhead']),
           target: 'catchingUp',
           actions: 'receiveChunk',
         },
-        'replica.request': { actions: 'forward' },
+        'replica.request': { actions: 'forwardRequest' },
       },
     },
     catchingUp: {
       entry: 'fetchSnapshot',
-      always: { guard: 'isWhole', target: 'backup' },
+      always: { guard: 'isSnapshotInstalled', target: 'backup' },
       after: { retry: { target: 'catchingUp', reenter: true } },
       on: {
         'election.elected': [
           { guard: 'isStale' },
-          { guard: 'isSelf', target: 'primary', actions: 'openTerm' },
+          { guard: 'isSelfElected', target: 'primary', actions: 'openTerm' },
           // Abort the snapshot transfer: the new leader may need this node's acknowledgement before
           // it has a newer snapshot to send.
           { guard: 'hasBase', target: 'backup', actions: ['followLeader', 'dropPartialSnapshot'] },
           { target: 'catchingUp', reenter: true, actions: 'followLeader' },
         ],
-        'replica.chunk': { guard: 'isOfLeader', actions: 'receiveChunk' },
-        'replica.request': { actions: 'forward' },
+        'replica.chunk': { guard: 'isFromLeader', actions: 'receiveChunk' },
+        'replica.request': { actions: 'forwardRequest' },
       },
     },
     primary: {
@@ -403,18 +403,18 @@ export const replicaMachine = setup({
       on: {
         'election.elected': [
           { guard: 'isStale' },
-          { guard: 'isSelf', actions: 'openTerm' },
+          { guard: 'isSelfElected', actions: 'openTerm' },
           { target: 'backup', actions: 'followLeader' },
         ],
         'election.lost': 'backup',
-        'election.advanced': { target: 'backup', actions: 'advance' },
-        'storage.written': { guard: 'isWritten', actions: ['noteDurable', 'noteWritten'] },
+        'election.advanced': { target: 'backup', actions: 'advanceTerm' },
+        'storage.written': { guard: 'isOwnWrite', actions: ['recordDurableIndex', 'handleWriteCompleted'] },
         'replica.propose': { actions: 'propose' },
         'replica.request': { actions: 'propose' },
-        'replica.ack': { guard: 'isCurrent', actions: 'noteAck' },
-        'replica.nack': { guard: 'isCurrent', actions: 'resend' },
+        'replica.ack': { guard: 'isCurrentTerm', actions: 'handleAck' },
+        'replica.nack': { guard: 'isCurrentTerm', actions: 'handleNack' },
         'replica.fetch': { actions: 'sendChunk' },
-        'detector.beat': { actions: 'noteFollowerBeat' },
+        'detector.beat': { actions: 'handleFollowerHeartbeat' },
         'node.stopping': 'draining',
       },
     },
@@ -428,21 +428,21 @@ export const replicaMachine = setup({
       on: {
         'election.elected': [
           { guard: 'isStale' },
-          { guard: 'isSelf', target: 'draining', reenter: true, actions: 'openTerm' },
+          { guard: 'isSelfElected', target: 'draining', reenter: true, actions: 'openTerm' },
           { target: 'backup', actions: 'followLeader' },
         ],
         'election.lost': 'backup',
-        'election.advanced': { target: 'backup', actions: 'advance' },
-        'storage.written': { guard: 'isWritten', actions: ['noteDurable', 'noteWritten'] },
+        'election.advanced': { target: 'backup', actions: 'advanceTerm' },
+        'storage.written': { guard: 'isOwnWrite', actions: ['recordDurableIndex', 'handleWriteCompleted'] },
         'replica.request': { actions: 'rejectAsFollower' },
-        'replica.ack': { guard: 'isCurrent', actions: 'noteAck' },
-        'replica.nack': { guard: 'isCurrent', actions: 'resend' },
+        'replica.ack': { guard: 'isCurrentTerm', actions: 'handleAck' },
+        'replica.nack': { guard: 'isCurrentTerm', actions: 'handleNack' },
         'replica.fetch': { actions: 'sendChunk' },
-        'detector.beat': { actions: 'noteFollowerBeat' },
+        'detector.beat': { actions: 'handleFollowerHeartbeat' },
       },
       states: {
         waiting: { always: { guard: 'isDrained', target: 'drained' }, after: { drain: 'drained' } },
-        drained: { entry: 'announceDrained' },
+        drained: { entry: 'emitDrained' },
       },
     },
   },

@@ -30,12 +30,12 @@
  *   the cluster.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { boundAt, type Estimate, type Sample, withEstimate } from './clock-estimate.ts';
 
 /** Maximum number of pending time requests, enough to cover the last few seconds. */
-const ASKED_MAX = 8;
+const PENDING_REQUESTS_MAX = 8;
 /**
  * Number of round-trip samples retained. The sample with the smallest error bound determines the
  * offset.
@@ -63,26 +63,26 @@ export interface Context extends TimekeeperInput {
    * Cluster time in the current leader's last response, or null if that leader has not responded
    * yet.
    */
-  readonly heardMs: number | null;
+  readonly lastLeaderTimeMs: number | null;
   /** Send times of the pending time requests. A response that matches none of them is invalid. */
-  readonly asked: readonly number[];
+  readonly pendingRequests: readonly number[];
   /**
    * Time at which the estimates were last discarded, or null if they never were. Only responses to
    * later requests are accepted.
    */
-  readonly voidMs: number | null;
+  readonly discardedAtMs: number | null;
 }
 
 export type Events =
-  | HeardAs<'timekeeper.ask' | 'timekeeper.tell'>
-  | FactAs<'election.elected' | 'holder.settled' | 'clock.due' | 'clock.jumped'>
-  | FactAs<'contract.changed'>;
+  | InboundMessageOf<'timekeeper.ask' | 'timekeeper.tell'>
+  | FactOf<'election.elected' | 'holder.settled' | 'clock.due' | 'clock.jumped'>
+  | FactOf<'contract.changed'>;
 
-const WAKE = 'timekeeper:ask';
+const TIMER_ID = 'timekeeper:ask';
 
-type Tell = HeardAs<'timekeeper.tell'>;
+type TimeResponse = InboundMessageOf<'timekeeper.tell'>;
 
-const sampleOf = ({ sentMs, groupMs, at }: Tell): Sample => {
+const computeSample = ({ sentMs, groupMs, at }: TimeResponse): Sample => {
   const boundMs = (at - sentMs) / 2;
   // Date the sample at the time of the request: the leader read its clock at an unknown later time,
   // so drift must be counted from then.
@@ -93,27 +93,27 @@ const sampleOf = ({ sentMs, groupMs, at }: Tell): Sample => {
  * True if a new sample and the current estimate differ by more than their combined error bounds,
  * which means that a clock has jumped.
  */
-const contradicts = ({ estimates, term, timing }: Context, tell: Tell): boolean => {
-  const known = estimates.find((estimate) => estimate.term === term);
-  if (!known) return false;
-  const { offsetMs, boundMs } = sampleOf(tell);
-  return Math.abs(offsetMs - known.offsetMs) > boundMs + boundAt(known, tell.at, timing);
+const contradictsEstimate = ({ estimates, term, timing }: Context, response: TimeResponse): boolean => {
+  const existing = estimates.find((estimate) => estimate.term === term);
+  if (!existing) return false;
+  const { offsetMs, boundMs } = computeSample(response);
+  return Math.abs(offsetMs - existing.offsetMs) > boundMs + boundAt(existing, response.at, timing);
 };
 
-const learn = ({ term, timing, ...context }: Context, tell: Tell): Partial<Context> => {
-  const samples = [...context.samples.slice(1 - SAMPLES_MAX), sampleOf(tell)];
-  const known = context.estimates.filter((estimate) => estimate.term === term);
-  const bound = (sample: Sample) => boundAt(sample, tell.at, timing);
+const addSample = ({ term, timing, ...context }: Context, response: TimeResponse): Partial<Context> => {
+  const samples = [...context.samples.slice(1 - SAMPLES_MAX), computeSample(response)];
+  const existing = context.estimates.filter((estimate) => estimate.term === term);
+  const bound = (sample: Sample) => boundAt(sample, response.at, timing);
   // The current estimate may have a smaller error bound than all recent samples, despite its age.
-  const best = [...known, ...samples].reduce((a, b) => (bound(b) < bound(a) ? b : a));
+  const best = [...existing, ...samples].reduce((a, b) => (bound(b) < bound(a) ? b : a));
   const estimates = withEstimate(context.estimates, { ...best, term, isOwn: false });
-  const asked = context.asked.filter((sentMs) => sentMs !== tell.sentMs);
-  return { samples, estimates, asked, heardMs: tell.groupMs };
+  const pendingRequests = context.pendingRequests.filter((sentMs) => sentMs !== response.sentMs);
+  return { samples, estimates, pendingRequests, lastLeaderTimeMs: response.groupMs };
 };
 
-const nothingKnown = { asked: [], samples: [], estimates: [], heardMs: null };
+const unsyncedState = { pendingRequests: [], samples: [], estimates: [], lastLeaderTimeMs: null };
 
-const syncedFacts = ({ estimates, timing }: Context, nowMs: number): Emitted[] => {
+const buildSyncedEvents = ({ estimates, timing }: Context, nowMs: number): Emitted[] => {
   const last = estimates.at(-1);
   if (!last) return [];
   const { term, offsetMs } = last;
@@ -128,44 +128,44 @@ const syncedFacts = ({ estimates, timing }: Context, nowMs: number): Emitted[] =
 export const timekeeperMachine = setup({
   types: {} as { input: TimekeeperInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isSelf: ({ context, event }) => {
+    isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
-    isDue: ({ event }) => {
+    isRequestDue: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE;
+      return event.id === TIMER_ID;
     },
     /**
      * True if the response comes from the current leader and matches a pending request of this
      * incarnation. Earlier incarnations used a clock with a different origin.
      */
-    isCurrent: ({ context, event }) => {
+    isValidResponse: ({ context, event }) => {
       assertEvent(event, 'timekeeper.tell');
       return (
-        context.asked.includes(event.sentMs) &&
-        (context.voidMs === null || event.sentMs > context.voidMs) &&
+        context.pendingRequests.includes(event.sentMs) &&
+        (context.discardedAtMs === null || event.sentMs > context.discardedAtMs) &&
         event.term === context.term &&
         event.from === context.leader &&
         event.life === context.incarnation &&
         event.sentMs <= event.at
       );
     },
-    contradicts: ({ context, event }) => {
+    contradictsEstimate: ({ context, event }) => {
       assertEvent(event, 'timekeeper.tell');
-      return contradicts(context, event);
+      return contradictsEstimate(context, event);
     },
   },
   actions: {
-    noteLeader: assign(({ event }) => {
+    recordLeader: assign(({ event }) => {
       assertEvent(event, 'election.elected');
-      return { leader: event.leader, term: event.term, asked: [], samples: [], heardMs: null };
+      return { leader: event.leader, term: event.term, pendingRequests: [], samples: [], lastLeaderTimeMs: null };
     }),
     /**
      * Starts a new timescale based on the local clock. It continues from the offset of the last
      * known timescale.
      */
-    keepTimescale: enqueueActions(({ context, event, enqueue }) => {
+    startTimescale: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.elected');
       const { estimates, timing } = context;
       const { term, at } = event;
@@ -173,29 +173,29 @@ export const timekeeperMachine = setup({
       const offsetMs = before?.offsetMs ?? 0;
       const own = { term, offsetMs, boundMs: 0, takenMs: at, isOwn: true };
       enqueue.assign({ estimates: withEstimate(estimates, own) });
-      const related = estimates.toReversed().map((known) => ({
-        term: known.term,
-        boundMs: Math.abs(offsetMs - known.offsetMs) + boundAt(known, at, timing),
+      const related = estimates.toReversed().map((existing) => ({
+        term: existing.term,
+        boundMs: Math.abs(offsetMs - existing.offsetMs) + boundAt(existing, at, timing),
       }));
       enqueue.emit({ type: 'timekeeper.kept', term, offsetMs, related });
       enqueue.emit({ type: 'timekeeper.synced', offsetMs, boundMs: 0, term, isOwn: true });
     }),
-    askTime: enqueueActions(({ context, event, enqueue }) => {
-      const { leader, term, settled, heardMs } = context;
+    requestTime: enqueueActions(({ context, event, enqueue }) => {
+      const { leader, term, settled, lastLeaderTimeMs } = context;
       if (leader === null) return;
-      enqueue.assign({ asked: [...context.asked.slice(1 - ASKED_MAX), event.at] });
-      const heard = settled && heardMs !== null ? { heard: { term, groupMs: heardMs } } : {};
-      const message = { type: 'timekeeper.ask' as const, sentMs: event.at, ...heard };
+      enqueue.assign({ pendingRequests: [...context.pendingRequests.slice(1 - PENDING_REQUESTS_MAX), event.at] });
+      const echo = settled && lastLeaderTimeMs !== null ? { heard: { term, groupMs: lastLeaderTimeMs } } : {};
+      const message = { type: 'timekeeper.ask' as const, sentMs: event.at, ...echo };
       enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
-    scheduleQuestion: emit(({ context, event }) => ({
+    scheduleRequest: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
-      id: WAKE,
+      id: TIMER_ID,
       // Take the first three samples at ten times the normal rate, so that the estimate converges
       // quickly.
       atMs: event.at + context.timing.timeSyncMs / (context.samples.length < 3 ? 10 : 1),
     })),
-    answerQuestion: enqueueActions(({ context, event, enqueue }) => {
+    replyWithTime: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'timekeeper.ask');
       const { term } = context;
       const groupMs = event.at + (context.estimates.at(-1)?.offsetMs ?? 0);
@@ -207,22 +207,22 @@ export const timekeeperMachine = setup({
         life: event.incarnation,
       };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
-      const { heard, from: peer } = event;
-      if (heard?.term !== term || heard.groupMs > groupMs) return;
-      enqueue.emit({ type: 'timekeeper.present', peer, term, sinceMs: heard.groupMs });
+      const { heard: echo, from: peer } = event;
+      if (echo?.term !== term || echo.groupMs > groupMs) return;
+      enqueue.emit({ type: 'timekeeper.present', peer, term, sinceMs: echo.groupMs });
     }),
-    takeSample: enqueueActions(({ context, event, enqueue }) => {
+    recordSample: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'timekeeper.tell');
-      const next = learn(context, event);
+      const next = addSample(context, event);
       enqueue.assign(next);
-      for (const said of syncedFacts({ ...context, ...next }, event.at)) enqueue.emit(said);
+      for (const emitted of buildSyncedEvents({ ...context, ...next }, event.at)) enqueue.emit(emitted);
     }),
-    forgetTime: enqueueActions(({ event, enqueue }) => {
+    discardEstimates: enqueueActions(({ event, enqueue }) => {
       const reason =
         event.type === 'clock.jumped'
           ? `the local clock paused or jumped by ${Math.round(event.byMs)} ms`
           : 'a time sample from the leader contradicts the current clock estimate';
-      enqueue.assign({ ...nothingKnown, voidMs: event.at });
+      enqueue.assign({ ...unsyncedState, discardedAtMs: event.at });
       enqueue.emit({ type: 'timekeeper.voided', reason });
     }),
   },
@@ -230,47 +230,47 @@ export const timekeeperMachine = setup({
   id: 'timekeeper',
   context: ({ input }) => ({
     ...input,
-    ...nothingKnown,
+    ...unsyncedState,
     leader: null,
     term: 0,
     settled: false,
-    voidMs: null,
+    discardedAtMs: null,
   }),
   initial: 'unsynced',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
     'election.elected': [
-      { guard: 'isSelf', target: '.keeping', actions: 'noteLeader' },
-      { target: '.asking', actions: 'noteLeader' },
+      { guard: 'isSelfElected', target: '.keeping', actions: 'recordLeader' },
+      { target: '.asking', actions: 'recordLeader' },
     ],
     'holder.settled': { actions: assign({ settled: true }) },
-    'clock.jumped': { actions: 'forgetTime' },
+    'clock.jumped': { actions: 'discardEstimates' },
   },
   states: {
     unsynced: {},
     asking: {
-      entry: ['askTime', 'scheduleQuestion'],
+      entry: ['requestTime', 'scheduleRequest'],
       on: {
-        'clock.due': { guard: 'isDue', actions: ['askTime', 'scheduleQuestion'] },
-        'clock.jumped': { target: 'asking', reenter: true, actions: 'forgetTime' },
+        'clock.due': { guard: 'isRequestDue', actions: ['requestTime', 'scheduleRequest'] },
+        'clock.jumped': { target: 'asking', reenter: true, actions: 'discardEstimates' },
         'timekeeper.tell': [
           {
-            guard: and(['isCurrent', 'contradicts']),
+            guard: and(['isValidResponse', 'contradictsEstimate']),
             target: 'asking',
             reenter: true,
-            actions: 'forgetTime',
+            actions: 'discardEstimates',
           },
-          { guard: 'isCurrent', actions: 'takeSample' },
+          { guard: 'isValidResponse', actions: 'recordSample' },
         ],
       },
     },
     keeping: {
-      entry: 'keepTimescale',
+      entry: 'startTimescale',
       on: {
-        'timekeeper.ask': { actions: 'answerQuestion' },
+        'timekeeper.ask': { actions: 'replyWithTime' },
         // The leader's clock defines the timescale, which must not jump. After a clock jump, the
         // leader stops serving time for the rest of its term.
-        'clock.jumped': { target: 'unsynced', actions: 'forgetTime' },
+        'clock.jumped': { target: 'unsynced', actions: 'discardEstimates' },
       },
     },
   },

@@ -24,7 +24,7 @@ export interface GreenWindow {
 /**
  * An intersection on the street. Travel times are in seconds, relative to the first intersection.
  */
-export interface Stop {
+export interface BandStop {
   readonly out: GreenWindow;
   readonly outS: number;
   /** The inbound green. Undefined on a one-way street. */
@@ -42,56 +42,56 @@ export interface Band {
 }
 
 /** Step size of the search for the time at which the inbound band passes the first intersection. */
-const GRAIN_S = 0.1;
+const SEARCH_STEP_S = 0.1;
 /**
  * Discount applied to a one-way band when it is compared with two bands of the same total width,
  * because traffic flows in both directions.
  */
-const ONE_WAY_WORTH = 0.96;
+const ONE_WAY_DISCOUNT = 0.96;
 /** A green that is within this tolerance of the cycle length counts as permanently green. */
-const ALWAYS_S = 1e-6;
+const ALWAYS_GREEN_TOLERANCE_S = 1e-6;
 
 /**
  * Returns the offsets that maximise the bandwidth. `ratio` is the weight of inbound bandwidth
  * relative to outbound bandwidth.
  */
-export const widestBand = (stops: readonly Stop[], cycleS: number, ratio = 1): Band => {
-  const limits = limitsOf(stops);
-  if (!hasBack(stops)) return bandAt(stops, cycleS, { ...limits, back: 0, passS: null });
+export const maximiseBandwidth = (stops: readonly BandStop[], cycleS: number, ratio = 1): Band => {
+  const limits = computeWidthLimits(stops);
+  if (!isTwoWay(stops)) return computeOffsets(stops, cycleS, { ...limits, back: 0, passS: null });
   const scale = Math.max(1, ratio);
   const weights = { out: 1 / scale, back: ratio / scale };
-  const alone =
+  const oneWay =
     weights.out * limits.out >= weights.back * limits.back
       ? { out: limits.out, back: 0, score: weights.out * limits.out }
       : { out: 0, back: limits.back, score: weights.back * limits.back };
-  const { sumS, passS } = widestPass(stops, cycleS);
-  const both = sumS > 0 ? divideBand(sumS, limits, weights) : null;
-  if (!both || both.score < ONE_WAY_WORTH * alone.score) {
-    return bandAt(stops, cycleS, { ...alone, passS: null });
+  const { sumS, passS } = findBestInboundTime(stops, cycleS);
+  const twoWay = sumS > 0 ? divideBand(sumS, limits, weights) : null;
+  if (!twoWay || twoWay.score < ONE_WAY_DISCOUNT * oneWay.score) {
+    return computeOffsets(stops, cycleS, { ...oneWay, passS: null });
   }
-  return bandAt(stops, cycleS, { ...both, passS });
+  return computeOffsets(stops, cycleS, { ...twoWay, passS });
 };
 
-type TwoWay = Stop & { readonly back: GreenWindow; readonly backS: number };
-const hasBack = (stops: readonly Stop[]): stops is readonly TwoWay[] =>
+type TwoWayStop = BandStop & { readonly back: GreenWindow; readonly backS: number };
+const isTwoWay = (stops: readonly BandStop[]): stops is readonly TwoWayStop[] =>
   stops.every(({ back, backS }) => back !== undefined && backS !== undefined);
 
 /**
  * Returns the maximum bandwidth in each direction, which is the shortest green in that direction.
  */
-const limitsOf = (stops: readonly Stop[]) => ({
+const computeWidthLimits = (stops: readonly BandStop[]) => ({
   out: Math.min(...stops.map(({ out }) => out.lengthS)),
   back: Math.min(...stops.map(({ back }) => back?.lengthS ?? 0)),
 });
 
-const middle = ({ fromS, lengthS }: GreenWindow) => fromS + lengthS / 2;
+const midpointOf = ({ fromS, lengthS }: GreenWindow) => fromS + lengthS / 2;
 
 /** Returns the offset that centres the outbound band in the outbound green. */
-const outMiddle = ({ out, outS }: Stop) => outS - middle(out);
-const backMiddle = ({ back, backS }: TwoWay, passS: number) => passS - backS - middle(back);
+const idealOutboundOffset = ({ out, outS }: BandStop) => outS - midpointOf(out);
+const idealInboundOffset = ({ back, backS }: TwoWayStop, passS: number) => passS - backS - midpointOf(back);
 
 /** Returns the shortest signed distance from `a` to `b`, modulo the cycle length. */
-const turn = (a: number, b: number, cycleS: number): number => {
+const cyclicDistance = (a: number, b: number, cycleS: number): number => {
   const forwards = (((b - a) % cycleS) + cycleS) % cycleS;
   return forwards > cycleS / 2 ? forwards - cycleS : forwards;
 };
@@ -100,20 +100,20 @@ const turn = (a: number, b: number, cycleS: number): number => {
  * Finds the best time for the inbound band to pass the first intersection, and the resulting sum of
  * both bandwidths.
  */
-const widestPass = (stops: readonly TwoWay[], cycleS: number) => {
+const findBestInboundTime = (stops: readonly TwoWayStop[], cycleS: number) => {
   // An intersection that is permanently green in either direction does not constrain the sum.
-  const rooms = stops
-    .filter(({ out, back }) => Math.max(out.lengthS, back.lengthS) < cycleS - ALWAYS_S)
+  const constraints = stops
+    .filter(({ out, back }) => Math.max(out.lengthS, back.lengthS) < cycleS - ALWAYS_GREEN_TOLERANCE_S)
     .map((stop) => ({
       lengthS: stop.out.lengthS + stop.back.lengthS,
-      mismatchS: turn(outMiddle(stop), backMiddle(stop, 0), cycleS),
+      mismatchS: cyclicDistance(idealOutboundOffset(stop), idealInboundOffset(stop, 0), cycleS),
     }));
   let best = { sumS: Number.NEGATIVE_INFINITY, passS: 0 };
-  for (let passS = 0; passS < cycleS; passS += GRAIN_S) {
+  for (let passS = 0; passS < cycleS; passS += SEARCH_STEP_S) {
     let sumS = Number.POSITIVE_INFINITY;
-    for (const { lengthS, mismatchS } of rooms) {
-      const onS = (mismatchS + passS + cycleS / 2) % cycleS;
-      sumS = Math.min(sumS, lengthS - 2 * Math.abs((onS < 0 ? onS + cycleS : onS) - cycleS / 2));
+    for (const { lengthS, mismatchS } of constraints) {
+      const wrappedS = (mismatchS + passS + cycleS / 2) % cycleS;
+      sumS = Math.min(sumS, lengthS - 2 * Math.abs((wrappedS < 0 ? wrappedS + cycleS : wrappedS) - cycleS / 2));
     }
     if (sumS > best.sumS + 1e-9) best = { sumS, passS };
   }
@@ -133,32 +133,32 @@ const divideBand = (sum: number, limits: Widths, weights: Widths) => {
   const isOutFirst = weights.out >= weights.back;
   const [first, second] = isOutFirst ? [limits.out, limits.back] : [limits.back, limits.out];
   const ratio = Math.min(weights.out, weights.back);
-  const fair = Math.min(first, sum / (1 + ratio));
-  const less = Math.min(second, sum - fair);
-  const more = Math.min(first, sum - less);
-  const score = more + ratio * less;
-  return isOutFirst ? { out: more, back: less, score } : { out: less, back: more, score };
+  const proportional = Math.min(first, sum / (1 + ratio));
+  const minor = Math.min(second, sum - proportional);
+  const major = Math.min(first, sum - minor);
+  const score = major + ratio * minor;
+  return isOutFirst ? { out: major, back: minor, score } : { out: minor, back: major, score };
 };
 
 /**
  * Computes the offsets for the given bandwidths. Each offset lies between the ideal offsets of the
  * two bands, closer to that of the band with less slack in its green.
  */
-const bandAt = (
-  stops: readonly Stop[],
+const computeOffsets = (
+  stops: readonly BandStop[],
   cycleS: number,
   { out, back, passS }: Widths & { passS: number | null },
 ): Band => {
-  const isOut = out > 0 || !hasBack(stops);
+  const isOut = out > 0 || !isTwoWay(stops);
   const offsetsS = stops.map((stop) => {
-    if (passS === null) return isOut ? outMiddle(stop) : backMiddle(stop as TwoWay, 0);
-    const outRoomS = roomIn(stop.out, out, cycleS);
-    const backRoomS = roomIn((stop as TwoWay).back, back, cycleS);
-    const [wantedS, otherS] = [outMiddle(stop), backMiddle(stop as TwoWay, passS)];
-    if (backRoomS === Number.POSITIVE_INFINITY) return wantedS;
-    if (outRoomS === Number.POSITIVE_INFINITY) return otherS;
-    const share = outRoomS > 0 ? outRoomS / (outRoomS + backRoomS) : 0;
-    return wantedS + turn(wantedS, otherS, cycleS) * share;
+    if (passS === null) return isOut ? idealOutboundOffset(stop) : idealInboundOffset(stop as TwoWayStop, 0);
+    const outSlackS = computeSlack(stop.out, out, cycleS);
+    const backSlackS = computeSlack((stop as TwoWayStop).back, back, cycleS);
+    const [outIdealS, backIdealS] = [idealOutboundOffset(stop), idealInboundOffset(stop as TwoWayStop, passS)];
+    if (backSlackS === Number.POSITIVE_INFINITY) return outIdealS;
+    if (outSlackS === Number.POSITIVE_INFINITY) return backIdealS;
+    const share = outSlackS > 0 ? outSlackS / (outSlackS + backSlackS) : 0;
+    return outIdealS + cyclicDistance(outIdealS, backIdealS, cycleS) * share;
   });
   return {
     offsetsS: offsetsS.map((s) => ((s % cycleS) + cycleS) % cycleS),
@@ -167,5 +167,5 @@ const bandAt = (
   };
 };
 
-const roomIn = ({ lengthS }: GreenWindow, bandS: number, cycleS: number): number =>
-  lengthS >= cycleS - ALWAYS_S ? Number.POSITIVE_INFINITY : lengthS - bandS;
+const computeSlack = ({ lengthS }: GreenWindow, bandS: number, cycleS: number): number =>
+  lengthS >= cycleS - ALWAYS_GREEN_TOLERANCE_S ? Number.POSITIVE_INFINITY : lengthS - bandS;

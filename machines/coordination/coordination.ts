@@ -23,41 +23,41 @@
  * district file refer to it. The wall clock affects only which plan is proposed.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
-import type { FiledPlan, Plan } from '../../protocol/district/plan.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withPair } from '../collections/immutable-map.ts';
-import { initialState, stateAfter } from '../replicated-state/apply-command.ts';
-import { withOrderedHours } from './ordered-hours.ts';
+import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
+import { applyTimetable } from './ordered-hours.ts';
 import {
-  covers,
+  coversDistrict,
   findBetterPlan,
-  isOfCorridor,
-  isReleased,
-  isSame,
+  hasCorridorPlan,
+  isPlanReleased,
+  isSamePlan,
   isTimedChangeDue,
-  nextPlan,
+  selectNextPlan,
   type PlanningState,
-  servesAt,
-  wantedPlan,
+  servesIntersection,
+  selectDesiredPlan,
 } from './plan-selection.ts';
-import { absencesAfter, reviewAbsences } from './short-absence.ts';
+import { updateAbsences, reviewAbsences } from './short-absence.ts';
 
 export interface CoordinationInput {
   readonly id: string;
   readonly timing: Timing;
-  readonly filed: readonly FiledPlan[];
+  readonly filed: readonly ConfiguredPlan[];
 }
 
 export interface Context extends CoordinationInput, PlanningState {
   /** The plans as configured in the district file, before a timetable overrides their hours. */
-  readonly inFile: readonly FiledPlan[];
+  readonly configuredPlans: readonly ConfiguredPlan[];
   /** Number of reviews since the active plan was adopted, capped at `CORRIDOR_EXPIRY_REVIEWS`. */
   readonly reviews: number;
 }
 
 export type Events =
-  | FactAs<
+  | FactOf<
       | 'election.elected'
       | 'election.lost'
       | 'replica.committed'
@@ -67,28 +67,28 @@ export type Events =
       | 'clock.told'
       | 'arrivals.counted'
     >
-  | HeardAs<'arrivals.tell'>;
+  | InboundMessageOf<'arrivals.tell'>;
 
 /** Interval at which the leader checks whether another plan would be better. */
-const REVIEW_MS = 60_000;
-const MINUTES_OF_DAY = 1440;
+const REVIEW_INTERVAL_MS = 60_000;
+const MINUTES_PER_DAY = 1440;
 /** Minimum number of reviews before measured traffic may replace the active plan. */
-const REVIEWS_MIN = 5;
+const REVIEWS_BEFORE_CHANGE_MIN = 5;
 /** A corridor plan expires after this many reviews unless it is renewed. */
-const REVIEWS_MAX = 30;
+const CORRIDOR_EXPIRY_REVIEWS = 30;
 
 /** Returns a request to adopt `plan`, or undefined if the plan is empty or already active. */
-const requestFor = (plan: Plan | null, { state, count: ticket }: PlanningState) => {
-  if (!plan || plan.intersections.length === 0 || isSame(state.plan, plan)) return undefined;
+const createAdoptRequest = (plan: Plan | null, { state, count: ticket }: PlanningState) => {
+  if (!plan || plan.intersections.length === 0 || isSamePlan(state.plan, plan)) return undefined;
   const command = { kind: 'plan.adopt' as const, plan };
   return { type: 'replica.request' as const, owner: 'coordination', ticket, command };
 };
 
-const timeOf = ({
+const readTimeOfDay = ({
   minute,
   today,
   yesterday,
-}: FactAs<'clock.told'>): Pick<PlanningState, 'minute' | 'days'> => ({
+}: FactOf<'clock.told'>): Pick<PlanningState, 'minute' | 'days'> => ({
   minute,
   days: today && yesterday && { today, yesterday },
 });
@@ -105,9 +105,9 @@ const timeOf = ({
  */
 export const coordinationMachine = setup({
   types: {} as { input: CoordinationInput; context: Context; events: Events; emitted: Emitted },
-  delays: { gather: ({ context }) => context.timing.retryMs, review: REVIEW_MS },
+  delays: { gather: ({ context }) => context.timing.retryMs, review: REVIEW_INTERVAL_MS },
   guards: {
-    isSelf: ({ context, event }) => {
+    isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
@@ -119,14 +119,14 @@ export const coordinationMachine = setup({
      * True if the committed command adds or removes a member and the active plan no longer covers
      * the district.
      */
-    leavesUnplanned: ({ context, event }) => {
+    invalidatesPlan: ({ context, event }) => {
       assertEvent(event, 'replica.committed');
       const { kind } = event.command;
       if (kind !== 'district.admit' && kind !== 'district.dismiss') return false;
-      const state = stateAfter(context.state, event);
-      return !covers(state.plan, state);
+      const state = applyEventToState(context.state, event);
+      return !coversDistrict(state.plan, state);
     },
-    isUnplanned: ({ context: { state } }) => !covers(state.plan, state),
+    isUnplanned: ({ context: { state } }) => !coversDistrict(state.plan, state),
     /**
      * True if the latest proposal was appended to the log, where it remains while this node is the
      * leader.
@@ -146,69 +146,69 @@ export const coordinationMachine = setup({
     /** True if an operator has released the plan, which returns plan selection to the leader. */
     releasesPlan: ({ event }) => {
       assertEvent(event, 'replica.committed');
-      return event.command.kind === 'plan.adopt' && isReleased(event.command.plan);
+      return event.command.kind === 'plan.adopt' && isPlanReleased(event.command.plan);
     },
     isTimedChangeDue: ({ context, event }) => {
       assertEvent(event, 'clock.told');
-      return isTimedChangeDue({ ...context, ...timeOf(event) });
+      return isTimedChangeDue({ ...context, ...readTimeOfDay(event) });
     },
   },
   actions: {
     applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const state = stateAfter(context.state, event);
-      const isRetimed = state.timetable !== context.state.timetable;
+      const state = applyEventToState(context.state, event);
+      const hasTimetableChanged = state.timetable !== context.state.timetable;
       return {
         state,
-        ...(isRetimed && { filed: withOrderedHours(context.inFile, state.timetable) }),
-        absences: absencesAfter(context.absences, context.state, event),
+        ...(hasTimetableChanged && { filed: applyTimetable(context.configuredPlans, state.timetable) }),
+        absences: updateAbsences(context.absences, context.state, event),
         ...(state.plan?.id !== context.state.plan?.id && { reviews: 0 }),
       };
     }),
-    noteTerm: assign(({ event }) => {
+    recordTerm: assign(({ event }) => {
       assertEvent(event, 'election.elected');
       return { term: event.term, count: 0, reports: [] };
     }),
-    noteTimeOfDay: assign(({ event }) => {
+    recordTimeOfDay: assign(({ event }) => {
       assertEvent(event, 'clock.told');
-      return timeOf(event);
+      return readTimeOfDay(event);
     }),
     /**
      * Records an intersection's flows. Ignores reports from nodes that do not serve that
      * intersection.
      */
-    noteFlows: assign(({ context, event }) => {
+    recordFlows: assign(({ context, event }) => {
       assertEvent(event, ['arrivals.tell', 'arrivals.counted']);
       const { intersection, flows, at: atMs } = event;
       const node = event.type === 'arrivals.tell' ? event.from : context.id;
-      if (!servesAt(context.state, node, intersection)) return {};
+      if (!servesIntersection(context.state, node, intersection)) return {};
       return { reports: withPair(context.reports, intersection, { flows, atMs }) };
     }),
-    askTimeOfDay: enqueueActions(({ context, enqueue }) => {
+    requestTimeOfDay: enqueueActions(({ context, enqueue }) => {
       if (context.filed.some(({ hours }) => hours)) enqueue.emit({ type: 'clock.ask' });
     }),
     proposePlan: enqueueActions(({ context, enqueue }) => {
-      const choice = { ...context, count: context.count + 1 };
-      const request = requestFor(wantedPlan(choice), choice);
+      const planning = { ...context, count: context.count + 1 };
+      const request = createAdoptRequest(selectDesiredPlan(planning), planning);
       if (!request) return;
-      enqueue.assign({ count: choice.count });
+      enqueue.assign({ count: planning.count });
       enqueue.emit(request);
     }),
     reviewPlan: enqueueActions(({ context, enqueue }) => {
       const absences = reviewAbsences(context.absences);
-      const reviews = Math.min(REVIEWS_MAX, context.reviews + 1);
+      const reviews = Math.min(CORRIDOR_EXPIRY_REVIEWS, context.reviews + 1);
       enqueue.assign({ absences, reviews });
       // The time of day was read at the previous review, one minute ago. Advancing it avoids
       // adopting a plan for less than a minute.
-      const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_OF_DAY;
-      const choice = { ...context, absences, minute, count: context.count + 1 };
-      const isTakenOut = absences.length < context.absences.length;
-      const isDue = context.reviews >= REVIEWS_MIN && absences.length === 0;
-      const isExpired = reviews === REVIEWS_MAX && isOfCorridor(context.state);
-      const choose = isExpired ? nextPlan : isTakenOut ? wantedPlan : isDue && findBetterPlan;
-      const request = requestFor(choose ? choose(choice) : null, choice);
+      const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_PER_DAY;
+      const planning = { ...context, absences, minute, count: context.count + 1 };
+      const hasAbsenceExpired = absences.length < context.absences.length;
+      const isDue = context.reviews >= REVIEWS_BEFORE_CHANGE_MIN && absences.length === 0;
+      const isExpired = reviews === CORRIDOR_EXPIRY_REVIEWS && hasCorridorPlan(context.state);
+      const selectPlan = isExpired ? selectNextPlan : hasAbsenceExpired ? selectDesiredPlan : isDue && findBetterPlan;
+      const request = createAdoptRequest(selectPlan ? selectPlan(planning) : null, planning);
       if (!request) return;
-      enqueue.assign({ count: choice.count });
+      enqueue.assign({ count: planning.count });
       enqueue.emit(request);
     }),
   },
@@ -216,7 +216,7 @@ export const coordinationMachine = setup({
   id: 'coordination',
   context: ({ input }) => ({
     ...input,
-    inFile: input.filed,
+    configuredPlans: input.filed,
     state: initialState([]),
     term: 0,
     count: 0,
@@ -231,7 +231,7 @@ export const coordinationMachine = setup({
     'replica.committed': { actions: 'applyEntry' },
     'replica.restored': { actions: 'applyEntry' },
     'election.elected': [
-      { guard: 'isSelf', target: '.elected', actions: 'noteTerm' },
+      { guard: 'isSelfElected', target: '.elected', actions: 'recordTerm' },
       { target: '.following' },
     ],
     'election.lost': '.following',
@@ -243,9 +243,9 @@ export const coordinationMachine = setup({
      * section 5.4.2).
      */
     elected: {
-      entry: 'askTimeOfDay',
+      entry: 'requestTimeOfDay',
       on: {
-        'clock.told': { actions: 'noteTimeOfDay' },
+        'clock.told': { actions: 'recordTimeOfDay' },
         'replica.committed': [
           { guard: 'opensOwnTerm', target: 'planning', actions: 'applyEntry' },
           { actions: 'applyEntry' },
@@ -257,10 +257,10 @@ export const coordinationMachine = setup({
       // Retries the proposal if it has not been accepted.
       after: { gather: [{ guard: 'isUnplanned', target: 'gathering' }, { target: 'planned' }] },
       on: {
-        'clock.told': { actions: 'noteTimeOfDay' },
+        'clock.told': { actions: 'recordTimeOfDay' },
         'replica.answered': { guard: 'isAccepted', target: 'proposed' },
         'replica.committed': [
-          { guard: 'leavesUnplanned', target: 'gathering', actions: 'applyEntry' },
+          { guard: 'invalidatesPlan', target: 'gathering', actions: 'applyEntry' },
           { guard: 'releasesPlan', target: 'planning', reenter: true, actions: 'applyEntry' },
           { actions: 'applyEntry' },
         ],
@@ -271,9 +271,9 @@ export const coordinationMachine = setup({
      */
     proposed: {
       on: {
-        'clock.told': { actions: 'noteTimeOfDay' },
+        'clock.told': { actions: 'recordTimeOfDay' },
         'replica.committed': [
-          { guard: 'leavesUnplanned', target: 'gathering', actions: 'applyEntry' },
+          { guard: 'invalidatesPlan', target: 'gathering', actions: 'applyEntry' },
           { guard: 'releasesPlan', target: 'planning', reenter: true, actions: 'applyEntry' },
           { guard: 'adoptsPlan', target: 'planned', actions: 'applyEntry' },
           { actions: 'applyEntry' },
@@ -282,17 +282,17 @@ export const coordinationMachine = setup({
     },
     /** The active plan covers all intersections, and the leader reviews it once a minute. */
     planned: {
-      entry: 'askTimeOfDay',
+      entry: 'requestTimeOfDay',
       after: { review: { target: 'planned', reenter: true, actions: 'reviewPlan' } },
       on: {
         'clock.told': [
-          { guard: 'isTimedChangeDue', target: 'planning', actions: 'noteTimeOfDay' },
-          { actions: 'noteTimeOfDay' },
+          { guard: 'isTimedChangeDue', target: 'planning', actions: 'recordTimeOfDay' },
+          { actions: 'recordTimeOfDay' },
         ],
-        'arrivals.tell': { actions: 'noteFlows' },
-        'arrivals.counted': { actions: 'noteFlows' },
+        'arrivals.tell': { actions: 'recordFlows' },
+        'arrivals.counted': { actions: 'recordFlows' },
         'replica.committed': [
-          { guard: 'leavesUnplanned', target: 'gathering', actions: 'applyEntry' },
+          { guard: 'invalidatesPlan', target: 'gathering', actions: 'applyEntry' },
           { guard: 'releasesPlan', target: 'planning', reenter: true, actions: 'applyEntry' },
           { actions: 'applyEntry' },
         ],

@@ -16,7 +16,7 @@ import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import {
   type Flows,
   type LaneGroup,
-  laneGroupsOf,
+  computeLaneGroups,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
 import { changeMs } from '../intersection-model/stage-sequence.ts';
@@ -29,16 +29,16 @@ export const CYCLE_MIN_S = 40;
 /** Maximum cycle length. Longer cycles add little capacity and increase delay for all traffic. */
 export const CYCLE_MAX_S = 120;
 /** The cycle length used to compare sets of stages. */
-const CYCLE_USUAL_S = 90;
+const REFERENCE_CYCLE_S = 90;
 /**
  * Bounds of the binary search for the degree of saturation: from almost no traffic to four times
  * the capacity.
  */
 const DEGREE_MIN = 0.01;
 const DEGREE_MAX = 4;
-const HALVINGS = 14;
+const BISECTION_STEPS = 14;
 
-export interface WantedSplit {
+export interface TargetSplit {
   readonly stage: string;
   readonly splitS: number;
   readonly minS: number;
@@ -51,7 +51,7 @@ interface StageTimes {
   readonly minS: number;
 }
 
-const stageTimesOf = (intersection: Intersection, stages: readonly Stage[]): StageTimes[] =>
+const computeStageTimes = (intersection: Intersection, stages: readonly Stage[]): StageTimes[] =>
   stages.map((stage, k) => {
     const next = stages[(k + 1) % stages.length] ?? stage;
     const changeS = changeMs(intersection, stage, next) / 1000;
@@ -61,19 +61,19 @@ const stageTimesOf = (intersection: Intersection, stages: readonly Stage[]): Sta
 const sumOf = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
 
 /** Returns Webster's minimum-delay cycle in seconds, clamped to the allowed range. */
-export const websterCycle = (
+export const computeWebsterCycle = (
   intersection: Intersection,
   stages: readonly Stage[],
   flows: Flows,
 ): number => {
   const lostS = sumOf(
-    stageTimesOf(intersection, stages).map(({ changeS }) => changeS + START_UP_LOSS_S),
+    computeStageTimes(intersection, stages).map(({ changeS }) => changeS + START_UP_LOSS_S),
   );
-  const streams = laneGroupsOf(intersection, stages, flows);
+  const laneGroups = computeLaneGroups(intersection, stages, flows);
   const critical = sumOf(
     allocateGreens(
       stages.map((stage) => ({ stage, minS: 0 })),
-      streams,
+      laneGroups,
       { wholeS: 1, startS: 0 },
     ),
   );
@@ -82,7 +82,7 @@ export const websterCycle = (
   return Math.min(CYCLE_MAX_S, Math.max(CYCLE_MIN_S, bestS));
 };
 
-interface Task {
+interface SplitInput {
   readonly flows: Flows;
   readonly cycleS: number;
 }
@@ -93,35 +93,35 @@ interface Task {
  */
 const balanceGreens = (
   intersection: Intersection,
-  frames: readonly StageTimes[],
-  { flows, cycleS }: Task,
-): { greens: number[]; use: number } => {
-  const bare = frames.map(({ stage, changeS, minS }) => ({ stage, minS: minS - changeS }));
-  const stages = frames.map(({ stage }) => stage);
-  const streams = laneGroupsOf(intersection, stages, flows);
-  const roomS = cycleS - sumOf(frames.map(({ changeS }) => changeS));
+  stageTimes: readonly StageTimes[],
+  { flows, cycleS }: SplitInput,
+): { greens: number[]; degree: number } => {
+  const minGreens = stageTimes.map(({ stage, changeS, minS }) => ({ stage, minS: minS - changeS }));
+  const stages = stageTimes.map(({ stage }) => stage);
+  const laneGroups = computeLaneGroups(intersection, stages, flows);
+  const totalGreenS = cycleS - sumOf(stageTimes.map(({ changeS }) => changeS));
   let [low, high] = [DEGREE_MIN, DEGREE_MAX];
-  for (let k = 0; k < HALVINGS; k += 1) {
-    const use = (low + high) / 2;
-    const greens = allocateGreens(bare, streams, { wholeS: cycleS / use, startS: START_UP_LOSS_S });
-    [low, high] = sumOf(greens) <= roomS ? [low, use] : [use, high];
+  for (let k = 0; k < BISECTION_STEPS; k += 1) {
+    const degree = (low + high) / 2;
+    const greens = allocateGreens(minGreens, laneGroups, { wholeS: cycleS / degree, startS: START_UP_LOSS_S });
+    [low, high] = sumOf(greens) <= totalGreenS ? [low, degree] : [degree, high];
   }
-  const greens = allocateGreens(bare, streams, { wholeS: cycleS / high, startS: START_UP_LOSS_S });
-  return { greens, use: high };
+  const greens = allocateGreens(minGreens, laneGroups, { wholeS: cycleS / high, startS: START_UP_LOSS_S });
+  return { greens, degree: high };
 };
 
 /**
  * Computes splits that give all critical lane groups the same degree of saturation. No split is
  * below its minimum.
  */
-export const websterSplits = (
+export const computeWebsterSplits = (
   intersection: Intersection,
   stages: readonly Stage[],
-  task: Task,
-): WantedSplit[] => {
-  const frames = stageTimesOf(intersection, stages);
-  const { greens } = balanceGreens(intersection, frames, task);
-  return frames.map(({ stage, changeS, minS }, k) => ({
+  input: SplitInput,
+): TargetSplit[] => {
+  const stageTimes = computeStageTimes(intersection, stages);
+  const { greens } = balanceGreens(intersection, stageTimes, input);
+  return stageTimes.map(({ stage, changeS, minS }, k) => ({
     stage: stage.id,
     splitS: Math.max(minS, (greens[k] ?? 0) + changeS),
     minS,
@@ -129,13 +129,13 @@ export const websterSplits = (
 };
 
 /** Returns the lowest degree of saturation that these stages can achieve in the reference cycle. */
-export const degreeOfSaturation = (
+export const computeSaturation = (
   intersection: Intersection,
   stages: readonly Stage[],
   flows: Flows,
 ): number =>
-  balanceGreens(intersection, stageTimesOf(intersection, stages), { flows, cycleS: CYCLE_USUAL_S })
-    .use;
+  balanceGreens(intersection, computeStageTimes(intersection, stages), { flows, cycleS: REFERENCE_CYCLE_S })
+    .degree;
 
 /**
  * Allocates greens so that each lane group receives `ratio * wholeS + startS` seconds and no green
@@ -144,28 +144,28 @@ export const degreeOfSaturation = (
  */
 const allocateGreens = (
   stages: readonly { readonly stage: Stage; readonly minS: number }[],
-  streams: readonly LaneGroup[],
+  laneGroups: readonly LaneGroup[],
   { wholeS, startS }: { wholeS: number; startS: number },
 ): number[] => {
   const greens = stages.map(({ minS }) => minS);
-  const needs = streams
+  const needs = laneGroups
     .filter(({ ratio }) => ratio > 0)
-    .map(({ ratio, worth }) => ({
+    .map(({ ratio, greenWeights: worth }) => ({
       needS: ratio * wholeS + startS,
       worth: stages.map(({ stage }) => worth.get(stage.id) ?? 0),
     }));
   type Need = (typeof needs)[number];
-  const lackOf = ({ needS, worth }: Need) =>
+  const computeDeficit = ({ needS, worth }: Need) =>
     Math.max(0, needS - greens.reduce((sum, green, k) => sum + (worth[k] ?? 0) * green, 0));
-  const places = ({ worth }: Need) => worth.filter((value) => value > 0).length;
-  for (const need of needs.sort((a, b) => places(a) - places(b))) {
-    const lackS = lackOf(need);
-    if (lackS === 0) continue;
-    const full = need.worth.flatMap((value, k) => (value === 1 ? [k] : []));
-    const gainIn = (k: number) =>
-      full.length === 1 ? 0 : sumOf(needs.map((one) => (one.worth[k] ?? 0) * lackOf(one)));
-    const best = full.reduce((a, b) => (gainIn(b) > gainIn(a) + 1e-9 ? b : a));
-    greens[best] = (greens[best] ?? 0) + lackS;
+  const countStages = ({ worth }: Need) => worth.filter((value) => value > 0).length;
+  for (const need of needs.sort((a, b) => countStages(a) - countStages(b))) {
+    const deficitS = computeDeficit(need);
+    if (deficitS === 0) continue;
+    const fullyServingStages = need.worth.flatMap((value, k) => (value === 1 ? [k] : []));
+    const computeGain = (k: number) =>
+      fullyServingStages.length === 1 ? 0 : sumOf(needs.map((other) => (other.worth[k] ?? 0) * computeDeficit(other)));
+    const best = fullyServingStages.reduce((a, b) => (computeGain(b) > computeGain(a) + 1e-9 ? b : a));
+    greens[best] = (greens[best] ?? 0) + deficitS;
   }
   return greens;
 };

@@ -13,13 +13,13 @@ import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import {
   type Flows,
   type LaneGroup,
-  laneGroupsOf,
+  computeLaneGroups,
   SATURATION_VPH,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import type { GreenWindow } from './bandwidth.ts';
-import { greenWindows, type StageWindow, stageWindows } from './green-windows.ts';
+import { computeGreenWindows, type StageWindow, computeStageWindows } from './green-windows.ts';
 
 /** Measured flows, keyed by intersection and then by signal group. */
 export type MeasuredFlows = ReadonlyMap<string, Flows>;
@@ -32,7 +32,7 @@ const DEGREE_MAX = 3;
 interface PlannedIntersection {
   readonly intersection: Intersection;
   readonly plan: IntersectionPlan;
-  readonly turns: readonly StageWindow[];
+  readonly windows: readonly StageWindow[];
   readonly flows: Flows;
 }
 
@@ -40,126 +40,126 @@ interface PlannedIntersection {
  * Estimates the mean delay per vehicle and intersection, in seconds. Returns null if no flows are
  * measured.
  */
-export const expectedDelayS = (
+export const estimateDelayS = (
   state: State,
   plan: Plan,
   measured: MeasuredFlows,
 ): number | null => {
-  const known = new Map(intersectionsOf(state).map((one) => [one.id, one]));
+  const intersectionsById = new Map(intersectionsOf(state).map((one) => [one.id, one]));
   const planned = new Map<string, PlannedIntersection>();
   for (const one of plan.intersections) {
-    const [intersection, flows] = [known.get(one.id), measured.get(one.id)];
+    const [intersection, flows] = [intersectionsById.get(one.id), measured.get(one.id)];
     if (!intersection || !flows) continue;
     planned.set(one.id, {
       intersection,
       flows,
       plan: one,
-      turns: stageWindows(intersection, one.splits),
+      windows: computeStageWindows(intersection, one.splits),
     });
   }
-  const arriving = new Map<string, Link[]>();
+  const incomingLinks = new Map<string, Link[]>();
   for (const link of state.members.flatMap(({ links }) => links)) {
-    const others = arriving.get(link.to);
+    const others = incomingLinks.get(link.to);
     if (others) others.push(link);
-    else arriving.set(link.to, [link]);
+    else incomingLinks.set(link.to, [link]);
   }
-  let [lostS, vehicles] = [0, 0];
-  for (const place of planned.values()) {
-    const { intersection, turns, flows } = place;
-    const stages = turns.map(({ stage }) => stage);
-    for (const stream of laneGroupsOf(intersection, stages, flows)) {
-      if (stream.perHour <= 0) continue;
-      const feeders = (arriving.get(intersection.id) ?? []).filter((link) => feeds(link, stream));
-      const onGreen = arrivalsOnGreen(stream, { place, feeders, planned, cycleS: plan.cycleS });
-      lostS += stream.perHour * delayOf(stream, { turns, cycleS: plan.cycleS, onGreen });
-      vehicles += stream.perHour;
+  let [totalDelayS, vehicles] = [0, 0];
+  for (const target of planned.values()) {
+    const { intersection, windows, flows } = target;
+    const stages = windows.map(({ stage }) => stage);
+    for (const laneGroup of computeLaneGroups(intersection, stages, flows)) {
+      if (laneGroup.perHour <= 0) continue;
+      const feeders = (incomingLinks.get(intersection.id) ?? []).filter((link) => feeds(link, laneGroup));
+      const onGreen = estimateArrivalsOnGreen(laneGroup, { target, feeders, planned, cycleS: plan.cycleS });
+      totalDelayS += laneGroup.perHour * estimateLaneGroupDelayS(laneGroup, { windows, cycleS: plan.cycleS, onGreen });
+      vehicles += laneGroup.perHour;
     }
   }
-  return vehicles > 0 ? lostS / vehicles : null;
+  return vehicles > 0 ? totalDelayS / vehicles : null;
 };
 
 const feeds = ({ toGroups }: Link, { groups }: LaneGroup) =>
   toGroups?.some((group) => groups.includes(group)) === true;
 
-const delayOf = (
-  { perHour, ratio, worth }: LaneGroup,
+const estimateLaneGroupDelayS = (
+  { perHour, ratio, greenWeights: worth }: LaneGroup,
   {
-    turns,
+    windows,
     cycleS,
     onGreen,
-  }: { turns: readonly StageWindow[]; cycleS: number; onGreen: number | null },
+  }: { windows: readonly StageWindow[]; cycleS: number; onGreen: number | null },
 ): number => {
-  const greenS = turns.reduce(
-    (sum, turn) => sum + (worth.get(turn.stage.id) ?? 0) * turn.greenS,
+  const greenS = windows.reduce(
+    (sum, window) => sum + (worth.get(window.stage.id) ?? 0) * window.greenS,
     -START_UP_LOSS_S,
   );
   const share = Math.min(1, Math.max(greenS / cycleS, 1e-3));
   if (share === 1) return 0;
-  const use = Math.min(DEGREE_MAX, ratio / share);
+  const degree = Math.min(DEGREE_MAX, ratio / share);
   const progression = onGreen === null ? 1 : Math.min(2, (1 - onGreen) / (1 - share));
-  const evenS = (0.5 * cycleS * (1 - share) ** 2) / (1 - Math.min(1, use) * share);
-  const letsGo = (perHour / ratio || SATURATION_VPH) * share;
-  const over = use - 1;
-  const queueS = 900 * PERIOD_H * (over + Math.sqrt(over ** 2 + (4 * use) / (letsGo * PERIOD_H)));
-  return evenS * progression + queueS;
+  const uniformDelayS = (0.5 * cycleS * (1 - share) ** 2) / (1 - Math.min(1, degree) * share);
+  const capacityVph = (perHour / ratio || SATURATION_VPH) * share;
+  const excess = degree - 1;
+  const incrementalDelayS = 900 * PERIOD_H * (excess + Math.sqrt(excess ** 2 + (4 * degree) / (capacityVph * PERIOD_H)));
+  return uniformDelayS * progression + incrementalDelayS;
 };
 
 /**
  * Estimates the proportion of a lane group's platoons that arrives on green. Returns null if no
  * upstream link has measured flows.
  */
-const arrivalsOnGreen = (
+const estimateArrivalsOnGreen = (
   { groups }: LaneGroup,
   {
-    place,
+    target,
     feeders,
     planned,
     cycleS,
   }: {
-    place: PlannedIntersection;
+    target: PlannedIntersection;
     feeders: readonly Link[];
     planned: ReadonlyMap<string, PlannedIntersection>;
     cycleS: number;
   },
 ): number | null => {
-  let [onGreen, all] = [0, 0];
-  const here = greensAt(place, groups, cycleS);
+  let [onGreen, totalWeight] = [0, 0];
+  const targetGreens = findLongestGreens(target, groups, cycleS);
   for (const { from, fromGroups = [], lengthM, speedMps } of feeders) {
     const source = planned.get(from);
     for (const group of source ? fromGroups : []) {
       const weight = source?.flows.get(group)?.perHour ?? 0;
       if (!source || weight <= 0) continue;
-      for (const green of greensAt(source, [group], cycleS)) {
+      for (const green of findLongestGreens(source, [group], cycleS)) {
         const platoon = { ...green, fromS: green.fromS + lengthM / speedMps };
-        const met = here.reduce((sum, one) => sum + overlapS(platoon, one, cycleS), 0);
-        onGreen += weight * Math.min(1, met / Math.max(green.lengthS, 1e-3));
-        all += weight;
+        const onGreenS = targetGreens.reduce((sum, one) => sum + computeOverlapS(platoon, one, cycleS), 0);
+        onGreen += weight * Math.min(1, onGreenS / Math.max(green.lengthS, 1e-3));
+        totalWeight += weight;
       }
     }
   }
-  return all > 0 ? onGreen / all : null;
+  return totalWeight > 0 ? onGreen / totalWeight : null;
 };
 
 /**
  * Returns the green windows of the signal group with the most green time, relative to the
  * district's cycle.
  */
-const greensAt = (
-  { turns, plan }: PlannedIntersection,
+const findLongestGreens = (
+  { windows, plan }: PlannedIntersection,
   groups: readonly string[],
   cycleS: number,
 ): GreenWindow[] => {
   const lengthOf = (greens: readonly GreenWindow[]) =>
     greens.reduce((sum, one) => sum + one.lengthS, 0);
-  const all = groups.map((group) => greenWindows(turns, group, cycleS));
+  const all = groups.map((group) => computeGreenWindows(windows, group, cycleS));
   const longest = all.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a), []);
   return longest.map(({ fromS, lengthS }) => ({ fromS: fromS + plan.offsetS, lengthS }));
 };
 
 /** Returns the number of seconds per cycle in which two green windows overlap. */
-const overlapS = (a: GreenWindow, b: GreenWindow, cycleS: number): number => {
+const computeOverlapS = (a: GreenWindow, b: GreenWindow, cycleS: number): number => {
   const startS = (((b.fromS - a.fromS) % cycleS) + cycleS) % cycleS;
   const within = Math.min(a.lengthS, startS + b.lengthS) - startS;
-  const around = Math.min(a.lengthS, startS + b.lengthS - cycleS);
-  return Math.max(0, within) + Math.max(0, around);
+  const wrapped = Math.min(a.lengthS, startS + b.lengthS - cycleS);
+  return Math.max(0, within) + Math.max(0, wrapped);
 };

@@ -8,17 +8,17 @@
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
-import { type GreenWindow, type Stop, widestBand } from './bandwidth.ts';
+import { type GreenWindow, type BandStop, maximiseBandwidth } from './bandwidth.ts';
 import type { Corridor } from './corridors.ts';
-import { greenWindows, type StageWindow } from './green-windows.ts';
+import { computeGreenWindows, type StageWindow } from './green-windows.ts';
 
 /** An intersection with its planned splits, its stage windows and its measured flows. */
 export interface SplitIntersection {
   readonly intersection: Intersection;
   readonly splits: IntersectionPlan['splits'];
-  readonly turns: readonly StageWindow[];
+  readonly windows: readonly StageWindow[];
   readonly flows: Flows | undefined;
 }
 
@@ -26,55 +26,55 @@ export interface SplitIntersection {
  * Returns the offset of each intersection. In each set of coordinated intersections, the one with
  * the lowest id has offset 0.
  */
-export const offsetsOf = (
+export const computePlanOffsets = (
   planned: readonly SplitIntersection[],
   corridors: readonly Corridor[],
   cycleS: number,
 ): Map<string, number> => {
-  const places = new Map(planned.map((one) => [one.intersection.id, one]));
+  const intersections = new Map(planned.map((one) => [one.intersection.id, one]));
   const offsets = new Map(planned.map(({ intersection }) => [intersection.id, 0]));
   /**
    * Maps each intersection to its set of coordinated intersections. Members of a set share the same
    * array.
    */
-  const inStep = new Map(planned.map(({ intersection: { id } }) => [id, [id]]));
-  for (const corridor of busiestFirst(corridors, places)) {
-    for (const piece of uncoordinatedPieces(corridor, inStep)) {
-      const { stops, ratio } = stopsOf(piece, { places, offsets, cycleS });
-      const { offsetsS } = widestBand(stops, cycleS, ratio);
-      const together = piece.stops.flatMap((stop, k) => {
-        const others = inStep.get(stop) ?? [];
+  const coordinatedSets = new Map(planned.map(({ intersection: { id } }) => [id, [id]]));
+  for (const corridor of sortByFlow(corridors, intersections)) {
+    for (const segment of splitAtCoordinated(corridor, coordinatedSets)) {
+      const { stops, ratio } = buildBandStops(segment, { intersections, offsets, cycleS });
+      const { offsetsS } = maximiseBandwidth(stops, cycleS, ratio);
+      const mergedSet = segment.stops.flatMap((stop, k) => {
+        const others = coordinatedSets.get(stop) ?? [];
         for (const id of others) offsets.set(id, (offsets.get(id) ?? 0) + (offsetsS[k] ?? 0));
         return others;
       });
-      for (const id of together) inStep.set(id, together);
+      for (const id of mergedSet) coordinatedSets.set(id, mergedSet);
     }
   }
-  const begun = new Map<string, number>();
-  for (const others of new Set(inStep.values())) {
+  const normalisedOffsets = new Map<string, number>();
+  for (const others of new Set(coordinatedSets.values())) {
     const first = others.reduce((a, b) => (b < a ? b : a));
     for (const id of others) {
       const fromS = (offsets.get(id) ?? 0) - (offsets.get(first) ?? 0);
-      begun.set(id, (Math.round((((fromS % cycleS) + cycleS) % cycleS) * 10) / 10) % cycleS);
+      normalisedOffsets.set(id, (Math.round((((fromS % cycleS) + cycleS) % cycleS) * 10) / 10) % cycleS);
     }
   }
-  return begun;
+  return normalisedOffsets;
 };
 
-type Places = ReadonlyMap<string, SplitIntersection>;
+type IntersectionsById = ReadonlyMap<string, SplitIntersection>;
 
-const busiestFirst = (corridors: readonly Corridor[], places: Places): Corridor[] => {
-  const flow = ({ out, back }: Corridor) => flowOn(out, places) + flowOn(back, places);
+const sortByFlow = (corridors: readonly Corridor[], intersections: IntersectionsById): Corridor[] => {
+  const flow = ({ out, back }: Corridor) => sumFlows(out, intersections) + sumFlows(back, intersections);
   const flows = new Map(corridors.map((corridor) => [corridor, flow(corridor)]));
   return [...corridors].sort((a, b) => (flows.get(b) ?? 0) - (flows.get(a) ?? 0));
 };
 
 /** Returns the total flow at the downstream ends of the links, in vehicles per hour. */
-const flowOn = (links: readonly Link[], places: Places): number =>
+const sumFlows = (links: readonly Link[], intersections: IntersectionsById): number =>
   links.reduce(
     (sum, { to, toGroups = [] }) =>
       sum +
-      toGroups.reduce((all, group) => all + (places.get(to)?.flows?.get(group)?.perHour ?? 0), 0),
+      toGroups.reduce((all, group) => all + (intersections.get(to)?.flows?.get(group)?.perHour ?? 0), 0),
     0,
   );
 
@@ -82,14 +82,14 @@ const flowOn = (links: readonly Link[], places: Places): number =>
  * Splits a corridor into segments in which no two intersections are already coordinated with each
  * other.
  */
-const uncoordinatedPieces = (
+const splitAtCoordinated = (
   { stops, out, back }: Corridor,
-  inStep: ReadonlyMap<string, readonly string[]>,
+  coordinatedSets: ReadonlyMap<string, readonly string[]>,
 ): Corridor[] => {
   const starts: number[] = [0];
   stops.forEach((stop, k) => {
-    const since = stops.slice(starts.at(-1) ?? 0, k);
-    if (since.some((other) => inStep.get(other) === inStep.get(stop))) starts.push(k);
+    const segmentStops = stops.slice(starts.at(-1) ?? 0, k);
+    if (segmentStops.some((other) => coordinatedSets.get(other) === coordinatedSets.get(stop))) starts.push(k);
   });
   return starts
     .map((from, k) => ({ from, until: starts[k + 1] ?? stops.length }))
@@ -105,22 +105,22 @@ const uncoordinatedPieces = (
  * Builds the input of the bandwidth search for a corridor. Greens are shifted by the offsets
  * assigned so far.
  */
-const stopsOf = (
+const buildBandStops = (
   { stops: ids, out, back }: Corridor,
-  given: { places: Places; offsets: ReadonlyMap<string, number>; cycleS: number },
-): { stops: Stop[]; ratio: number } => {
+  network: { intersections: IntersectionsById; offsets: ReadonlyMap<string, number>; cycleS: number },
+): { stops: BandStop[]; ratio: number } => {
   const isTwoWay = back.length > 0;
   let [outS, backS] = [0, 0];
-  const stops = ids.map((id, k): Stop => {
+  const stops = ids.map((id, k): BandStop => {
     const green = (before: Link | undefined, after: Link | undefined) =>
-      greenAt(id, { before, after }, given);
-    const [before, returning] = [out[k - 1], back[k - 1]];
+      findThroughGreen(id, { before, after }, network);
+    const [before, inbound] = [out[k - 1], back[k - 1]];
     if (before) outS += before.lengthM / before.speedMps;
-    if (returning) backS += returning.lengthM / returning.speedMps;
-    const there = { out: green(before, out[k]), outS };
-    return isTwoWay ? { ...there, back: green(back[k], returning), backS } : there;
+    if (inbound) backS += inbound.lengthM / inbound.speedMps;
+    const outbound = { out: green(before, out[k]), outS };
+    return isTwoWay ? { ...outbound, back: green(back[k], inbound), backS } : outbound;
   });
-  const [outFlow, backFlow] = [flowOn(out, given.places), flowOn(back, given.places)];
+  const [outFlow, backFlow] = [sumFlows(out, network.intersections), sumFlows(back, network.intersections)];
   return { stops, ratio: outFlow > 0 && backFlow > 0 ? backFlow / outFlow : 1 };
 };
 
@@ -128,22 +128,22 @@ const stopsOf = (
  * Returns the green window for traffic that arrives on link `before` and leaves on link `after`. If
  * several signal groups serve that traffic, uses the one with the highest flow.
  */
-const greenAt = (
+const findThroughGreen = (
   id: string,
   { before, after }: { before: Link | undefined; after: Link | undefined },
   {
-    places,
+    intersections,
     offsets,
     cycleS,
-  }: { places: Places; offsets: ReadonlyMap<string, number>; cycleS: number },
+  }: { intersections: IntersectionsById; offsets: ReadonlyMap<string, number>; cycleS: number },
 ): GreenWindow => {
-  const { turns = [], flows } = places.get(id) ?? {};
-  const first = turns[0] ? litBy(turns[0].stage) : [];
+  const { windows = [], flows } = intersections.get(id) ?? {};
+  const first = windows[0] ? greenGroupsOf(windows[0].stage) : [];
   const from = before?.toGroups;
   const into = after?.fromGroups;
   const groups = from && into ? from.filter((group) => into.includes(group)) : (from ?? into);
   const greens = (groups ?? first).flatMap((group) =>
-    greenWindows(turns, group, cycleS).map((green) => ({
+    computeGreenWindows(windows, group, cycleS).map((green) => ({
       green,
       flow: flows?.get(group)?.perHour ?? 0,
     })),

@@ -5,38 +5,38 @@
  */
 import type { Switch, Timetable } from '../../protocol/cluster/timetable.ts';
 import { type Hours, WEEKDAYS } from '../../protocol/district/calendar.ts';
-import type { FiledPlan } from '../../protocol/district/plan.ts';
+import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 
-const MINUTES = 24 * 60;
-const NOON = MINUTES / 2;
+const MINUTES_PER_DAY = 24 * 60;
+const NOON = MINUTES_PER_DAY / 2;
 
-const timeOf = (minute: number): string =>
+const formatTime = (minute: number): string =>
   [Math.floor(minute / 60) % 24, minute % 60]
     .map((part) => String(part).padStart(2, '0'))
     .join(':');
 
 /** Expands a timetable into periods, each with a plan, a weekday, a start time and an end time. */
-const rowsOf = ({ week, tables }: Timetable): { plan: string; hours: Hours }[] => {
+const expandTimetable = ({ week, tables }: Timetable): { plan: string; hours: Hours }[] => {
   const switchesOn = (day: number): Switch[] =>
     [...(tables.find(({ number }) => number === week[day])?.switches ?? [])].sort(
       (a, b) => a.minute - b.minute,
     );
   // The plan that is active at 00:00 on Monday is set by the last switch of the previous week.
   const all = week.flatMap((_, day) => switchesOn(day));
-  let standing = all.at(-1)?.plan;
+  let activePlan = all.at(-1)?.plan;
   return week.flatMap((_, day) => {
     const days = [WEEKDAYS[(day + 1) % 7] as string];
     const switches = switchesOn(day);
     // Always split the day at noon, because a period from midnight to midnight would be empty.
-    const instants = [...new Set([0, NOON, ...switches.map(({ minute }) => minute)])];
-    return instants
+    const boundaries = [...new Set([0, NOON, ...switches.map(({ minute }) => minute)])];
+    return boundaries
       .sort((a, b) => a - b)
       .flatMap((minute, k, sorted) => {
-        const begun = switches.findLast((one) => one.minute === minute);
-        if (begun) standing = begun.plan;
-        if (standing === undefined) return [];
-        const hours = { from: timeOf(minute), to: timeOf(sorted[k + 1] ?? MINUTES), days };
-        return [{ plan: standing, hours }];
+        const planSwitch = switches.findLast((one) => one.minute === minute);
+        if (planSwitch) activePlan = planSwitch.plan;
+        if (activePlan === undefined) return [];
+        const hours = { from: formatTime(minute), to: formatTime(sorted[k + 1] ?? MINUTES_PER_DAY), days };
+        return [{ plan: activePlan, hours }];
       });
   });
 };
@@ -45,20 +45,20 @@ const rowsOf = ({ week, tables }: Timetable): { plan: string; hours: Hours }[] =
  * Returns the plans of the district file with their hours on ordinary days replaced by the
  * timetable. Hours for special days are preserved.
  */
-export const withOrderedHours = (
-  filed: readonly FiledPlan[],
+export const applyTimetable = (
+  filed: readonly ConfiguredPlan[],
   timetable: Timetable | undefined,
-): readonly FiledPlan[] => {
+): readonly ConfiguredPlan[] => {
   if (!timetable) return filed;
-  const kept = filed.flatMap((plan): FiledPlan[] => {
+  const preserved = filed.flatMap((plan): ConfiguredPlan[] => {
     const { hours } = plan;
     if (!hours) return [plan];
     const days = hours.days?.filter((day) => !WEEKDAYS.includes(day)) ?? [];
     return days.length > 0 ? [{ ...plan, hours: { ...hours, days } }] : [];
   });
-  const timed = rowsOf(timetable).flatMap(({ plan: id, hours }): FiledPlan[] => {
+  const scheduled = expandTimetable(timetable).flatMap(({ plan: id, hours }): ConfiguredPlan[] => {
     const plan = filed.find((one) => one.id === id);
     return plan ? [{ ...plan, hours }] : [];
   });
-  return [...kept, ...timed];
+  return [...preserved, ...scheduled];
 };

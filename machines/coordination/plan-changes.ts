@@ -11,7 +11,7 @@ import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { fitToCycle } from './plan-builder.ts';
-import { nameOf } from './plan-selection.ts';
+import { planNameOf } from './plan-selection.ts';
 
 /** The changes that an operator requested, in seconds. */
 export interface PlanChanges {
@@ -28,66 +28,66 @@ export interface PlanChanges {
  * Returns the plan with the changes applied. The result has a new id, because nodes use the id to
  * identify the plan that they follow.
  */
-export const changedPlan = (
+export const applyPlanChanges = (
   plan: Plan,
   changes: PlanChanges,
   intersections: readonly Intersection[],
 ): Plan => {
   const { cycleS = plan.cycleS, offsets } = changes;
   return {
-    id: changedName(plan),
+    id: deriveChangedId(plan),
     cycleS,
     intersections: plan.intersections.map((planned) => {
-      const ordered = offsets.findLast(({ intersection }) => intersection === planned.id);
-      const offsetS = ordered?.offsetS ?? planned.offsetS % cycleS;
-      const described = intersections.find(({ id }) => id === planned.id);
-      const splits = changedSplits(planned, { changes, cycleS, described });
+      const requested = offsets.findLast(({ intersection }) => intersection === planned.id);
+      const offsetS = requested?.offsetS ?? planned.offsetS % cycleS;
+      const description = intersections.find(({ id }) => id === planned.id);
+      const splits = applySplitChanges(planned, { changes, cycleS, description });
       return { id: planned.id, offsetS, splits };
     }),
   };
 };
 
 /** Derives the id of a changed plan: `rush` becomes `rush+1`, and `rush+1` becomes `rush+2`. */
-const changedName = (plan: Plan): string => {
-  const [, name = '', count = '0'] = /^(.*?)(?:\+(\d+))?$/s.exec(nameOf(plan)) ?? [];
+const deriveChangedId = (plan: Plan): string => {
+  const [, name = '', count = '0'] = /^(.*?)(?:\+(\d+))?$/s.exec(planNameOf(plan)) ?? [];
   const suffix = `+${Number(count) + 1}`;
   return `${name.slice(0, 64 - suffix.length)}${suffix}`;
 };
 
-interface Frame {
+interface SplitChangeInput {
   readonly changes: PlanChanges;
   readonly cycleS: number;
-  readonly described: Intersection | undefined;
+  readonly description: Intersection | undefined;
 }
 
-const changedSplits = (
+const applySplitChanges = (
   { id, splits }: IntersectionPlan,
-  { changes, cycleS, described }: Frame,
+  { changes, cycleS, description }: SplitChangeInput,
 ): IntersectionPlan['splits'] => {
-  const orderedFor = (stage: string) =>
+  const requestedSplitOf = (stage: string) =>
     changes.splits.findLast((one) => one.intersection === id && one.stage === stage)?.splitS;
-  const others = splits.filter(({ stage }) => orderedFor(stage) === undefined);
-  const orderedS = splits.reduce((sum, { stage }) => sum + (orderedFor(stage) ?? 0), 0);
-  const presentS = others.reduce((sum, { splitS }) => sum + splitS, 0);
-  const leftS = cycleS - orderedS;
-  if (others.length === 0 || Math.abs(presentS - leftS) < 1e-6) {
-    return splits.map(({ stage, splitS }) => ({ stage, splitS: orderedFor(stage) ?? splitS }));
+  const others = splits.filter(({ stage }) => requestedSplitOf(stage) === undefined);
+  const requestedS = splits.reduce((sum, { stage }) => sum + (requestedSplitOf(stage) ?? 0), 0);
+  const currentS = others.reduce((sum, { splitS }) => sum + splitS, 0);
+  const remainingS = cycleS - requestedS;
+  if (others.length === 0 || Math.abs(currentS - remainingS) < 1e-6) {
+    return splits.map(({ stage, splitS }) => ({ stage, splitS: requestedSplitOf(stage) ?? splitS }));
   }
-  const wishes = others.map(({ stage, splitS }) => {
-    const found = described?.stages.find((one) => one.id === stage);
-    return { stage, splitS, minS: described && found ? stageSecondsMin(described, found) : 0 };
+  const targets = others.map(({ stage, splitS }) => {
+    const found = description?.stages.find((one) => one.id === stage);
+    return { stage, splitS, minS: description && found ? stageSecondsMin(description, found) : 0 };
   });
-  const minS = wishes.reduce((sum, one) => sum + one.minS, 0);
+  const minS = targets.reduce((sum, one) => sum + one.minS, 0);
   // If the minimum splits do not fit, all unspecified splits are scaled below their minimum, so
   // that plan validation reports each of them.
   const fitted =
-    leftS < minS
-      ? wishes.map((one) => ({ ...one, splitS: round((one.minS * leftS) / minS) }))
-      : fitToCycle(wishes, leftS);
+    remainingS < minS
+      ? targets.map((one) => ({ ...one, splitS: roundToTenth((one.minS * remainingS) / minS) }))
+      : fitToCycle(targets, remainingS);
   return splits.map(({ stage }) => ({
     stage,
-    splitS: orderedFor(stage) ?? fitted.find((one) => one.stage === stage)?.splitS ?? 0,
+    splitS: requestedSplitOf(stage) ?? fitted.find((one) => one.stage === stage)?.splitS ?? 0,
   }));
 };
 
-const round = (seconds: number) => Math.round(seconds * 10) / 10;
+const roundToTenth = (seconds: number) => Math.round(seconds * 10) / 10;

@@ -12,15 +12,15 @@
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import { type Days, dueBy } from '../../protocol/district/calendar.ts';
-import type { FiledPlan, Plan } from '../../protocol/district/plan.ts';
+import { type Days, computePrecedence } from '../../protocol/district/calendar.ts';
+import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Pairs } from '../collections/immutable-map.ts';
 import type { Flow } from '../intersection-model/lane-groups.ts';
-import { intersectionsOf, problemsOf } from '../replicated-state/apply-command.ts';
-import { expectedDelayS, type MeasuredFlows } from './delay-estimate.ts';
+import { intersectionsOf, validateCommand } from '../replicated-state/apply-command.ts';
+import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { buildPlan } from './plan-builder.ts';
-import { type Absence, completedPlan, isSomebodyAway } from './short-absence.ts';
+import { type Absence, restoreReturnedIntersections, hasAbsentMember } from './short-absence.ts';
 
 /** The flows that an intersection reported, and the time of the report. */
 export interface TrafficReport {
@@ -30,7 +30,7 @@ export interface TrafficReport {
 
 export interface PlanningState {
   /** The plans in this node's district file. A plan is used only if it fits the district. */
-  readonly filed: readonly FiledPlan[];
+  readonly filed: readonly ConfiguredPlan[];
   readonly state: State;
   readonly term: number;
   readonly count: number;
@@ -47,13 +47,13 @@ export interface PlanningState {
  * Minimum fraction of the delay that a new plan must save. A plan change disrupts one or two
  * cycles, and the delay estimate is rough.
  */
-const GAIN_MIN = 0.1;
+const DELAY_SAVING_MIN = 0.1;
 /** Traffic reports are ignored if they are this much older than the latest report. */
-const AGE_MS_MAX = 600_000;
+const REPORT_AGE_MAX_MS = 600_000;
 /** Id prefix of plans that were computed from measured flows. */
 const MEASURED_PREFIX = 'measured';
 
-export const covers = (plan: Plan | undefined, state: State): boolean => {
+export const coversDistrict = (plan: Plan | undefined, state: State): boolean => {
   if (!plan) return false;
   const planned = new Set(plan.intersections.map(({ id }) => id));
   const served = intersectionsOf(state);
@@ -65,57 +65,57 @@ const LEADER_SUFFIX = /(^|\.)(t\d+\.\d+)$/;
 
 const suffixOf = ({ id }: Plan): string | undefined => LEADER_SUFFIX.exec(id)?.[2];
 
-const nameBy = (name: string, suffix: string): string => `${name}.${suffix}`.slice(-64);
+const appendSuffix = (name: string, suffix: string): string => `${name}.${suffix}`.slice(-64);
 
 /** Serialises a plan's timings without its id, for comparison. */
-const contentOf = ({ cycleS, intersections }: Plan): string => {
+const serialiseTimings = ({ cycleS, intersections }: Plan): string => {
   const sorted = [...intersections].sort((a, b) => (a.id < b.id ? -1 : 1));
   return canonicalJson({ cycleS, intersections: sorted });
 };
 
-export const isSame = (a: Plan | undefined, b: Plan): boolean =>
-  a !== undefined && (a === b || contentOf(a) === contentOf(b));
+export const isSamePlan = (a: Plan | undefined, b: Plan): boolean =>
+  a !== undefined && (a === b || serialiseTimings(a) === serialiseTimings(b));
 
 /**
  * True if an operator adopted the plan and it still covers the district. Such a plan stays active
  * regardless of the time of day, the traffic and leader changes.
  */
-const isKept = (plan: Plan, state: State): boolean =>
-  suffixOf(plan) === undefined && covers(plan, state);
+const isOperatorPlan = (plan: Plan, state: State): boolean =>
+  suffixOf(plan) === undefined && coversDistrict(plan, state);
 
 /**
  * Id suffix that marks a released plan. It cannot clash with a leader's suffix, because leaders
  * number their plans from 1.
  */
-const RELEASED = 't0.0';
+const RELEASED_SUFFIX = 't0.0';
 
 /**
  * Returns the same plan with an id that marks it as released, which allows the leader to replace
  * it. A dedicated command would be equivalent, but nodes running earlier versions would not
  * recognise it.
  */
-export const releasedPlan = (plan: Plan): Plan => ({ ...plan, id: nameBy(plan.id, RELEASED) });
+export const markPlanReleased = (plan: Plan): Plan => ({ ...plan, id: appendSuffix(plan.id, RELEASED_SUFFIX) });
 
 /** True if an operator has released the plan and no leader has selected another since. */
-export const isReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED;
+export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED_SUFFIX;
 
 /**
  * True if the plan is under the leader's control, so that it may change with the traffic and the
  * time of day.
  */
-export const isOwnChoice = (plan: Plan): boolean => suffixOf(plan) !== undefined;
+export const isAutomaticPlan = (plan: Plan): boolean => suffixOf(plan) !== undefined;
 
 /**
  * Returns a plan's id without the leader's suffix, or `plan` for a computed plan that has no other
  * name.
  */
-export const nameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
+export const planNameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
 
 /**
  * True if the active plan belongs to a corridor through several districts. Such a plan expires
  * unless it is renewed.
  */
-export const isOfCorridor = ({ plan }: State): boolean => /^corridor:/.test(plan?.id ?? '');
+export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(plan?.id ?? '');
 
 /** True if the plan was computed from measured flows. A new leader keeps such a plan. */
 const isMeasured = ({ id }: Plan): boolean => id.startsWith(`${MEASURED_PREFIX}.t`);
@@ -124,24 +124,24 @@ const isMeasured = ({ id }: Plan): boolean => id.startsWith(`${MEASURED_PREFIX}.
  * Restricts a configured plan to the district's current intersections, which may be fewer than the
  * file describes. Returns undefined if the result is incomplete or invalid.
  */
-const fittingPlan = ({ hours: _, ...plan }: FiledPlan, state: State): Plan | undefined => {
+const fitPlanToDistrict = ({ hours: _, ...plan }: ConfiguredPlan, state: State): Plan | undefined => {
   const served = new Set(intersectionsOf(state).map(({ id }) => id));
   const intersections = plan.intersections.filter(({ id }) => served.has(id));
   const fitting = { ...plan, intersections };
-  const isSound = () => problemsOf(state, { kind: 'plan.adopt', plan: fitting }).length === 0;
-  return covers(fitting, state) && isSound() ? fitting : undefined;
+  const isValid = () => validateCommand(state, { kind: 'plan.adopt', plan: fitting }).length === 0;
+  return coversDistrict(fitting, state) && isValid() ? fitting : undefined;
 };
 
 /**
  * Returns the first of the configured plans that fits the district, with this leader's id suffix.
  */
-const firstFitting = (
-  plans: readonly FiledPlan[],
+const findFirstFittingPlan = (
+  plans: readonly ConfiguredPlan[],
   { state, term, count }: PlanningState,
 ): Plan | undefined => {
   for (const one of plans) {
-    const plan = fittingPlan(one, state);
-    if (plan) return { ...plan, id: nameBy(one.id, `t${term}.${count}`) };
+    const plan = fitPlanToDistrict(one, state);
+    if (plan) return { ...plan, id: appendSuffix(one.id, `t${term}.${count}`) };
   }
   return undefined;
 };
@@ -152,99 +152,99 @@ const NO_DAYS: Days = { today: [], yesterday: [] };
  * Returns the precedence of a configured plan if its hours include the current time, otherwise
  * undefined.
  */
-const dueNow = ({ hours }: FiledPlan, { minute, days = NO_DAYS }: PlanningState) =>
-  hours && minute !== null ? dueBy(hours, minute, days) : undefined;
+const precedenceOf = ({ hours }: ConfiguredPlan, { minute, days = NO_DAYS }: PlanningState) =>
+  hours && minute !== null ? computePrecedence(hours, minute, days) : undefined;
 
 /**
  * Returns the configured plan whose hours include the current time. If several do, the most
  * specific day takes precedence.
  */
-const duePlan = (choice: PlanningState): Plan | undefined => {
-  const due = choice.filed.flatMap((plan) => {
-    const precedence = dueNow(plan, choice);
+const findDuePlan = (planning: PlanningState): Plan | undefined => {
+  const due = planning.filed.flatMap((plan) => {
+    const precedence = precedenceOf(plan, planning);
     return precedence === undefined ? [] : [{ plan, precedence }];
   });
   due.sort((a, b) => b.precedence - a.precedence);
-  return firstFitting(
+  return findFirstFittingPlan(
     due.map(({ plan }) => plan),
-    choice,
+    planning,
   );
 };
 
 /** True if a leader adopted the plan for its configured hours and those hours have ended. */
-const isOver = (plan: Plan, choice: PlanningState): boolean => {
+const haveHoursEnded = (plan: Plan, planning: PlanningState): boolean => {
   const suffix = suffixOf(plan);
-  if (choice.minute === null || suffix === undefined) return false;
-  return choice.filed.some(
-    (one) => one.hours && dueNow(one, choice) === undefined && plan.id === nameBy(one.id, suffix),
+  if (planning.minute === null || suffix === undefined) return false;
+  return planning.filed.some(
+    (one) => one.hours && precedenceOf(one, planning) === undefined && plan.id === appendSuffix(one.id, suffix),
   );
 };
 
 /** True if the time of day requires a different plan from the active one. */
-export const isTimedChangeDue = (choice: PlanningState): boolean => {
-  const { state } = choice;
+export const isTimedChangeDue = (planning: PlanningState): boolean => {
+  const { state } = planning;
   const { plan } = state;
-  if (!plan || isKept(plan, state)) return false;
-  const due = duePlan(choice);
-  if (due) return !isSame(plan, due);
-  return isOver(plan, choice) && !isSame(plan, nextPlan(choice));
+  if (!plan || isOperatorPlan(plan, state)) return false;
+  const due = findDuePlan(planning);
+  if (due) return !isSamePlan(plan, due);
+  return haveHoursEnded(plan, planning) && !isSamePlan(plan, selectNextPlan(planning));
 };
 
 /** Returns the plan that a leader starts with when no plan with hours is due. */
-const firstPlan = (choice: PlanningState): Plan => {
-  const { filed, state, term, count } = choice;
-  const timeless = filed.filter(({ hours }) => !hours);
-  return firstFitting(timeless, choice) ?? buildPlan(state, `t${term}.${count}`);
+const selectInitialPlan = (planning: PlanningState): Plan => {
+  const { filed, state, term, count } = planning;
+  const untimed = filed.filter(({ hours }) => !hours);
+  return findFirstFittingPlan(untimed, planning) ?? buildPlan(state, `t${term}.${count}`);
 };
 
 /** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
-export const nextPlan = (choice: PlanningState): Plan => {
-  const due = duePlan(choice);
+export const selectNextPlan = (planning: PlanningState): Plan => {
+  const due = findDuePlan(planning);
   if (due) return due;
-  const first = firstPlan(choice);
-  return findBetterPlan(choice, first) ?? first;
+  const first = selectInitialPlan(planning);
+  return findBetterPlan(planning, first) ?? first;
 };
 
 /**
  * Selects the plan that should be active, preferring the current plan. While a member is
  * temporarily absent, only the time of day causes a change.
  */
-export const wantedPlan = (choice: PlanningState): Plan => {
-  const { state, absences } = choice;
-  const present = completedPlan(state, absences);
-  if (!present) return nextPlan(choice);
-  if (isKept(present, state)) return present;
-  const due = duePlan(choice);
-  if (due) return isSame(present, due) ? present : due;
-  if (isOver(present, choice) || isReleased(present)) return nextPlan(choice);
-  if (isMeasured(present) || isSomebodyAway(absences, state)) return present;
-  return isSame(present, firstPlan(choice)) ? present : nextPlan(choice);
+export const selectDesiredPlan = (planning: PlanningState): Plan => {
+  const { state, absences } = planning;
+  const current = restoreReturnedIntersections(state, absences);
+  if (!current) return selectNextPlan(planning);
+  if (isOperatorPlan(current, state)) return current;
+  const due = findDuePlan(planning);
+  if (due) return isSamePlan(current, due) ? current : due;
+  if (haveHoursEnded(current, planning) || isPlanReleased(current)) return selectNextPlan(planning);
+  if (isMeasured(current) || hasAbsentMember(absences, state)) return current;
+  return isSamePlan(current, selectInitialPlan(planning)) ? current : selectNextPlan(planning);
 };
 
 /**
  * Computes a plan from measured flows. Returns it if it is expected to cause clearly less delay
  * than `plan`, which defaults to the active plan. Returns null otherwise.
  */
-export const findBetterPlan = (choice: PlanningState, plan = choice.state.plan): Plan | null => {
-  const { state, term, count } = choice;
-  const measured = measuredFlows(choice);
-  if (!plan || measured.size === 0 || isKept(plan, state) || duePlan(choice)) return null;
-  const wanted = buildPlan(state, `${MEASURED_PREFIX}.t${term}.${count}`, measured);
-  const now = expectedDelayS(state, plan, measured);
-  const then = expectedDelayS(state, wanted, measured);
-  return now !== null && then !== null && then <= (1 - GAIN_MIN) * now ? wanted : null;
+export const findBetterPlan = (planning: PlanningState, plan = planning.state.plan): Plan | null => {
+  const { state, term, count } = planning;
+  const measured = collectMeasuredFlows(planning);
+  if (!plan || measured.size === 0 || isOperatorPlan(plan, state) || findDuePlan(planning)) return null;
+  const candidate = buildPlan(state, `${MEASURED_PREFIX}.t${term}.${count}`, measured);
+  const currentDelayS = estimateDelayS(state, plan, measured);
+  const candidateDelayS = estimateDelayS(state, candidate, measured);
+  return currentDelayS !== null && candidateDelayS !== null && candidateDelayS <= (1 - DELAY_SAVING_MIN) * currentDelayS ? candidate : null;
 };
 
-const measuredFlows = ({ reports, state }: PlanningState): MeasuredFlows => {
+const collectMeasuredFlows = ({ reports, state }: PlanningState): MeasuredFlows => {
   const served = new Set(intersectionsOf(state).map(({ id }) => id));
   const latestMs = Math.max(...reports.map(([, { atMs }]) => atMs));
   return new Map(
     reports
-      .filter(([id, { atMs }]) => served.has(id) && atMs >= latestMs - AGE_MS_MAX)
+      .filter(([id, { atMs }]) => served.has(id) && atMs >= latestMs - REPORT_AGE_MAX_MS)
       .map(([id, { flows }]) => [id, new Map(flows.map((one) => [one.group, one]))]),
   );
 };
 
 /** True if `node` serves the intersection and may therefore report its traffic. */
-export const servesAt = (state: State, node: string, intersection: string): boolean =>
+export const servesIntersection = (state: State, node: string, intersection: string): boolean =>
   intersectionsOf(state).some((one) => one.id === intersection && nodesOf(one).includes(node));

@@ -13,11 +13,11 @@
  * it serves the other intersections as before, whereas every change disrupts their coordination for
  * one or two cycles.
  */
-import type { Emitted, Heard } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
-import { intersectionsOf, stateAfter } from '../replicated-state/apply-command.ts';
+import { intersectionsOf, applyEventToState } from '../replicated-state/apply-command.ts';
 
 /**
  * A member that has left. It may have rejoined since, but has not been restored to the plan yet.
@@ -34,19 +34,19 @@ export interface Absence {
 }
 
 /** Number of plan reviews after which an absent intersection counts as removed. */
-const REVIEWS_MAX = 10;
+const ABSENCE_REVIEWS_MAX = 10;
 
-const partOf = ({ plan }: State, intersection: string) =>
+const intersectionPlanOf = ({ plan }: State, intersection: string) =>
   plan?.intersections.find(({ id }) => id === intersection);
 
 /**
  * Updates the absences for an event on the node's bus. Adopting a plan with a new id clears all
  * absences.
  */
-export const absencesAfter = (
+export const updateAbsences = (
   absences: readonly Absence[],
   state: State,
-  event: Emitted | Heard,
+  event: Emitted | InboundMessage,
 ): readonly Absence[] => {
   if (event.type === 'replica.restored') return [];
   if (event.type !== 'replica.committed') return absences;
@@ -62,8 +62,8 @@ export const absencesAfter = (
   const { id } = member.intersection;
   const others = absences.filter((one) => one.member.node !== command.node);
   const before = absences.find((one) => one.member.node === command.node);
-  const isServed = partOf(stateAfter(state, event), id) !== undefined;
-  const planned = isServed ? null : (partOf(state, id) ?? before?.planned ?? null);
+  const isServed = intersectionPlanOf(applyEventToState(state, event), id) !== undefined;
+  const planned = isServed ? null : (intersectionPlanOf(state, id) ?? before?.planned ?? null);
   return [...others, { member, planned, reviews: 0 }].slice(-MEMBERS_MAX);
 };
 
@@ -71,28 +71,28 @@ export const absencesAfter = (
 export const reviewAbsences = (absences: readonly Absence[]): readonly Absence[] =>
   absences
     .map((absence) => ({ ...absence, reviews: absence.reviews + 1 }))
-    .filter(({ reviews }) => reviews < REVIEWS_MAX);
+    .filter(({ reviews }) => reviews < ABSENCE_REVIEWS_MAX);
 
 /** True if a member that is expected to return is still absent. */
-export const isSomebodyAway = (absences: readonly Absence[], { members }: State): boolean =>
+export const hasAbsentMember = (absences: readonly Absence[], { members }: State): boolean =>
   absences.some(({ member }) => !members.some(({ node }) => node === member.node));
 
 /**
  * Returns the active plan with the previous parts restored for intersections that have returned
  * unchanged. Returns undefined if the result still does not cover the district.
  */
-export const completedPlan = (state: State, absences: readonly Absence[]): Plan | undefined => {
+export const restoreReturnedIntersections = (state: State, absences: readonly Absence[]): Plan | undefined => {
   const { plan } = state;
   const served = intersectionsOf(state);
-  const lacking = served.filter(({ id }) => !partOf(state, id));
-  if (!plan || lacking.length === 0) return plan;
-  const kept = lacking.flatMap(({ id }) => {
-    const isBack = ({ member, planned }: Absence) =>
+  const unplanned = served.filter(({ id }) => !intersectionPlanOf(state, id));
+  if (!plan || unplanned.length === 0) return plan;
+  const restored = unplanned.flatMap(({ id }) => {
+    const hasReturned = ({ member, planned }: Absence) =>
       planned?.id === id && isUnchanged(member, state);
-    return absences.find(isBack)?.planned ?? [];
+    return absences.find(hasReturned)?.planned ?? [];
   });
-  if (kept.length < lacking.length) return undefined;
-  return { ...plan, intersections: [...plan.intersections, ...kept] };
+  if (restored.length < unplanned.length) return undefined;
+  return { ...plan, intersections: [...plan.intersections, ...restored] };
 };
 
 /**
@@ -100,6 +100,6 @@ export const completedPlan = (state: State, absences: readonly Absence[]): Plan 
  * differ.
  */
 const isUnchanged = (member: Member, { members }: State): boolean => {
-  const present = members.find(({ node }) => node === member.node);
-  return canonicalJson({ ...present, store: '' }) === canonicalJson({ ...member, store: '' });
+  const current = members.find(({ node }) => node === member.node);
+  return canonicalJson({ ...current, store: '' }) === canonicalJson({ ...member, store: '' });
 };

@@ -16,16 +16,16 @@ import { apply, initialState, intersectionsOf } from '../replicated-state/apply-
  * Returns the last plan in a stored log. Returns null if there is none, or if the plan was made for
  * a different description of the intersection, whose stages may have changed.
  */
-export const storedPlan = (
+export const recoverStoredPlan = (
   { base, first, entries }: StoredLog,
   intersection: Intersection | null,
 ): Plan | null => {
-  const later = entries.slice(Math.max(0, (base?.index ?? 0) + 1 - first));
-  const state = later.reduce(
-    (reached, { command }) => apply(reached, command),
+  const entriesAfterSnapshot = entries.slice(Math.max(0, (base?.index ?? 0) + 1 - first));
+  const state = entriesAfterSnapshot.reduce(
+    (current, { command }) => apply(current, command),
     base?.state ?? initialState([]),
   );
-  const described = intersectionsOf(state).find(({ id }) => id === intersection?.id);
-  const isUnchanged = canonicalJson(described) === canonicalJson(intersection);
+  const stored = intersectionsOf(state).find(({ id }) => id === intersection?.id);
+  const isUnchanged = canonicalJson(stored) === canonicalJson(intersection);
   return (isUnchanged && state.plan) || null;
 };

@@ -5,7 +5,7 @@
  * adaptive control.
  */
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 
 /** The measured traffic of one signal group. */
 export interface Flow {
@@ -32,7 +32,7 @@ export interface LaneGroup {
    * Effective green per second of green, keyed by stage. Stages that do not serve the lane group
    * have no entry.
    */
-  readonly worth: ReadonlyMap<string, number>;
+  readonly greenWeights: ReadonlyMap<string, number>;
 }
 
 /**
@@ -53,63 +53,63 @@ export const START_UP_LOSS_S = 1;
  * Capacity of a permissive green relative to a protected green, for a signal group that has both.
  * Gaps in the opposing traffic provide about one third (HCM 2000, chapter 16, appendix C).
  */
-const YIELDING = 1 / 3;
+const PERMISSIVE_FACTOR = 1 / 3;
 
 /**
  * Computes the lane groups that `stages` serve. Pedestrian signal groups are excluded, because
  * minimum greens are enough to serve them.
  */
-export const laneGroupsOf = (
+export const computeLaneGroups = (
   intersection: Intersection,
   stages: readonly Stage[],
   flows: Flows,
 ): LaneGroup[] =>
-  capacitiesOf(intersection, stages).map(({ groups, letsGo, worth }) => {
-    const known = groups.flatMap((group) => flows.get(group) ?? []);
-    const perHour = known.reduce((sum, flow) => sum + flow.perHour, 0);
+  capacitiesOf(intersection, stages).map(({ groups, saturationFlowVph, greenWeights }) => {
+    const measured = groups.flatMap((group) => flows.get(group) ?? []);
+    const perHour = measured.reduce((sum, flow) => sum + flow.perHour, 0);
     // Use the larger of two ratios: the arrival flow reveals a growing queue, and the green
     // utilisation reveals a lane with a low saturation flow.
-    const ratio = Math.max(perHour / letsGo, ...known.map(({ used }) => used));
-    return { groups, perHour, ratio, worth };
+    const ratio = Math.max(perHour / saturationFlowVph, ...measured.map(({ used }) => used));
+    return { groups, perHour, ratio, greenWeights };
   });
 
 /**
  * The fields of a lane group that do not depend on traffic. `saturationFlowVph` is in vehicles per
  * hour of green.
  */
-type GroupCapacity = Omit<LaneGroup, 'perHour' | 'ratio'> & { readonly letsGo: number };
+type GroupCapacity = Omit<LaneGroup, 'perHour' | 'ratio'> & { readonly saturationFlowVph: number };
 
 /**
  * Cache of lane group capacities. The same stages of an intersection are queried repeatedly, and
  * both are immutable.
  */
-const capacities = new WeakMap<Intersection, Map<string, readonly GroupCapacity[]>>();
+const capacityCache = new WeakMap<Intersection, Map<string, readonly GroupCapacity[]>>();
 
 const capacitiesOf = (
   intersection: Intersection,
   stages: readonly Stage[],
 ): readonly GroupCapacity[] => {
-  const byStages = capacities.get(intersection) ?? new Map<string, readonly GroupCapacity[]>();
-  capacities.set(intersection, byStages);
+  const byStages = capacityCache.get(intersection) ?? new Map<string, readonly GroupCapacity[]>();
+  capacityCache.set(intersection, byStages);
   const key = stages.map(({ id }) => id).join(' ');
-  const known = byStages.get(key) ?? findCapacities(intersection, stages);
-  byStages.set(key, known);
-  return known;
+  const cached = byStages.get(key) ?? computeCapacities(intersection, stages);
+  byStages.set(key, cached);
+  return cached;
 };
 
-const findCapacities = (intersection: Intersection, stages: readonly Stage[]): GroupCapacity[] => {
-  const bundles = bundlesOf(intersection, stages);
-  const sharing = new Map<string, number>();
+const computeCapacities = (intersection: Intersection, stages: readonly Stage[]): GroupCapacity[] => {
+  const bundles = findBundles(intersection, stages);
+  const bundlesPerLane = new Map<string, number>();
   for (const { lanes } of bundles) {
-    for (const lane of lanes) sharing.set(lane, (sharing.get(lane) ?? 0) + 1);
+    for (const lane of lanes) bundlesPerLane.set(lane, (bundlesPerLane.get(lane) ?? 0) + 1);
   }
   const saturation = new Map(intersection.lanes?.map((one) => [one.id, one.saturationVph]));
   return bundles.map(({ groups, lanes }) => {
-    const letsGo = lanes.reduce(
-      (sum, lane) => sum + (saturation.get(lane) ?? SATURATION_VPH) / (sharing.get(lane) ?? 1),
+    const saturationFlowVph = lanes.reduce(
+      (sum, lane) => sum + (saturation.get(lane) ?? SATURATION_VPH) / (bundlesPerLane.get(lane) ?? 1),
       0,
     );
-    return { groups, letsGo: letsGo || SATURATION_VPH, worth: worthOf(groups, stages) };
+    return { groups, saturationFlowVph: saturationFlowVph || SATURATION_VPH, greenWeights: computeGreenWeights(groups, stages) };
   });
 };
 
@@ -119,20 +119,20 @@ interface Bundle {
 }
 
 /** Clusters the signal groups that share lanes and are always green together. */
-const bundlesOf = ({ groups }: Intersection, stages: readonly Stage[]): Bundle[] => {
-  const bundles: (Bundle & { readonly lit: string })[] = [];
+const findBundles = ({ groups }: Intersection, stages: readonly Stage[]): Bundle[] => {
+  const bundles: (Bundle & { readonly stageKey: string })[] = [];
   for (const group of groups) {
-    const lit = stages.map((stage) => (litBy(stage).includes(group.id) ? stage.id : '')).join(' ');
-    if (group.kind === 'pedestrian' || lit.trim() === '') continue;
+    const stageKey = stages.map((stage) => (greenGroupsOf(stage).includes(group.id) ? stage.id : '')).join(' ');
+    if (group.kind === 'pedestrian' || stageKey.trim() === '') continue;
     const lanes = lanesOf(group);
-    const joined = bundles.filter(
-      (bundle) => bundle.lit === lit && bundle.lanes.some((lane) => lanes.includes(lane)),
+    const overlapping = bundles.filter(
+      (bundle) => bundle.stageKey === stageKey && bundle.lanes.some((lane) => lanes.includes(lane)),
     );
-    for (const one of joined) bundles.splice(bundles.indexOf(one), 1);
+    for (const one of overlapping) bundles.splice(bundles.indexOf(one), 1);
     bundles.push({
-      lit,
-      groups: [...joined.flatMap((one) => one.groups), group.id],
-      lanes: [...new Set([...joined.flatMap((one) => one.lanes), ...lanes])],
+      stageKey,
+      groups: [...overlapping.flatMap((one) => one.groups), group.id],
+      lanes: [...new Set([...overlapping.flatMap((one) => one.lanes), ...lanes])],
     });
   }
   return bundles;
@@ -143,14 +143,14 @@ const lanesOf = ({ movements = [] }: Group): string[] => [
 ];
 
 /** Returns the effective green that `groups` receive per second of green in each of `stages`. */
-export const worthOf = (
+export const computeGreenWeights = (
   groups: readonly string[],
   stages: readonly Stage[],
 ): Map<string, number> => {
   const isProtected = ({ green }: Stage) => groups.some((group) => green.includes(group));
-  const lit = stages.filter((stage) => groups.some((group) => litBy(stage).includes(group)));
-  const hasProtected = lit.some(isProtected);
+  const servingStages = stages.filter((stage) => groups.some((group) => greenGroupsOf(stage).includes(group)));
+  const hasProtected = servingStages.some(isProtected);
   return new Map(
-    lit.map((stage) => [stage.id, !hasProtected || isProtected(stage) ? 1 : YIELDING]),
+    servingStages.map((stage) => [stage.id, !hasProtected || isProtected(stage) ? 1 : PERMISSIVE_FACTOR]),
   );
 };

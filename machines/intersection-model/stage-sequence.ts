@@ -8,9 +8,9 @@
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import type { Show } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
-import { litBy, losingProtection } from '../../protocol/district/queries.ts';
+import { greenGroupsOf, findGroupsLosingProtection } from '../../protocol/district/queries.ts';
 
 /**
  * Duration of the red after the last stage of a sequence. If no new sequence has arrived by its
@@ -22,9 +22,9 @@ export const TAIL_RED_MS = 3000;
  * Red revert: the minimum red of a signal group that returns to green in the next stage, regardless
  * of its red clearance.
  */
-export const BACK_RED_MS = 1000;
+export const RED_REVERT_MS = 1000;
 
-type Timelines = Show['timelines'];
+type Timelines = ShowLampsRequest['timelines'];
 type Step = Timelines[string][number];
 
 const greenOf = (stage: Stage, group: string): Lamp | undefined =>
@@ -35,12 +35,12 @@ const greenOf = (stage: Stage, group: string): Lamp | undefined =>
       : undefined;
 
 const groupsOf = (intersection: Intersection, stage: Stage): Group[] => {
-  const lit = new Set(litBy(stage));
+  const lit = new Set(greenGroupsOf(stage));
   return intersection.groups.filter(({ id }) => lit.has(id));
 };
 
-const longestMs = (groups: readonly Group[], of: (group: Group) => number) =>
-  Math.max(0, ...groups.map((group) => of(group) * 1000));
+const longestMs = (groups: readonly Group[], secondsOf: (group: Group) => number) =>
+  Math.max(0, ...groups.map((group) => secondsOf(group) * 1000));
 
 /**
  * A change from one stage to the next. `ended` lists the signal groups of `from` that already show
@@ -56,13 +56,13 @@ export interface Change {
  * Returns the signal groups that stay green through a stage change. Excludes groups that already
  * show amber and groups that lose their protection in the change.
  */
-export const keptBy = (
+export const findContinuingGroups = (
   intersection: Pick<Intersection, 'yields'>,
   { from, to, ended = [] }: Change,
 ): Set<string> => {
-  const had = new Set(litBy(from));
-  const cut = new Set([...ended, ...losingProtection(intersection, from, to)]);
-  return new Set(litBy(to).filter((id) => had.has(id) && !cut.has(id)));
+  const previouslyGreen = new Set(greenGroupsOf(from));
+  const interrupted = new Set([...ended, ...findGroupsLosingProtection(intersection, from, to)]);
+  return new Set(greenGroupsOf(to).filter((id) => previouslyGreen.has(id) && !interrupted.has(id)));
 };
 
 /**
@@ -74,12 +74,12 @@ export const changeMs = (intersection: Intersection, from: Stage, to: Stage): nu
 
 export const changeDurationMs = (intersection: Intersection, change: Change): number => {
   const { from, to } = change;
-  const kept = keptBy(intersection, change);
-  const ending = groupsOf(intersection, from).filter(({ id }) => !kept.has(id));
-  const starting = groupsOf(intersection, to).filter(({ id }) => !kept.has(id));
-  const back = new Set(losingProtection(intersection, from, to));
+  const continuing = findContinuingGroups(intersection, change);
+  const ending = groupsOf(intersection, from).filter(({ id }) => !continuing.has(id));
+  const starting = groupsOf(intersection, to).filter(({ id }) => !continuing.has(id));
+  const reverting = new Set(findGroupsLosingProtection(intersection, from, to));
   const redMs = ({ id, redClearanceS }: Group) =>
-    Math.max(redClearanceS * 1000, back.has(id) ? BACK_RED_MS : 0);
+    Math.max(redClearanceS * 1000, reverting.has(id) ? RED_REVERT_MS : 0);
   return (
     Math.max(0, ...ending.map((group) => group.amberS * 1000 + redMs(group))) +
     longestMs(starting, ({ redAmberS = 0 }) => redAmberS)
@@ -88,8 +88,8 @@ export const changeDurationMs = (intersection: Intersection, change: Change): nu
 
 /** Returns the duration of the amber interval of a stage change. */
 export const amberMs = (intersection: Intersection, change: Change): number => {
-  const kept = keptBy(intersection, change);
-  const ending = groupsOf(intersection, change.from).filter(({ id }) => !kept.has(id));
+  const continuing = findContinuingGroups(intersection, change);
+  const ending = groupsOf(intersection, change.from).filter(({ id }) => !continuing.has(id));
   return longestMs(ending, ({ amberS }) => amberS);
 };
 
@@ -149,71 +149,71 @@ export interface Green {
 }
 
 /** Returns the end time of a green that no other stage follows. */
-const lastMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number => untilMs + minGreenDeficitMs;
+const finalEndMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number => untilMs + minGreenDeficitMs;
 
 /**
  * Builds a sequence that runs `current` (if any) to its end, then runs `next`, and ends with all
  * signal groups red.
  */
-export const sequenceOf = (
+export const buildSequence = (
   intersection: Intersection,
-  { now, next }: { now: Green | null; next: Green },
-): Pick<Show, 'timelines' | 'notAfterMs'> => {
-  const endMs = lastMs(next) + clearanceMs(intersection) + TAIL_RED_MS;
+  { current, next }: { current: Green | null; next: Green },
+): Pick<ShowLampsRequest, 'timelines' | 'notAfterMs'> => {
+  const endMs = finalEndMs(next) + clearanceMs(intersection) + TAIL_RED_MS;
   const timelines: Timelines = {};
-  const change = now && { from: now.stage, to: next.stage, ended: now.ended ?? [] };
-  const kept = change ? keptBy(intersection, change) : new Set<string>();
+  const change = current && { from: current.stage, to: next.stage, ended: current.ended ?? [] };
+  const continuing = change ? findContinuingGroups(intersection, change) : new Set<string>();
   for (const group of intersection.groups) {
-    timelines[group.id] = timelineOf(group, { now, next, endMs, isKept: kept.has(group.id) });
+    timelines[group.id] = buildTimeline(group, { current, next, endMs, isContinuing: continuing.has(group.id) });
   }
-  return { timelines, notAfterMs: now ? now.untilMs : next.fromMs };
+  return { timelines, notAfterMs: current ? current.untilMs : next.fromMs };
 };
 
 /**
  * Builds a sequence that runs the active `green` to its end, which may have been extended. The lamp
  * driver must receive the sequence before `beforeMs`.
  */
-export const extendedSequence = (
+export const buildExtendedSequence = (
   intersection: Intersection,
   green: Green,
   beforeMs: number,
-): Pick<Show, 'timelines' | 'notAfterMs'> => ({
-  ...sequenceOf(intersection, { now: null, next: green }),
+): Pick<ShowLampsRequest, 'timelines' | 'notAfterMs'> => ({
+  ...buildSequence(intersection, { current: null, next: green }),
   notAfterMs: beforeMs,
 });
 
-interface Course {
-  readonly now: Green | null;
+interface TimelineInput {
+  readonly current: Green | null;
   readonly next: Green;
   readonly endMs: number;
   /** True if the signal group stays green from `current` into `next`. */
-  readonly isKept: boolean;
+  readonly isContinuing: boolean;
 }
 
-const timelineOf = (
+const buildTimeline = (
   { id, amberS, redAmberS = 0 }: Group,
-  { now, next, endMs, isKept }: Course,
+  { current, next, endMs, isContinuing }: TimelineInput,
 ): Step[] => {
   const steps: Step[] = [];
-  const first = now && greenOf(now.stage, id);
+  const first = current && greenOf(current.stage, id);
   const second = greenOf(next.stage, id);
-  if (now && next.change) {
+  if (current && next.change) {
     const change = next.change[id] ?? [];
-    steps.push({ lamp: first ?? 'red', untilMs: now.untilMs });
-    steps.push(...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: now.untilMs + untilMs })));
-  } else if (now && first) {
+    steps.push({ lamp: first ?? 'red', untilMs: current.untilMs });
+    steps.push(...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: current.untilMs + untilMs })));
+  } else if (current && first) {
     // A protected green that becomes permissive must yield as soon as the stage ends.
-    const goesOn = isKept && (second === 'green' || first !== 'green');
-    steps.push({ lamp: first, untilMs: goesOn ? next.fromMs : now.untilMs });
-    if (!isKept) steps.push({ lamp: 'amber', untilMs: now.untilMs + amberS * 1000 });
+    const keepsState = isContinuing && (second === 'green' || first !== 'green');
+    steps.push({ lamp: first, untilMs: keepsState ? next.fromMs : current.untilMs });
+    if (!isContinuing) steps.push({ lamp: 'amber', untilMs: current.untilMs + amberS * 1000 });
   }
   if (second) {
-    if (!isKept && !(now && next.change)) {
+    if (!isContinuing && !(current && next.change)) {
       steps.push({ lamp: 'red', untilMs: next.fromMs - redAmberS * 1000 });
       if (redAmberS > 0) steps.push({ lamp: 'redAmber', untilMs: next.fromMs });
     }
-    steps.push({ lamp: second, untilMs: lastMs(next) });
-    steps.push({ lamp: 'amber', untilMs: lastMs(next) + amberS * 1000 });
+    steps.push({ lamp: second, untilMs: finalEndMs(next) });
+    steps.push({ lamp: 'amber', untilMs: finalEndMs(next) + amberS * 1000 });
   }
   steps.push({ lamp: 'red', untilMs: endMs });
   return steps;

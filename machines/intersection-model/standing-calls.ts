@@ -15,7 +15,7 @@
 import type { Preemption } from '../../protocol/cluster/log-commands.ts';
 
 /** A call for green with its active period. Timestamps are in milliseconds on the node's clock. */
-export interface StandingCall {
+export interface TimedCall {
   readonly id: string;
   readonly group: string;
   readonly fromMs: number;
@@ -24,7 +24,7 @@ export interface StandingCall {
 }
 
 /** Returns the active period of a preemption that was received at `receivedMs`. */
-export const spanOf = ({ afterS = 0, forS }: Preemption, receivedMs: number) => {
+export const preemptionPeriod = ({ afterS = 0, forS }: Preemption, receivedMs: number) => {
   const fromMs = receivedMs + afterS * 1000;
   return { fromMs, untilMs: fromMs + forS * 1000 };
 };
@@ -33,27 +33,27 @@ export const spanOf = ({ afterS = 0, forS }: Preemption, receivedMs: number) => 
  * Sorts calls into service order: cabinet inputs (rail, fire) first, otherwise first come, first
  * served.
  */
-export const inOrder = <C>(calls: readonly C[], isLocal: (call: C) => boolean): C[] => [
+export const sortByServiceOrder = <C>(calls: readonly C[], isLocal: (call: C) => boolean): C[] => [
   ...calls.filter(isLocal),
   ...calls.filter((call) => !isLocal(call)),
 ];
 
-export const isStanding = ({ fromMs, untilMs }: StandingCall, at: number): boolean =>
+export const isCallActive = ({ fromMs, untilMs }: TimedCall, at: number): boolean =>
   fromMs <= at && (untilMs === null || at < untilMs);
 
 /** Returns the first active call. `calls` must be in service order. */
-export const firstStanding = <C extends StandingCall>(
+export const firstActiveCall = <C extends TimedCall>(
   calls: readonly C[],
   at: number,
-): C | undefined => calls.find((call) => isStanding(call, at));
+): C | undefined => calls.find((call) => isCallActive(call, at));
 
 /** Returns the calls that have expired by `at`. */
-export const runOutAt = <C extends StandingCall>(calls: readonly C[], at: number): C[] =>
+export const findExpiredCalls = <C extends TimedCall>(calls: readonly C[], at: number): C[] =>
   calls.filter(({ untilMs }) => untilMs !== null && untilMs <= at);
 
 /** Returns the next time at which a call starts or expires. */
-export const nextBoundaryMs = (calls: readonly StandingCall[], at: number): number | undefined => {
+export const nextBoundaryMs = (calls: readonly TimedCall[], at: number): number | undefined => {
   const instants = calls.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs ?? fromMs]);
-  const coming = instants.filter((instant) => instant > at);
-  return coming.length > 0 ? Math.min(...coming) : undefined;
+  const upcoming = instants.filter((instant) => instant > at);
+  return upcoming.length > 0 ? Math.min(...upcoming) : undefined;
 };

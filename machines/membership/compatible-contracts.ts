@@ -38,22 +38,22 @@ export interface ContractHistory {
   readonly next: Timing | null;
 }
 
-export const digestsOf = (
+export const computeDigests = (
   discovery: Discovery,
   { timing, filed, former, next }: ContractHistory,
 ): Digests => {
-  const of = (one: Timing) => contractDigest({ timing: one, discovery });
-  return { contract: of(timing), filed, former: former.map(of), next: next && of(next) };
+  const digest = (candidate: Timing) => contractDigest({ timing: candidate, discovery });
+  return { contract: digest(timing), filed, former: former.map(digest), next: next && digest(next) };
 };
 
 /** Returns the digests of all configurations that the node accepts within its own cluster. */
-export const acceptedBy = ({ contract, former, next }: Digests): string[] => [
+export const acceptedDigestsOf = ({ contract, former, next }: Digests): string[] => [
   contract,
   ...former,
   ...(next === null ? [] : [next]),
 ];
 
-interface Announced {
+interface AnnouncedContract {
   readonly group: string;
   readonly contract: string;
   readonly former?: readonly string[];
@@ -63,12 +63,12 @@ interface Announced {
 /** True if the cluster configuration in a peer's announcement is compatible with this node's. */
 export const isCompatible = (
   { group, digests }: { readonly group: string; readonly digests: Digests },
-  { group: theirs, contract, former = [], next }: Announced,
+  { group: peerGroup, contract, former = [], next }: AnnouncedContract,
 ): boolean => {
   if (contract === digests.contract) return true;
-  const isForeign = group !== '' && theirs !== '' && group !== theirs;
-  const ours = isForeign ? [digests.filed] : acceptedBy(digests);
-  return [contract, ...former, ...(next === undefined ? [] : [next])].some((one) =>
-    ours.includes(one),
+  const isOtherCluster = group !== '' && peerGroup !== '' && group !== peerGroup;
+  const accepted = isOtherCluster ? [digests.filed] : acceptedDigestsOf(digests);
+  return [contract, ...former, ...(next === undefined ? [] : [next])].some((candidate) =>
+    accepted.includes(candidate),
   );
 };

@@ -43,8 +43,8 @@ import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import {
   ALL,
   type Emitted,
-  type FactAs,
-  type HeardAs,
+  type FactOf,
+  type InboundMessageOf,
   type Send,
 } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
@@ -52,19 +52,19 @@ import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys, withKey, withoutKey } from '../collections/immutable-map.ts';
 import { isVoter } from '../consensus/quorum.ts';
 import {
-  failureEvents,
-  helpersFor,
+  buildFailureEvents,
+  chooseProbeRelays,
   isConnected,
   type MonitoringState,
-  newRecord,
-  nextWake,
-  probeOf,
-  reassign,
-  WAKE,
+  createPeerRecord,
+  scheduleNextCheck,
+  buildProbe,
+  reassignMonitoredPeers,
+  CHECK_TIMER_ID,
 } from './monitor-assignment.ts';
 import {
-  checksumOf,
-  entryIn,
+  computeChecksum,
+  findEntry,
   entryOf,
   isSmall,
   monitorsOf,
@@ -72,14 +72,14 @@ import {
   withoutEntry,
 } from './monitor-ring.ts';
 import { phiAfter } from './phi-accrual.ts';
-import { arrivalsAt, judgeSilence, type MonitoredPeer, nextDeadline } from './suspicion.ts';
+import { intervalStatsOf, escalateSuspicion, type MonitoredPeer, nextDeadline } from './suspicion.ts';
 
 /** Number of heartbeat intervals retained per peer. */
-const WINDOW = 32;
+const INTERVAL_WINDOW_SIZE = 32;
 /** A timer that fires more than this late indicates that the local event loop stalled. */
-const STALL_MS = 200;
+const STALL_THRESHOLD_MS = 200;
 /** Minimum delay before the next timeout check, in case rounding puts a deadline in the past. */
-const LOOK_MS_MIN = 1;
+const MIN_CHECK_DELAY_MS = 1;
 
 export interface DetectorInput {
   readonly id: string;
@@ -90,14 +90,14 @@ export interface DetectorInput {
 export interface Context extends DetectorInput, MonitoringState {
   readonly voters: readonly Voter[];
   /** Index of the monitor that receives the next heartbeat. */
-  readonly turn: number;
+  readonly nextMonitorIndex: number;
   readonly term: number;
   readonly index: number;
   readonly commit: number;
 }
 
-type Sign = HeardAs<(typeof SIGNS_OF_LIFE)[number]>;
-const SIGNS_OF_LIFE = [
+type LivenessEvent = InboundMessageOf<(typeof LIVENESS_EVENTS)[number]>;
+const LIVENESS_EVENTS = [
   'detector.beat',
   'detector.pulse',
   'detector.probe',
@@ -105,92 +105,92 @@ const SIGNS_OF_LIFE = [
   'detector.vouch',
 ] as const;
 export type Events =
-  | Sign
-  | HeardAs<'detector.ask' | 'detector.obituary'>
-  | FactAs<'clock.due' | 'wire.lost' | 'genesis.formed' | 'node.stopping' | 'enrolment.refused'>
-  | FactAs<'membership.joined' | 'membership.left' | 'membership.doubted'>
-  | FactAs<'election.advanced' | 'election.elected' | 'election.lost'>
-  | FactAs<'replica.appended' | 'replica.configured' | 'contract.changed'>;
+  | LivenessEvent
+  | InboundMessageOf<'detector.ask' | 'detector.obituary'>
+  | FactOf<'clock.due' | 'wire.lost' | 'genesis.formed' | 'node.stopping' | 'enrolment.refused'>
+  | FactOf<'membership.joined' | 'membership.left' | 'membership.doubted'>
+  | FactOf<'election.advanced' | 'election.elected' | 'election.lost'>
+  | FactOf<'replica.appended' | 'replica.configured' | 'contract.changed'>;
 
 /**
  * Returns the peer that this event proves to be alive, if that incarnation of the peer is being
  * monitored.
  */
-const watchedIn = (
+const findMonitoredPeer = (
   { peers }: Context,
-  event: Sign,
-): { readonly peer: string; readonly watched: MonitoredPeer } | undefined => {
-  const isVouched = event.type === 'detector.vouch';
-  const peer = isVouched ? event.peer : event.from;
-  const watched = lookUp(peers, peer);
-  const life = isVouched ? event.peerIncarnation : event.incarnation;
-  return watched?.incarnation === life ? { peer, watched } : undefined;
+  event: LivenessEvent,
+): { readonly peer: string; readonly record: MonitoredPeer } | undefined => {
+  const isIndirectAck = event.type === 'detector.vouch';
+  const peer = isIndirectAck ? event.peer : event.from;
+  const record = lookUp(peers, peer);
+  const incarnation = isIndirectAck ? event.peerIncarnation : event.incarnation;
+  return record?.incarnation === incarnation ? { peer, record } : undefined;
 };
 
-const withInterval = (knownMs: readonly number[], intervalMs: number): number[] => {
+const withInterval = (previousMs: readonly number[], intervalMs: number): number[] => {
   // `slice` and `push` are several times faster than `concat` here.
-  const intervalsMs = knownMs.slice(1 - WINDOW);
+  const intervalsMs = previousMs.slice(1 - INTERVAL_WINDOW_SIZE);
   intervalsMs.push(intervalMs);
   return intervalsMs;
 };
 
 /** Returns a peer's monitoring record, updated for a message that proves the peer alive. */
-const recordSignOfLife = (
+const markAlive = (
   { timing }: Context,
-  watched: MonitoredPeer,
+  record: MonitoredPeer,
   { type, at: now }: Events,
 ): MonitoredPeer => {
-  const intervalMs = now - watched.lastAt;
+  const intervalMs = now - record.lastAt;
   const isRegular =
     (type === 'detector.beat' || type === 'detector.pulse') &&
     intervalMs < timing.heartbeatTimeoutMs;
-  const { incarnation, everyMs, intervalsMs: known, why } = watched;
-  const intervalsMs = isRegular ? withInterval(known, intervalMs) : known;
-  const standing = 'trusted';
-  return { incarnation, everyMs, why, lastAt: now, intervalsMs, standing, probe: 'none' };
+  const { incarnation, expectedIntervalMs, intervalsMs: previousMs, purpose } = record;
+  const intervalsMs = isRegular ? withInterval(previousMs, intervalMs) : previousMs;
+  const status = 'trusted';
+  return { incarnation, expectedIntervalMs, purpose, lastAt: now, intervalsMs, status, probe: 'none' };
 };
 
 /**
  * Extends every peer's deadline by the duration of a local stall, so that the stall does not count
  * against the peers.
  */
-const excuseStall = ({ peers }: Context, lateMs: number, now: number): Context['peers'] =>
+const compensateForStall = ({ peers }: Context, lateMs: number, now: number): Context['peers'] =>
   Object.fromEntries(
-    Object.entries(peers).map(([peer, watched]) => {
-      return [peer, { ...watched, lastAt: Math.min(now, watched.lastAt + lateMs) }];
+    Object.entries(peers).map(([peer, record]) => {
+      return [peer, { ...record, lastAt: Math.min(now, record.lastAt + lateMs) }];
     }),
   );
 
 /**
  * Evaluates every peer whose deadline has passed, and stops monitoring the peers that have failed.
  */
-const checkSilence = (
+const checkTimeouts = (
   context: Context,
   now: number,
 ): { readonly peers: Context['peers']; readonly outputs: readonly Emitted[] } => {
   let { peers } = context;
   const outputs: Emitted[] = [];
   for (const peer of sortedKeys(peers)) {
-    const watched = context.peers[peer] as MonitoredPeer;
-    if (nextDeadline(context.timing, watched) > now) continue;
-    const suspect = { peer, watched, helpers: () => helpersFor(context, peer) };
-    const judged = judgeSilence(context.timing, suspect, now);
-    outputs.push(...judged.outputs);
-    if (judged.failed === undefined) {
-      if (judged.next !== watched) peers = { ...peers, [peer]: judged.next };
+    const record = context.peers[peer] as MonitoredPeer;
+    if (nextDeadline(context.timing, record) > now) continue;
+    const suspect = { peer, record, relays: () => chooseProbeRelays(context, peer) };
+    const result = escalateSuspicion(context.timing, suspect, now);
+    outputs.push(...result.outputs);
+    if (result.failed === undefined) {
+      if (result.next !== record) peers = { ...peers, [peer]: result.next };
       continue;
     }
     peers = withoutKey(peers, peer);
-    const isSure = watched.why === 'duty' && isConnected(context, peer, now);
-    const last: Emitted = { type: 'detector.failed', peer, reason: judged.failed };
-    outputs.push(...(isSure ? failureEvents(context, peer, judged.failed) : [last]));
+    const shouldNotifyPeers = record.purpose === 'duty' && isConnected(context, peer, now);
+    const localFailure: Emitted = { type: 'detector.failed', peer, reason: result.failed };
+    outputs.push(...(shouldNotifyPeers ? buildFailureEvents(context, peer, result.failed) : [localFailure]));
   }
   return { peers, outputs };
 };
 
-const heartbeatTo = (to: string, context: Context): Send => {
+const buildHeartbeat = (to: string, context: Context): Send => {
   const { id, term, leader, store, index, commit, ring } = context;
-  const view = () => checksumOf(ring.filter((life) => life.id !== id));
+  const view = () => computeChecksum(ring.filter((entry) => entry.id !== id));
   return {
     type: 'wire.send',
     to,
@@ -216,45 +216,45 @@ export const detectorMachine = setup({
   guards: {
     isCheckDue: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE;
+      return event.id === CHECK_TIMER_ID;
     },
-    isWatched: ({ context, event }) => {
+    isMonitored: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'detector.pulse']);
-      return watchedIn(context, event) !== undefined;
+      return findMonitoredPeer(context, event) !== undefined;
     },
     isSuspected: ({ context, event }) => {
-      assertEvent(event, SIGNS_OF_LIFE);
-      return watchedIn(context, event)?.watched.standing === 'suspected';
+      assertEvent(event, LIVENESS_EVENTS);
+      return findMonitoredPeer(context, event)?.record.status === 'suspected';
     },
     /**
      * True if this node is the leader of a large view, where it must multicast a final heartbeat so
      * that all nodes learn that it has stepped down.
      */
-    mustResign: ({ context }) => context.leader === context.id && !isSmall(context.ring),
+    mustAnnounceStepDown: ({ context }) => context.leader === context.id && !isSmall(context.ring),
   },
   actions: {
     sendHeartbeat: enqueueActions(({ context, enqueue }) => {
-      const { id, ring, leader, turn } = context;
+      const { id, ring, leader, nextMonitorIndex } = context;
       if (isSmall(ring) || leader === id) {
-        enqueue.emit(heartbeatTo(ALL, context));
+        enqueue.emit(buildHeartbeat(ALL, context));
         return;
       }
-      const isCounted = leader !== null && isVoter(context);
-      if (isCounted) enqueue.emit(heartbeatTo(leader, context));
+      const sendsToLeader = leader !== null && isVoter(context);
+      if (sendsToLeader) enqueue.emit(buildHeartbeat(leader, context));
       const monitors = monitorsOf(ring, id);
-      const monitor = monitors[turn % monitors.length] as string;
-      enqueue.assign({ turn: (turn + 1) % monitors.length });
-      if (isCounted && monitor === leader) return;
+      const monitor = monitors[nextMonitorIndex % monitors.length] as string;
+      enqueue.assign({ nextMonitorIndex: (nextMonitorIndex + 1) % monitors.length });
+      if (sendsToLeader && monitor === leader) return;
       enqueue.emit({ type: 'wire.send', to: monitor, message: { type: 'detector.pulse' } });
     }),
-    announceResignation: enqueueActions(({ context, enqueue }) => {
-      enqueue.emit(heartbeatTo(ALL, { ...context, leader: null }));
+    announceStepDown: enqueueActions(({ context, enqueue }) => {
+      enqueue.emit(buildHeartbeat(ALL, { ...context, leader: null }));
     }),
     addPeer: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.joined');
       const { peer, peerIncarnation, at: now } = event;
       const ring = withEntry(context.ring, entryOf(peer, peerIncarnation));
-      const { peers, outputs } = reassign(
+      const { peers, outputs } = reassignMonitoredPeers(
         { ...context, ring, peers: withoutKey(context.peers, peer) },
         now,
       );
@@ -264,131 +264,131 @@ export const detectorMachine = setup({
     removePeer: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.left');
       const ring = withoutEntry(context.ring, event.peer);
-      const left = { ...context, ring, peers: withoutKey(context.peers, event.peer) };
-      const { peers, outputs } = reassign(left, event.at);
+      const remaining = { ...context, ring, peers: withoutKey(context.peers, event.peer) };
+      const { peers, outputs } = reassignMonitoredPeers(remaining, event.at);
       enqueue.assign({ ring, peers });
       for (const output of outputs) enqueue.emit(output);
     }),
     /**
      * Applies new timing parameters, and recomputes every peer's heartbeat interval and deadline.
      */
-    takeTiming: enqueueActions(({ context, event, enqueue }) => {
+    applyTiming: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'contract.changed');
       const { timing } = event;
-      const { peers } = reassign({ ...context, timing }, event.at);
+      const { peers } = reassignMonitoredPeers({ ...context, timing }, event.at);
       enqueue.assign({ timing, peers });
       // Never schedule the check in the past, because a late timer is interpreted as a local stall.
-      for (const output of nextWake({ timing, peers }, event.at)) enqueue.emit(output);
+      for (const output of scheduleNextCheck({ timing, peers }, event.at)) enqueue.emit(output);
     }),
     /**
      * Records a leader change. Every node monitors the leader, because its failure triggers an
      * election.
      */
-    noteLeader: enqueueActions(({ context, event, enqueue }) => {
+    recordLeader: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['election.elected', 'election.lost']);
       const isElected = event.type === 'election.elected';
       const [leader, term] = isElected ? [event.leader, event.term] : [null, context.term];
-      const { peers, outputs } = reassign({ ...context, leader }, event.at);
+      const { peers, outputs } = reassignMonitoredPeers({ ...context, leader }, event.at);
       enqueue.assign({ leader, term, peers });
       for (const output of outputs) enqueue.emit(output);
     }),
     /** Probes a peer that is missing from the leader's view. */
-    probeDoubtful: enqueueActions(({ context, event, enqueue }) => {
+    probeUnconfirmedPeer: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.doubted');
       const { peer, at: now } = event;
-      const life = entryIn(context.ring, peer);
-      if (!life || lookUp(context.peers, peer)) return;
-      const { incarnation } = life;
-      const everyMs = context.timing.beatMs;
-      const watched = newRecord(now, { incarnation, everyMs, why: 'doubt' });
-      const peers = { ...context.peers, [peer]: watched };
+      const entry = findEntry(context.ring, peer);
+      if (!entry || lookUp(context.peers, peer)) return;
+      const { incarnation } = entry;
+      const expectedIntervalMs = context.timing.beatMs;
+      const record = createPeerRecord(now, { incarnation, expectedIntervalMs, purpose: 'doubt' });
+      const peers = { ...context.peers, [peer]: record };
       enqueue.assign({ peers });
-      enqueue.emit(probeOf(peer));
-      for (const output of nextWake({ ...context, peers })) enqueue.emit(output);
+      enqueue.emit(buildProbe(peer));
+      for (const output of scheduleNextCheck({ ...context, peers })) enqueue.emit(output);
     }),
     /** Records that a peer is alive, based on a direct message or an indirect ack. */
-    noteSignOfLife: assign(({ context, event }) => {
-      assertEvent(event, SIGNS_OF_LIFE);
-      const known = watchedIn(context, event);
-      if (!known) return {};
-      const { peer, watched } = known;
-      if (watched.why === 'doubt') return { peers: withoutKey(context.peers, peer) };
-      return { peers: withKey(context.peers, peer, recordSignOfLife(context, watched, event)) };
+    recordAlive: assign(({ context, event }) => {
+      assertEvent(event, LIVENESS_EVENTS);
+      const found = findMonitoredPeer(context, event);
+      if (!found) return {};
+      const { peer, record } = found;
+      if (record.purpose === 'doubt') return { peers: withoutKey(context.peers, peer) };
+      return { peers: withKey(context.peers, peer, markAlive(context, record, event)) };
     }),
     /** Clears the suspicion of a peer and resumes its normal timeout checks. */
     clearSuspicion: enqueueActions(({ context, event, enqueue }) => {
-      assertEvent(event, SIGNS_OF_LIFE);
-      const known = watchedIn(context, event);
-      if (!known) return;
-      const { peer, watched } = known;
+      assertEvent(event, LIVENESS_EVENTS);
+      const found = findMonitoredPeer(context, event);
+      if (!found) return;
+      const { peer, record } = found;
       enqueue.emit({ type: 'detector.cleared', peer });
-      const peers = { ...context.peers, [peer]: recordSignOfLife(context, watched, event) };
-      for (const output of nextWake({ ...context, peers })) enqueue.emit(output);
+      const peers = { ...context.peers, [peer]: markAlive(context, record, event) };
+      for (const output of scheduleNextCheck({ ...context, peers })) enqueue.emit(output);
     }),
     /** Checks for unresponsive peers, or extends their deadlines if this node has stalled. */
-    checkSilence: enqueueActions(({ context, event, enqueue }) => {
+    checkTimeouts: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'clock.due');
       const { timing } = context;
       const lateMs = event.at - event.atMs;
-      const isLate = lateMs > STALL_MS;
-      const [next] = nextWake(context);
+      const isLate = lateMs > STALL_THRESHOLD_MS;
+      const [next] = scheduleNextCheck(context);
       // Fast path: usually the peer whose deadline set this timer has sent a heartbeat in the
       // meantime.
-      if (!isLate && next && next.atMs >= event.at + LOOK_MS_MIN) return enqueue.emit(next);
+      if (!isLate && next && next.atMs >= event.at + MIN_CHECK_DELAY_MS) return enqueue.emit(next);
       const { peers, outputs } = isLate
-        ? { peers: excuseStall(context, lateMs, event.at), outputs: [] }
-        : checkSilence(context, event.at);
+        ? { peers: compensateForStall(context, lateMs, event.at), outputs: [] }
+        : checkTimeouts(context, event.at);
       if (peers !== context.peers) enqueue.assign({ peers });
       for (const output of outputs) enqueue.emit(output);
-      const soonestMs = event.at + (isLate ? timing.beatMs : LOOK_MS_MIN);
-      for (const wake of nextWake({ timing, peers }, soonestMs)) enqueue.emit(wake);
+      const soonestMs = event.at + (isLate ? timing.beatMs : MIN_CHECK_DELAY_MS);
+      for (const wake of scheduleNextCheck({ timing, peers }, soonestMs)) enqueue.emit(wake);
     }),
     /**
      * Probes the peer after a connection reset. Marks the peer as failed if the connection is
      * refused, because its process has exited.
      */
-    judgeConnectionLoss: enqueueActions(({ context, event, enqueue }) => {
+    handleConnectionLoss: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'wire.lost');
       const { peer, why } = event;
-      if (!entryIn(context.ring, peer)) return;
-      if (why === 'reset') enqueue.emit(probeOf(peer));
+      if (!findEntry(context.ring, peer)) return;
+      if (why === 'reset') enqueue.emit(buildProbe(peer));
       if (why !== 'refused') return;
       const reason = 'connection refused: the host is reachable, but the process is not running';
-      const watched = lookUp(context.peers, peer);
-      if (watched?.standing === 'trusted') {
-        const arrivals = arrivalsAt(context.timing, watched);
-        const phi = Math.max(0, phiAfter(event.at - watched.lastAt, arrivals));
+      const record = lookUp(context.peers, peer);
+      if (record?.status === 'trusted') {
+        const arrivals = intervalStatsOf(context.timing, record);
+        const phi = Math.max(0, phiAfter(event.at - record.lastAt, arrivals));
         enqueue.emit({ type: 'detector.suspected', peer, reason, phi });
       }
-      for (const output of failureEvents(context, peer, reason)) enqueue.emit(output);
+      for (const output of buildFailureEvents(context, peer, reason)) enqueue.emit(output);
     }),
     /**
      * Handles a dead notice from a peer's monitor: marks the peer as failed, unless this node has
      * recently received a message from it.
      */
-    applyFailureReport: enqueueActions(({ context, event, enqueue }) => {
+    handleDeadNotice: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.obituary');
       const { peer, peerIncarnation, from } = event;
-      const life = entryIn(context.ring, peer);
-      if (peer === context.id || life?.incarnation !== peerIncarnation) return;
-      const watched = lookUp(context.peers, peer);
+      const entry = findEntry(context.ring, peer);
+      if (peer === context.id || entry?.incarnation !== peerIncarnation) return;
+      const record = lookUp(context.peers, peer);
       const { heartbeatTimeoutMs } = context.timing;
-      if (watched && event.at - watched.lastAt <= heartbeatTimeoutMs / 2) return;
+      if (record && event.at - record.lastAt <= heartbeatTimeoutMs / 2) return;
       const reason = `${event.reason} (reported by ${from})`;
       enqueue.emit({ type: 'detector.failed', peer, reason });
     }),
-    answerProbe: enqueueActions(({ event, enqueue }) => {
+    sendProbeAck: enqueueActions(({ event, enqueue }) => {
       assertEvent(event, 'detector.probe');
       const message = { type: 'detector.alive' as const, ...(event.for && { for: event.for }) };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
     }),
-    probeFor: enqueueActions(({ context, event, enqueue }) => {
+    relayProbe: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.ask');
-      if (!entryIn(context.ring, event.peer)) return;
+      if (!findEntry(context.ring, event.peer)) return;
       const message = { type: 'detector.probe' as const, for: event.from };
       enqueue.emit({ type: 'wire.send', to: event.peer, message });
     }),
-    confirmToRequester: enqueueActions(({ event, enqueue }) => {
+    sendIndirectAck: enqueueActions(({ event, enqueue }) => {
       assertEvent(event, 'detector.alive');
       if (event.for === undefined) return;
       enqueue.emit({
@@ -409,7 +409,7 @@ export const detectorMachine = setup({
     peers: {},
     ring: [entryOf(input.id, 0)],
     voters: [],
-    turn: 0,
+    nextMonitorIndex: 0,
     term: 0,
     leader: null,
     index: 0,
@@ -417,37 +417,37 @@ export const detectorMachine = setup({
   }),
   initial: 'quiet',
   on: {
-    'contract.changed': { actions: 'takeTiming' },
+    'contract.changed': { actions: 'applyTiming' },
     'membership.joined': { actions: 'addPeer' },
     'membership.left': { actions: 'removePeer' },
-    'membership.doubted': { actions: 'probeDoubtful' },
+    'membership.doubted': { actions: 'probeUnconfirmedPeer' },
     'detector.beat': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'noteSignOfLife'] },
-      { guard: 'isWatched', actions: 'noteSignOfLife' },
+      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive'] },
+      { guard: 'isMonitored', actions: 'recordAlive' },
     ],
     'detector.pulse': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'noteSignOfLife'] },
-      { guard: 'isWatched', actions: 'noteSignOfLife' },
+      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive'] },
+      { guard: 'isMonitored', actions: 'recordAlive' },
     ],
     'detector.probe': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'noteSignOfLife', 'answerProbe'] },
-      { actions: ['noteSignOfLife', 'answerProbe'] },
+      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive', 'sendProbeAck'] },
+      { actions: ['recordAlive', 'sendProbeAck'] },
     ],
     'detector.alive': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'noteSignOfLife', 'confirmToRequester'] },
-      { actions: ['noteSignOfLife', 'confirmToRequester'] },
+      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive', 'sendIndirectAck'] },
+      { actions: ['recordAlive', 'sendIndirectAck'] },
     ],
     'detector.vouch': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'noteSignOfLife'] },
-      { actions: 'noteSignOfLife' },
+      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive'] },
+      { actions: 'recordAlive' },
     ],
-    'detector.ask': { actions: 'probeFor' },
-    'detector.obituary': { actions: 'applyFailureReport' },
-    'wire.lost': { actions: 'judgeConnectionLoss' },
-    'clock.due': { guard: 'isCheckDue', actions: 'checkSilence' },
+    'detector.ask': { actions: 'relayProbe' },
+    'detector.obituary': { actions: 'handleDeadNotice' },
+    'wire.lost': { actions: 'handleConnectionLoss' },
+    'clock.due': { guard: 'isCheckDue', actions: 'checkTimeouts' },
     'election.advanced': { actions: assign({ term: ({ event }) => event.term }) },
-    'election.elected': { actions: 'noteLeader' },
-    'election.lost': { actions: 'noteLeader' },
+    'election.elected': { actions: 'recordLeader' },
+    'election.lost': { actions: 'recordLeader' },
     'replica.appended': {
       actions: assign({ index: ({ event }) => event.matched, commit: ({ event }) => event.commit }),
     },
@@ -466,11 +466,11 @@ export const detectorMachine = setup({
           guard: ({ context, event }) => event.leader === context.id,
           target: 'beating',
           reenter: true,
-          actions: 'noteLeader',
+          actions: 'recordLeader',
         },
         'election.lost': [
-          { guard: 'mustResign', actions: ['announceResignation', 'noteLeader'] },
-          { actions: 'noteLeader' },
+          { guard: 'mustAnnounceStepDown', actions: ['announceStepDown', 'recordLeader'] },
+          { actions: 'recordLeader' },
         ],
         'node.stopping': 'quiet',
         'enrolment.refused': 'quiet',

@@ -5,7 +5,7 @@
  * its lamps.
  */
 import { assertEvent, assign, emit, setup } from 'xstate';
-import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
@@ -21,7 +21,7 @@ export interface EnrolmentInput {
   readonly isObserver?: boolean;
 }
 
-export type Events = FactAs<
+export type Events = FactOf<
   | 'election.elected'
   | 'replica.committed'
   | 'replica.restored'
@@ -31,7 +31,7 @@ export type Events = FactAs<
 
 const TICKET = 1;
 
-const memberOf = ({ id, store, intersection, links }: EnrolmentInput): Member => ({
+const toMember = ({ id, store, intersection, links }: EnrolmentInput): Member => ({
   node: id,
   store,
   ...(intersection && { intersection }),
@@ -43,7 +43,7 @@ const isSame = (a: Member | undefined, b: Member) => canonicalJson(a) === canoni
 const isMember = (input: EnrolmentInput, { members }: Pick<State, 'members'>) =>
   isSame(
     members.find(({ node }) => node === input.id),
-    memberOf(input),
+    toMember(input),
   );
 
 /**
@@ -59,32 +59,32 @@ export const enrolmentMachine = setup({
   },
   delays: { retry: ({ context }) => context.timing.retryMs },
   guards: {
-    takesPart: ({ context }) => context.isObserver !== true,
+    isParticipant: ({ context }) => context.isObserver !== true,
     isAdmitted: ({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       if (event.type === 'replica.restored') return isMember(context, event.state);
       if (event.command.kind !== 'district.admit') return false;
       if (event.command.node !== context.id) return false;
       const { kind: _, ...member } = event.command;
-      return isSame(member, memberOf(context));
+      return isSame(member, toMember(context));
     },
     isDismissed: ({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       if (event.type === 'replica.restored') return !isMember(context, event.state);
       return event.command.kind === 'district.dismiss' && event.command.node === context.id;
     },
-    isRefused: ({ event }) => {
+    isRejected: ({ event }) => {
       assertEvent(event, 'replica.answered');
       return event.owner === 'enrolment' && event.problems.length > 0 && !event.transient;
     },
   },
   actions: {
     requestAdmission: emit(({ context }) => {
-      const command: Command = { kind: 'district.admit', ...memberOf(context) };
+      const command: Command = { kind: 'district.admit', ...toMember(context) };
       return { type: 'replica.request' as const, owner: 'enrolment', ticket: TICKET, command };
     }),
     reportEnrolled: emit({ type: 'enrolment.enrolled' as const }),
-    reportRefused: emit(({ event }) => {
+    reportRejected: emit(({ event }) => {
       assertEvent(event, 'replica.answered');
       return { type: 'enrolment.refused' as const, reason: event.problems.join('; ') };
     }),
@@ -101,7 +101,7 @@ export const enrolmentMachine = setup({
       on: {
         'replica.restored': { guard: 'isAdmitted', target: 'enrolled' },
         'replica.committed': { guard: 'isAdmitted', target: 'enrolled' },
-        'election.elected': { guard: 'takesPart', target: 'asking' },
+        'election.elected': { guard: 'isParticipant', target: 'asking' },
       },
     },
     asking: {
@@ -110,7 +110,7 @@ export const enrolmentMachine = setup({
       on: {
         'replica.restored': { guard: 'isAdmitted', target: 'enrolled' },
         'replica.committed': { guard: 'isAdmitted', target: 'enrolled' },
-        'replica.answered': { guard: 'isRefused', target: 'refused', actions: 'reportRefused' },
+        'replica.answered': { guard: 'isRejected', target: 'refused', actions: 'reportRejected' },
       },
     },
     enrolled: {

@@ -17,7 +17,7 @@ export interface StoredBallot {
 /** The nodes known to have accepted a ballot. */
 export interface Tally {
   readonly ballot: Ballot;
-  readonly by: readonly Voter[];
+  readonly acceptors: readonly Voter[];
 }
 
 /**
@@ -41,7 +41,7 @@ export const quorumOf = (nodes: number): number => Math.floor(nodes / 2) + 1;
  * Chooses the initial voters: the largest odd number of the given nodes, up to `VOTERS_MAX`. An
  * even number would tolerate no more failures than one voter fewer.
  */
-export const firstVoters = (nodes: readonly Voter[]): Voter[] => {
+export const chooseInitialVoters = (nodes: readonly Voter[]): Voter[] => {
   const count = Math.min(VOTERS_MAX, nodes.length);
   return nodes.slice(0, count % 2 === 0 ? count - 1 : count);
 };
@@ -50,18 +50,18 @@ export const firstVoters = (nodes: readonly Voter[]): Voter[] => {
  * Returns a copy of the sorted list with the node inserted. If the node is already listed, its
  * store id is replaced.
  */
-export const including = (nodes: readonly Voter[], { node, store }: Voter): Voter[] => {
+export const withNode = (nodes: readonly Voter[], { node, store }: Voter): Voter[] => {
   const next = nodes.findIndex((other) => other.node >= node);
-  const place = next < 0 ? nodes.length : next;
-  const rest = nodes.slice(nodes[place]?.node === node ? place + 1 : place);
-  return [...nodes.slice(0, place), { node, store }, ...rest];
+  const index = next < 0 ? nodes.length : next;
+  const rest = nodes.slice(nodes[index]?.node === node ? index + 1 : index);
+  return [...nodes.slice(0, index), { node, store }, ...rest];
 };
 
 /** Adds an acceptance of `ballot` to the tally. Only the highest ballot is tallied. */
-export const tallied = (tally: Tally | null, ballot: Ballot, by: Voter): Tally => {
+export const addAcceptance = (tally: Tally | null, ballot: Ballot, acceptor: Voter): Tally => {
   const order = compareBallots(ballot, tally?.ballot ?? null);
   if (tally && order < 0) return tally;
-  return { ballot, by: including(tally && order === 0 ? tally.by : [], by) };
+  return { ballot, acceptors: withNode(tally && order === 0 ? tally.acceptors : [], acceptor) };
 };
 
 /**
@@ -70,10 +70,10 @@ export const tallied = (tally: Tally | null, ballot: Ballot, by: Voter): Tally =
  */
 export const isChosen = (proposal: Proposal | null, tally: Tally | null): boolean => {
   if (!proposal || !tally || !isSameBallot(proposal.ballot, tally.ballot)) return false;
-  const isBehind = ({ node, store }: Voter) =>
-    tally.by.some((one) => one.node === node && one.store === store);
+  const hasAccepted = ({ node, store }: Voter) =>
+    tally.acceptors.some((other) => other.node === node && other.store === store);
   const { voters, quorum } = proposal;
-  return tally.by.length >= quorum && voters.filter(isBehind).length * 2 > voters.length;
+  return tally.acceptors.length >= quorum && voters.filter(hasAccepted).length * 2 > voters.length;
 };
 
 /**
@@ -81,7 +81,7 @@ export const isChosen = (proposal: Proposal | null, tally: Tally | null): boolea
  * different stores.
  */
 export const isVoid = ({ voters }: Proposal, present: readonly Voter[]): boolean => {
-  const isGone = ({ node, store }: Voter) =>
-    present.some((one) => one.node === node && one.store !== store);
-  return voters.filter(isGone).length * 2 > voters.length;
+  const hasLostStore = ({ node, store }: Voter) =>
+    present.some((other) => other.node === node && other.store !== store);
+  return voters.filter(hasLostStore).length * 2 > voters.length;
 };

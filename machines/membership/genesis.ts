@@ -37,26 +37,26 @@ import {
   ALL,
   type Ballot,
   type Emitted,
-  type FactAs,
-  type HeardAs,
+  type FactOf,
+  type InboundMessageOf,
   type Message,
   type Proposal,
 } from '../../protocol/cluster/event.ts';
-import { groupName } from '../../protocol/cluster/group-name.ts';
+import { createClusterName } from '../../protocol/cluster/group-name.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
 import {
   compareBallots,
-  firstVoters,
-  including,
+  chooseInitialVoters,
+  withNode,
   isChosen,
   isSameBallot,
   isVoid,
   quorumOf,
   type StoredBallot,
   type Tally,
-  tallied,
+  addAcceptance,
 } from './genesis-ballot.ts';
 
 export interface GenesisInput {
@@ -89,16 +89,16 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
    * Number of discovery windows since this node last took part in a ballot. The node may propose
    * when this number reaches its rank.
    */
-  readonly waited: number;
+  readonly windowsWaited: number;
   /** The highest round number of any ballot received. */
-  readonly heard: number;
+  readonly highestRound: number;
   /**
    * Proposer state: the nodes that have promised this ballot, the highest proposal that any of them
    * has accepted, and the number of retries.
    */
   readonly promises: readonly Voter[];
-  readonly best: Proposal | null;
-  readonly tries: number;
+  readonly highestAccepted: Proposal | null;
+  readonly retries: number;
   readonly tally: Tally | null;
   readonly ticket: number;
   readonly group: string;
@@ -106,45 +106,45 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
 }
 
 export type Events =
-  | HeardAs<'genesis.prepare' | 'genesis.promise' | 'genesis.propose' | 'genesis.accept'>
-  | FactAs<'membership.sighted' | 'membership.settled' | 'storage.written'>
-  | FactAs<'contract.changed'>;
+  | InboundMessageOf<'genesis.prepare' | 'genesis.promise' | 'genesis.propose' | 'genesis.accept'>
+  | FactOf<'membership.sighted' | 'membership.settled' | 'storage.written'>
+  | FactOf<'contract.changed'>;
 
 /** Number of missed announcements after which a node is considered absent. */
-const MISSED_MAX = 2;
+const MISSED_ANNOUNCEMENTS_MAX = 2;
 /** Number of retries of a ballot before the proposer returns to discovery. */
-const TRIES_MAX = 3;
+const RETRIES_MAX = 3;
 
-const self = ({ id, store }: Context): Voter => ({ node: id, store });
+const selfAsVoter = ({ id, store }: Context): Voter => ({ node: id, store });
 
 /**
  * Returns the nodes that could bootstrap a cluster: this node and the discovered nodes without a
  * cluster.
  */
-const candidates = (context: Context): Voter[] => {
+const listCandidates = (context: Context): Voter[] => {
   const others = context.groupless.map(([node, { store }]) => ({ node, store }));
-  return including(others, self(context));
+  return withNode(others, selfAsVoter(context));
 };
 
 /** Returns the cluster size as known to this node, which is N in the safety argument. */
-const nodesOf = (context: Context) => Math.max(context.expect, candidates(context).length);
+const clusterSizeOf = (context: Context) => Math.max(context.expect, listCandidates(context).length);
 
-const isMine = ({ id, store }: Context, ballot: Ballot | null) =>
+const isOwnBallot = ({ id, store }: Context, ballot: Ballot | null) =>
   ballot?.node === id && ballot.store === store;
 
-const toAll = (message: Message) => ({ type: 'wire.send' as const, to: ALL, message });
+const multicast = (message: Message) => ({ type: 'wire.send' as const, to: ALL, message });
 
 /**
  * Builds the proposal for a ballot: a value that may already have been chosen, or else a new
  * cluster of the nodes that promised.
  */
-const proposalFor = (context: Context, ballot: Ballot): Proposal => {
-  const { best, promises } = context;
-  const quorum = quorumOf(nodesOf(context));
-  if (best && !isVoid(best, promises)) return { ...best, ballot, quorum };
+const buildProposal = (context: Context, ballot: Ballot): Proposal => {
+  const { highestAccepted, promises } = context;
+  const quorum = quorumOf(clusterSizeOf(context));
+  if (highestAccepted && !isVoid(highestAccepted, promises)) return { ...highestAccepted, ballot, quorum };
   const founders = promises.length;
-  const genesis = groupName({ generation: 1, founders, ...ballot });
-  return { ballot, genesis, voters: firstVoters(promises), quorum };
+  const genesis = createClusterName({ generation: 1, founders, ...ballot });
+  return { ballot, genesis, voters: chooseInitialVoters(promises), quorum };
 };
 
 /**
@@ -158,28 +158,28 @@ export const genesisMachine = setup({
     retry: ({ context }) => context.timing.retryMs,
   },
   guards: {
-    remembers: ({ context }) => context.stored !== null,
+    hasStoredCluster: ({ context }) => context.stored !== null,
     isObserver: ({ context }) => context.isObserver,
     /** True if it is this node's turn to propose and a majority of the nodes is present. */
-    isOurTurn: ({ context }) => {
-      const nodes = candidates(context);
-      const place = nodes.findIndex(({ node }) => node === context.id);
-      return place <= context.waited && nodes.length >= quorumOf(nodesOf(context));
+    isOwnTurn: ({ context }) => {
+      const nodes = listCandidates(context);
+      const rank = nodes.findIndex(({ node }) => node === context.id);
+      return rank <= context.windowsWaited && nodes.length >= quorumOf(clusterSizeOf(context));
     },
     /**
      * Fast path: true if all expected nodes are present and able to respond, and this node has the
      * lowest id. It applies only to the first ballot; later proposers wait for their turn.
      */
-    isComplete: ({ context }) => {
+    canProposeImmediately: ({ context }) => {
       const { id, expect, groupless, promised } = context;
       if (promised !== null || expect < 2 || groupless.length + 1 < expect) return false;
       return groupless.every(([node, { isSettled }]) => isSettled && id < node);
     },
-    isFormed: ({ event }) => {
+    isPeerInCluster: ({ event }) => {
       assertEvent(event, 'membership.sighted');
       return event.group !== '';
     },
-    isGreater: ({ context, event }) => {
+    isHigherBallot: ({ context, event }) => {
       assertEvent(event, ['genesis.prepare', 'genesis.promise']);
       return compareBallots(event.ballot, context.promised) > 0;
     },
@@ -194,35 +194,35 @@ export const genesisMachine = setup({
       assertEvent(event, 'genesis.propose');
       return isSameBallot(event.ballot, context.accepted?.ballot ?? null);
     },
-    isForMine: ({ context, event }) => {
+    isForOwnBallot: ({ context, event }) => {
       assertEvent(event, 'genesis.promise');
       return isSameBallot(event.ballot, context.promised);
     },
     isUnanimous: ({ context }) => {
       const promised = new Set(context.promises.map(({ node }) => node));
-      return candidates(context).every(({ node }) => promised.has(node));
+      return listCandidates(context).every(({ node }) => promised.has(node));
     },
-    hasQuorum: ({ context }) => context.promises.length >= quorumOf(nodesOf(context)),
-    isOutOfTries: ({ context }) => context.tries >= TRIES_MAX,
+    hasQuorum: ({ context }) => context.promises.length >= quorumOf(clusterSizeOf(context)),
+    isOutOfRetries: ({ context }) => context.retries >= RETRIES_MAX,
     isChosen: ({ context }) => isChosen(context.accepted, context.tally),
-    isWritten: ({ context, event }) => {
+    isOwnWrite: ({ context, event }) => {
       assertEvent(event, 'storage.written');
       return event.owner === 'genesis' && event.ticket === context.ticket;
     },
-    isOurs: ({ context }) => isMine(context, context.promised),
+    isOwnBallot: ({ context }) => isOwnBallot(context, context.promised),
   },
   actions: {
-    noteCandidate: assign(({ context, event }) => {
+    recordCandidate: assign(({ context, event }) => {
       assertEvent(event, 'membership.sighted');
       const { peer, store, group, phase } = event;
       const { groupless, round } = context;
       if (group !== '' || phase === 'observer') {
         return { groupless: withoutPair(groupless, peer) };
       }
-      const known = valueAt(groupless, peer);
+      const previous = valueAt(groupless, peer);
       // Skip the update if the peer is already recorded unchanged in this discovery round.
       const isSettled = phase === 'member';
-      if (known?.store === store && known.round === round && known.isSettled === isSettled) {
+      if (previous?.store === store && previous.round === round && previous.isSettled === isSettled) {
         return {};
       }
       return { groupless: withPair(groupless, peer, { store, round, isSettled }) };
@@ -230,82 +230,82 @@ export const genesisMachine = setup({
     /**
      * Removes absent nodes from the proposer order, so that other nodes do not wait for their turn.
      */
-    forgetAbsent: assign(({ context: { groupless, round, waited, timing } }) => {
-      const isHere = (last: number) =>
-        (round - last) * timing.discoveryMs <= MISSED_MAX * timing.announceMs;
-      const here = groupless.filter(([, { round: last }]) => isHere(last));
-      return { groupless: here, round: round + 1, waited: waited + 1 };
+    removeAbsentNodes: assign(({ context: { groupless, round, windowsWaited, timing } }) => {
+      const isPresent = (last: number) =>
+        (round - last) * timing.discoveryMs <= MISSED_ANNOUNCEMENTS_MAX * timing.announceMs;
+      const present = groupless.filter(([, { round: last }]) => isPresent(last));
+      return { groupless: present, round: round + 1, windowsWaited: windowsWaited + 1 };
     }),
     /**
      * Moves a proposer that received too few responses to the end of the proposer order. Another
      * node may be able to reach more peers.
      */
-    yieldTurn: assign({ waited: ({ context }) => -candidates(context).length }),
-    restoreGroup: assign(({ context }) => context.stored ?? {}),
-    noteRound: assign(({ context, event }) => {
+    yieldTurn: assign({ windowsWaited: ({ context }) => -listCandidates(context).length }),
+    restoreCluster: assign(({ context }) => context.stored ?? {}),
+    recordRound: assign(({ context, event }) => {
       assertEvent(event, [
         'genesis.prepare',
         'genesis.promise',
         'genesis.propose',
         'genesis.accept',
       ]);
-      return { heard: Math.max(context.heard, event.ballot.round) };
+      return { highestRound: Math.max(context.highestRound, event.ballot.round) };
     }),
     /** Starts a new ballot whose round is higher than any round promised or received. */
-    numberBallot: assign(({ context }) => {
-      const round = Math.max(context.heard, context.promised?.round ?? 0) + 1;
-      return { promised: { round, ...self(context) }, heard: round, promises: [], tries: 0 };
+    startBallot: assign(({ context }) => {
+      const round = Math.max(context.highestRound, context.promised?.round ?? 0) + 1;
+      return { promised: { round, ...selfAsVoter(context) }, highestRound: round, promises: [], retries: 0 };
     }),
     promise: assign(({ event }) => {
       assertEvent(event, 'genesis.prepare');
-      return { promised: event.ballot, waited: 0 };
+      return { promised: event.ballot, windowsWaited: 0 };
     }),
     accept: assign(({ event }) => {
       assertEvent(event, 'genesis.propose');
       const { ballot, genesis, voters, quorum } = event;
-      return { promised: ballot, accepted: { ballot, genesis, voters, quorum }, waited: 0 };
+      return { promised: ballot, accepted: { ballot, genesis, voters, quorum }, windowsWaited: 0 };
     }),
     /** Counts this node's own promise once it has been persisted. */
-    promiseOurselves: assign(({ context }) => ({
-      promises: [self(context)],
-      best: context.accepted,
+    countOwnPromise: assign(({ context }) => ({
+      promises: [selfAsVoter(context)],
+      highestAccepted: context.accepted,
     })),
     countPromise: assign(({ context, event }) => {
       assertEvent(event, 'genesis.promise');
       const { from: node, store, accepted } = event;
-      const isBetter =
-        accepted && compareBallots(accepted.ballot, context.best?.ballot ?? null) > 0;
-      const promises = including(context.promises, { node, store });
-      return { promises, ...(isBetter && { best: accepted }) };
+      const isHigher =
+        accepted && compareBallots(accepted.ballot, context.highestAccepted?.ballot ?? null) > 0;
+      const promises = withNode(context.promises, { node, store });
+      return { promises, ...(isHigher && { highestAccepted: accepted }) };
     }),
     chooseProposal: assign(({ context }) =>
-      context.promised ? { accepted: proposalFor(context, context.promised), tries: 0 } : {},
+      context.promised ? { accepted: buildProposal(context, context.promised), retries: 0 } : {},
     ),
-    countTry: assign({ tries: ({ context }) => context.tries + 1 }),
+    incrementRetries: assign({ retries: ({ context }) => context.retries + 1 }),
     countAcceptance: assign(({ context, event }) => {
       assertEvent(event, 'genesis.accept');
       const { from: node, store, ballot } = event;
-      return { tally: tallied(context.tally, ballot, { node, store }) };
+      return { tally: addAcceptance(context.tally, ballot, { node, store }) };
     }),
     /** Counts this node's own acceptance once it has been persisted. */
-    countOurselves: assign(({ context }) =>
+    countOwnAcceptance: assign(({ context }) =>
       context.accepted
-        ? { tally: tallied(context.tally, context.accepted.ballot, self(context)) }
+        ? { tally: addAcceptance(context.tally, context.accepted.ballot, selfAsVoter(context)) }
         : {},
     ),
-    foundGroup: assign(({ context: { accepted } }) =>
+    adoptChosenCluster: assign(({ context: { accepted } }) =>
       accepted ? { group: accepted.genesis, voters: accepted.voters } : {},
     ),
     /**
      * Joins a discovered cluster. A node that accepted the cluster's proposal already knows the
      * voters; other nodes learn them from the log.
      */
-    joinGroup: assign(({ context: { accepted }, event }) => {
+    joinCluster: assign(({ context: { accepted }, event }) => {
       assertEvent(event, 'membership.sighted');
       const isKnown = accepted?.genesis === event.group;
       return { group: event.group, voters: isKnown ? accepted.voters : [] };
     }),
-    writeBallot: enqueueActions(({ context: { promised, accepted, ticket }, enqueue }) => {
+    persistBallot: enqueueActions(({ context: { promised, accepted, ticket }, enqueue }) => {
       const puts = [{ key: 'genesis', value: { promised, accepted } }];
       enqueue.assign({ ticket: ticket + 1 });
       enqueue.emit({
@@ -316,7 +316,7 @@ export const genesisMachine = setup({
         removes: [],
       });
     }),
-    writeGroup: enqueueActions(({ context: { group, voters, ticket }, enqueue }) => {
+    persistCluster: enqueueActions(({ context: { group, voters, ticket }, enqueue }) => {
       const puts = [{ key: 'group', value: { group, voters } }];
       enqueue.assign({ ticket: ticket + 1 });
       enqueue.emit({
@@ -328,25 +328,25 @@ export const genesisMachine = setup({
       });
     }),
     sendPrepare: enqueueActions(({ context: { district, promised }, enqueue }) => {
-      if (promised) enqueue.emit(toAll({ type: 'genesis.prepare', district, ballot: promised }));
+      if (promised) enqueue.emit(multicast({ type: 'genesis.prepare', district, ballot: promised }));
     }),
     sendPromise: enqueueActions(({ context, enqueue }) => {
       const { district, store, promised, accepted } = context;
       if (!promised) return;
       const last = accepted && { accepted };
-      enqueue.emit(toAll({ type: 'genesis.promise', district, store, ballot: promised, ...last }));
+      enqueue.emit(multicast({ type: 'genesis.promise', district, store, ballot: promised, ...last }));
     }),
     sendPropose: enqueueActions(({ context: { district, accepted }, enqueue }) => {
-      if (accepted) enqueue.emit(toAll({ type: 'genesis.propose', district, ...accepted }));
+      if (accepted) enqueue.emit(multicast({ type: 'genesis.propose', district, ...accepted }));
     }),
     sendAccept: enqueueActions(({ context: { district, store, accepted }, enqueue }) => {
       if (!accepted) return;
       const { ballot } = accepted;
-      enqueue.emit(toAll({ type: 'genesis.accept', district, store, ballot }));
+      enqueue.emit(multicast({ type: 'genesis.accept', district, store, ballot }));
     }),
-    reportGroup: enqueueActions(({ context: { group, voters }, enqueue }) => {
-      const founded = voters.length > 0 && { voters: [...voters] };
-      enqueue.emit({ type: 'genesis.formed', group, ...founded });
+    reportCluster: enqueueActions(({ context: { group, voters }, enqueue }) => {
+      const initialVoters = voters.length > 0 && { voters: [...voters] };
+      enqueue.emit({ type: 'genesis.formed', group, ...initialVoters });
     }),
   },
 }).createMachine({
@@ -356,11 +356,11 @@ export const genesisMachine = setup({
     ...(ballot ?? { promised: null, accepted: null }),
     groupless: [],
     round: 0,
-    waited: 0,
-    heard: 0,
+    windowsWaited: 0,
+    highestRound: 0,
     promises: [],
-    best: null,
-    tries: 0,
+    highestAccepted: null,
+    retries: 0,
     tally: null,
     ticket: 0,
     group: '',
@@ -374,9 +374,9 @@ export const genesisMachine = setup({
     /** A node makes no promises until it has verified that no other node uses its id. */
     unsettled: {
       on: {
-        'membership.sighted': { actions: 'noteCandidate' },
+        'membership.sighted': { actions: 'recordCandidate' },
         'membership.settled': [
-          { guard: 'remembers', target: 'formed', actions: 'restoreGroup' },
+          { guard: 'hasStoredCluster', target: 'formed', actions: 'restoreCluster' },
           { guard: 'isObserver', target: 'watching' },
           { target: 'groupless' },
         ],
@@ -384,58 +384,58 @@ export const genesisMachine = setup({
     },
     /** An observer does not take part in ballots. */
     watching: {
-      on: { 'membership.sighted': { guard: 'isFormed', target: 'joining', actions: 'joinGroup' } },
+      on: { 'membership.sighted': { guard: 'isPeerInCluster', target: 'joining', actions: 'joinCluster' } },
     },
     groupless: {
       initial: 'seeking',
       on: {
         'membership.sighted': [
-          { guard: 'isFormed', target: 'joining', actions: 'joinGroup' },
-          { actions: 'noteCandidate' },
+          { guard: 'isPeerInCluster', target: 'joining', actions: 'joinCluster' },
+          { actions: 'recordCandidate' },
         ],
         'genesis.prepare': {
-          guard: 'isGreater',
+          guard: 'isHigherBallot',
           target: '.promising',
-          actions: ['promise', 'noteRound'],
+          actions: ['promise', 'recordRound'],
         },
         'genesis.propose': {
           guard: 'isAcceptable',
           target: '.accepting',
-          actions: ['accept', 'noteRound'],
+          actions: ['accept', 'recordRound'],
         },
-        'genesis.promise': { actions: 'noteRound' },
-        'genesis.accept': { actions: ['countAcceptance', 'noteRound'] },
+        'genesis.promise': { actions: 'recordRound' },
+        'genesis.accept': { actions: ['countAcceptance', 'recordRound'] },
       },
       states: {
         seeking: {
           always: [
-            { guard: 'isChosen', target: '#genesis.joining', actions: 'foundGroup' },
-            { guard: 'isComplete', target: 'promising', actions: 'numberBallot' },
+            { guard: 'isChosen', target: '#genesis.joining', actions: 'adoptChosenCluster' },
+            { guard: 'canProposeImmediately', target: 'promising', actions: 'startBallot' },
           ],
           on: {
             'genesis.prepare': [
-              { guard: 'isGreater', target: 'promising', actions: ['promise', 'noteRound'] },
+              { guard: 'isHigherBallot', target: 'promising', actions: ['promise', 'recordRound'] },
               { actions: 'sendPromise' },
             ],
             'genesis.propose': [
-              { guard: 'isAcceptable', target: 'accepting', actions: ['accept', 'noteRound'] },
+              { guard: 'isAcceptable', target: 'accepting', actions: ['accept', 'recordRound'] },
               { guard: 'isAccepted', actions: 'sendAccept' },
               { actions: 'sendPromise' },
             ],
           },
           after: {
             discovery: [
-              { guard: 'isOurTurn', target: 'promising', actions: 'numberBallot' },
-              { target: 'seeking', reenter: true, actions: 'forgetAbsent' },
+              { guard: 'isOwnTurn', target: 'promising', actions: 'startBallot' },
+              { target: 'seeking', reenter: true, actions: 'removeAbsentNodes' },
             ],
           },
         },
         promising: {
-          entry: 'writeBallot',
+          entry: 'persistBallot',
           on: {
             'storage.written': [
-              { guard: not('isWritten') },
-              { guard: 'isOurs', target: 'preparing', actions: 'promiseOurselves' },
+              { guard: not('isOwnWrite') },
+              { guard: 'isOwnBallot', target: 'preparing', actions: 'countOwnPromise' },
               { target: 'seeking', actions: 'sendPromise' },
             ],
           },
@@ -449,51 +449,51 @@ export const genesisMachine = setup({
           },
           on: {
             'genesis.promise': [
-              { guard: 'isForMine', actions: 'countPromise' },
-              { guard: 'isGreater', target: 'seeking', actions: 'noteRound' },
+              { guard: 'isForOwnBallot', actions: 'countPromise' },
+              { guard: 'isHigherBallot', target: 'seeking', actions: 'recordRound' },
             ],
           },
           after: {
             retry: [
               { guard: 'hasQuorum', target: 'accepting', actions: 'chooseProposal' },
-              { guard: 'isOutOfTries', target: 'seeking', actions: ['forgetAbsent', 'yieldTurn'] },
-              { target: 'preparing', reenter: true, actions: 'countTry' },
+              { guard: 'isOutOfRetries', target: 'seeking', actions: ['removeAbsentNodes', 'yieldTurn'] },
+              { target: 'preparing', reenter: true, actions: 'incrementRetries' },
             ],
           },
         },
         accepting: {
-          entry: 'writeBallot',
+          entry: 'persistBallot',
           on: {
             'storage.written': [
-              { guard: not('isWritten') },
-              { guard: 'isOurs', target: 'proposing', actions: 'countOurselves' },
-              { target: 'seeking', actions: ['countOurselves', 'sendAccept'] },
+              { guard: not('isOwnWrite') },
+              { guard: 'isOwnBallot', target: 'proposing', actions: 'countOwnAcceptance' },
+              { target: 'seeking', actions: ['countOwnAcceptance', 'sendAccept'] },
             ],
           },
         },
         proposing: {
           entry: ['sendPropose', 'sendAccept'],
-          always: { guard: 'isChosen', target: '#genesis.joining', actions: 'foundGroup' },
+          always: { guard: 'isChosen', target: '#genesis.joining', actions: 'adoptChosenCluster' },
           on: {
             'genesis.promise': {
-              guard: 'isGreater',
+              guard: 'isHigherBallot',
               target: 'seeking',
-              actions: 'noteRound',
+              actions: 'recordRound',
             },
           },
           after: {
             retry: [
-              { guard: 'isOutOfTries', target: 'seeking', actions: ['forgetAbsent', 'yieldTurn'] },
-              { target: 'proposing', reenter: true, actions: 'countTry' },
+              { guard: 'isOutOfRetries', target: 'seeking', actions: ['removeAbsentNodes', 'yieldTurn'] },
+              { target: 'proposing', reenter: true, actions: 'incrementRetries' },
             ],
           },
         },
       },
     },
     joining: {
-      entry: 'writeGroup',
-      on: { 'storage.written': { guard: 'isWritten', target: 'formed' } },
+      entry: 'persistCluster',
+      on: { 'storage.written': { guard: 'isOwnWrite', target: 'formed' } },
     },
-    formed: { entry: 'reportGroup' },
+    formed: { entry: 'reportCluster' },
   },
 });

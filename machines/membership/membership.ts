@@ -51,8 +51,8 @@ import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import {
   ALL,
   type Emitted,
-  type FactAs,
-  type HeardAs,
+  type FactOf,
+  type InboundMessageOf,
   type Message,
   type Only,
   type Send,
@@ -74,21 +74,21 @@ import {
   withoutPair,
   withPair,
 } from '../collections/immutable-map.ts';
-import { acceptedBy, type Digests, digestsOf, isCompatible } from './compatible-contracts.ts';
-import { ALL_TO_ALL_MAX, entryOf, partChecksums, partOf, shareOf } from './monitor-ring.ts';
+import { acceptedDigestsOf, type Digests, computeDigests, isCompatible } from './compatible-contracts.ts';
+import { ALL_TO_ALL_MAX, entryOf, computePartChecksums, partOf, jitterOf } from './monitor-ring.ts';
 
 /** Total number of announcements that all established members send per `announceMs`. */
-const ANNOUNCE_MAX = 4;
+const ANNOUNCEMENTS_PER_PERIOD = 4;
 /**
  * A node that receives this many announcements between two of its own assumes that many nodes are
  * starting at once, and announces less often.
  */
-const CROWD = 2 * ALL_TO_ALL_MAX;
+const BURST_THRESHOLD = 2 * ALL_TO_ALL_MAX;
 /**
  * Maximum number of rejected or departed peers to remember. Remembering them prevents a repeated
  * report on every announcement.
  */
-const REMEMBERED_MAX = 100;
+const PEER_HISTORY_MAX = 100;
 
 export interface Peer {
   readonly incarnation: number;
@@ -115,10 +115,10 @@ export interface MembershipInput {
   readonly intersection?: { readonly id: string; readonly digest: string };
 }
 
-type Announce = HeardAs<'membership.announce'>;
+type Announce = InboundMessageOf<'membership.announce'>;
 
-interface Departed {
-  readonly life: number;
+interface DepartedPeer {
+  readonly incarnation: number;
   readonly atMs: number;
 }
 
@@ -131,59 +131,59 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
   readonly leader: string | null;
   readonly view: Pairs<Peer>;
   /** Number of announcements received since this node last sent one. */
-  readonly crowd: number;
+  readonly announcementsReceived: number;
   /** Checksum of the node ids and incarnations in the view. */
-  readonly print: number;
+  readonly checksum: number;
   /**
    * Time at which the view began to differ from the leader's, or at which the difference was last
    * requested. Null if the views match.
    */
-  readonly differsAt: number | null;
+  readonly mismatchSinceAt: number | null;
   /** Incarnation of each rejected peer. */
   readonly refused: Readonly<Record<string, number>>;
   /** Incarnation and leave time of each peer that left gracefully. */
-  readonly departed: Readonly<Record<string, Departed>>;
+  readonly departed: Readonly<Record<string, DepartedPeer>>;
   /**
    * The highest incarnation of this node reported by a peer, the lamp driver or the log. -1 if none
    * supersedes the current incarnation.
    */
-  readonly latest: number;
+  readonly reportedIncarnation: number;
   /**
    * The last implausible incarnation that was reported for this node. Stored so that it is logged
    * only once.
    */
-  readonly unbelieved: number;
+  readonly ignoredIncarnation: number;
   /** Time since which this node has continuously had a leader, or null if it has none. */
-  readonly ledAt: number | null;
+  readonly leaderSinceAt: number | null;
   /** Time since which this node has continuously received messages from peers. */
-  readonly metAt: number;
+  readonly peersSinceAt: number;
   /** Time of the last heartbeat received from any peer. */
-  readonly beatAt: number;
+  readonly lastHeartbeatAt: number;
 }
 
 export type Events =
   | Announce
-  | HeardAs<'membership.goodbye'>
-  | HeardAs<'membership.contract'>
-  | HeardAs<'membership.life'>
-  | HeardAs<'membership.challenge'>
-  | HeardAs<'membership.present'>
-  | HeardAs<'membership.compare'>
-  | HeardAs<'membership.view'>
-  | HeardAs<'detector.beat'>
-  | HeardAs<'detector.obituary'>
-  | FactAs<'wire.opened'>
-  | FactAs<'lamps.outlived' | 'holder.outlived'>
-  | FactAs<'genesis.formed'>
-  | FactAs<'detector.failed'>
-  | FactAs<'election.elected'>
-  | FactAs<'election.lost'>
-  | FactAs<'enrolment.refused'>
-  | FactAs<'contract.changed'>
-  | FactAs<'clock.jumped'>
-  | FactAs<'node.stopping'>;
+  | InboundMessageOf<'membership.goodbye'>
+  | InboundMessageOf<'membership.contract'>
+  | InboundMessageOf<'membership.life'>
+  | InboundMessageOf<'membership.challenge'>
+  | InboundMessageOf<'membership.present'>
+  | InboundMessageOf<'membership.compare'>
+  | InboundMessageOf<'membership.view'>
+  | InboundMessageOf<'detector.beat'>
+  | InboundMessageOf<'detector.obituary'>
+  | FactOf<'wire.opened'>
+  | FactOf<'lamps.outlived' | 'holder.outlived'>
+  | FactOf<'genesis.formed'>
+  | FactOf<'detector.failed'>
+  | FactOf<'election.elected'>
+  | FactOf<'election.lost'>
+  | FactOf<'enrolment.refused'>
+  | FactOf<'contract.changed'>
+  | FactOf<'clock.jumped'>
+  | FactOf<'node.stopping'>;
 
-const announcement = (
+const buildAnnouncement = (
   context: Context,
   phase: 'joining' | 'member',
   asks: boolean,
@@ -208,19 +208,19 @@ const announcement = (
   },
 });
 
-const ourContract = ({ district, contract }: Context) => ({
+const buildContractMessage = ({ district, contract }: Context) => ({
   type: 'wire.send' as const,
   to: ALL,
   message: { type: 'membership.contract' as const, district, contract },
 });
 
-const goodbye = ({ district }: Context, why: 'goodbye' | 'refused') => ({
+const buildLeaveMessage = ({ district }: Context, why: 'goodbye' | 'refused') => ({
   type: 'wire.send' as const,
   to: ALL,
   message: { type: 'membership.goodbye' as const, district, why },
 });
 
-const isOurs = (context: Context, district: string) => district === context.district;
+const isOwnDistrict = (context: Context, district: string) => district === context.district;
 const isSelf = (context: Context, from: string) => from === context.id;
 const sizeOf = ({ view }: Pick<Context, 'view'>) => view.length + 1;
 const isSmall = (context: Pick<Context, 'view'>) => sizeOf(context) <= ALL_TO_ALL_MAX;
@@ -228,30 +228,30 @@ const isSmall = (context: Pick<Context, 'view'>) => sizeOf(context) <= ALL_TO_AL
  * True if the message comes from another running node with this node's id. That node may have a
  * clone of this node's store.
  */
-const isDouble = (
+const isDuplicate = (
   context: Context,
-  { from, district, store, incarnation }: Announce | HeardAs<'membership.challenge'>,
+  { from, district, store, incarnation }: Announce | InboundMessageOf<'membership.challenge'>,
 ) =>
   isSelf(context, from) &&
-  isOurs(context, district) &&
+  isOwnDistrict(context, district) &&
   (store !== context.store || incarnation !== context.incarnation);
 /**
  * Returns how long this node has continuously had both a leader and peers. A leader alone is not
  * enough, because a sole voter remains its own leader during a partition.
  */
-const presentMs = (context: Context, now: number) => {
-  const { ledAt, metAt, view } = context;
-  return ledAt === null || view.length === 0 || isBreak(context, now)
+const computePresenceMs = (context: Context, now: number) => {
+  const { leaderSinceAt, peersSinceAt, view } = context;
+  return leaderSinceAt === null || view.length === 0 || isContactLost(context, now)
     ? 0
-    : now - Math.max(ledAt, metAt);
+    : now - Math.max(leaderSinceAt, peersSinceAt);
 };
 /**
  * True if this node has received no heartbeat for longer than the heartbeat timeout, because it was
  * partitioned or its process was paused. A resumed process may receive messages before its own
  * timers fire.
  */
-const isBreak = ({ beatAt, timing }: Context, now: number) =>
-  now - beatAt > timing.heartbeatTimeoutMs;
+const isContactLost = ({ lastHeartbeatAt, timing }: Context, now: number) =>
+  now - lastHeartbeatAt > timing.heartbeatTimeoutMs;
 
 /**
  * Discovers peers by multicast and maintains the view of live nodes. Emits `membership.joined` and
@@ -263,31 +263,31 @@ export const membershipMachine = setup({
     joinAnnounce: ({ context }) => context.timing.joinAnnounceMs,
     listen: ({ context }) => context.timing.joinAnnounceMs * 2,
     announce: ({ context }) =>
-      context.timing.announceMs * Math.max(1, sizeOf(context) / ANNOUNCE_MAX),
+      context.timing.announceMs * Math.max(1, sizeOf(context) / ANNOUNCEMENTS_PER_PERIOD),
     // The response delay grows with the number of active nodes, so that one response serves all
     // requests received in the meantime.
     answer: ({ context }) =>
       (context.timing.joinAnnounceMs / 5) *
-      Math.max(1, Math.max(sizeOf(context), context.crowd) / ALL_TO_ALL_MAX),
+      Math.max(1, Math.max(sizeOf(context), context.announcementsReceived) / ALL_TO_ALL_MAX),
     challenge: ({ context }) => context.timing.probeTimeoutMs,
     handover: ({ context }) => context.timing.probeTimeoutMs,
     repeat: ({ context }) => context.timing.joinAnnounceMs / 5,
   },
   guards: {
-    isCrowded: ({ context }) => context.crowd >= CROWD,
-    isDouble: ({ context, event }) => {
+    isAnnouncementBurst: ({ context }) => context.announcementsReceived >= BURST_THRESHOLD,
+    isDuplicate: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
-      return isDouble(context, event);
+      return isDuplicate(context, event);
     },
     /**
      * True if another member has this node's id and a higher incarnation, which means that one of
      * the two missed the other's arrival. If the incarnations are equal, the node with the greater
      * store id sends the challenge.
      */
-    isRival: ({ context, event }) => {
+    isNewerDuplicate: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
       return (
-        isDouble(context, event) &&
+        isDuplicate(context, event) &&
         event.phase === 'member' &&
         (event.incarnation > context.incarnation ||
           (event.incarnation === context.incarnation && event.store < context.store))
@@ -297,29 +297,29 @@ export const membershipMachine = setup({
      * True if the challenger was already a member while this node was paused, partitioned or not
      * yet started.
      */
-    isNewcomer: ({ context, event }) => {
+    isChallengerEstablished: ({ context, event }) => {
       assertEvent(event, 'membership.challenge');
       return (
-        isDouble(context, event) &&
-        (event.presentMs ?? 0) - presentMs(context, event.at) > context.timing.heartbeatTimeoutMs
+        isDuplicate(context, event) &&
+        (event.presentMs ?? 0) - computePresenceMs(context, event.at) > context.timing.heartbeatTimeoutMs
       );
     },
     /**
      * Tie-break between two joining nodes with the same id: the lower store id wins, then the lower
      * incarnation.
      */
-    isFirst: ({ context: { store, incarnation }, event }) => {
+    winsTieBreak: ({ context: { store, incarnation }, event }) => {
       assertEvent(event, 'membership.challenge');
       return store < event.store || (store === event.store && incarnation < event.incarnation);
     },
-    isSuperseded: ({ context: { latest, incarnation } }) => latest >= incarnation,
-    mayRestart: ({ context }) => context.outbids < INCARNATION_BUMPS_MAX,
-    isAsking: ({ context, event }) => {
+    isSuperseded: ({ context: { reportedIncarnation, incarnation } }) => reportedIncarnation >= incarnation,
+    canRestart: ({ context }) => context.outbids < INCARNATION_BUMPS_MAX,
+    shouldRespond: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
       return (
         event.asks &&
         !isSelf(context, event.from) &&
-        isOurs(context, event.district) &&
+        isOwnDistrict(context, event.district) &&
         // Nodes without a cluster already announce themselves often enough, so they need not
         // respond to each other.
         (context.group !== '' || event.group !== '' || event.phase !== 'member') &&
@@ -332,7 +332,7 @@ export const membershipMachine = setup({
      * True if the heartbeat comes from a node that is not in the view. In a large view this applies
      * only to the leader, because anti-entropy finds the other missing nodes.
      */
-    isStranger: ({ context, event }) => {
+    isUnknownPeer: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
       return (
         valueAt(context.view, event.from) === undefined &&
@@ -343,21 +343,21 @@ export const membershipMachine = setup({
      * True if the leader's view checksum differs from the local one, or if an earlier mismatch has
      * not been cleared yet.
      */
-    isToCompare: ({ context, event }) => {
+    shouldCompareViews: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
       return (
         event.view !== undefined &&
         event.from === context.leader &&
         event.from !== context.id &&
-        (context.differsAt !== null || event.view !== expectedChecksum(context, event.from))
+        (context.mismatchSinceAt !== null || event.view !== expectedChecksum(context, event.from))
       );
     },
-    isOwnObituary: ({ context, event }) => {
+    isOwnDeadNotice: ({ context, event }) => {
       assertEvent(event, 'detector.obituary');
       return isSelf(context, event.peer) && event.peerIncarnation === context.incarnation;
     },
     /** True if this node is missing from the leader's view. */
-    isMissing: ({ context, event }) => {
+    isMissingFromLeaderView: ({ context, event }) => {
       assertEvent(event, 'membership.view');
       return (
         event.from === context.leader &&
@@ -367,7 +367,7 @@ export const membershipMachine = setup({
         )
       );
     },
-    isOtherTiming: ({ context: { contract, digests }, event }) => {
+    hasTimingChanged: ({ context: { contract, digests }, event }) => {
       assertEvent(event, 'contract.changed');
       return contractDigest({ ...contract, timing: event.timing }) !== digests.contract;
     },
@@ -375,37 +375,37 @@ export const membershipMachine = setup({
      * True if the challenge response comes from a node with this node's id. Responses meant for a
      * previous user of this address may still arrive.
      */
-    isOwnName: ({ context, event }) => {
+    isFromOwnId: ({ context, event }) => {
       assertEvent(event, 'membership.present');
       return isSelf(context, event.from);
     },
-    leads: ({ context }) => context.leader === context.id,
-    leadsMany: ({ context, event }) => {
+    isLeader: ({ context }) => context.leader === context.id,
+    isElectedInLargeView: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id && !isSmall(context);
     },
   },
   actions: {
     announceJoining: enqueueActions(({ context, enqueue }) => {
-      enqueue.assign({ crowd: 0 });
-      enqueue.emit(announcement(context, 'joining', true));
+      enqueue.assign({ announcementsReceived: 0 });
+      enqueue.emit(buildAnnouncement(context, 'joining', true));
     }),
-    answer: enqueueActions(({ context, enqueue }) => {
-      enqueue.assign({ crowd: 0 });
-      enqueue.emit(announcement(context, 'member', false));
+    announceInResponse: enqueueActions(({ context, enqueue }) => {
+      enqueue.assign({ announcementsReceived: 0 });
+      enqueue.emit(buildAnnouncement(context, 'member', false));
     }),
     /** Sends the periodic announcement. A node without a cluster also requests responses. */
     announce: enqueueActions(({ context, enqueue }) => {
-      enqueue.assign({ crowd: 0 });
-      enqueue.emit(announcement(context, 'member', context.group === ''));
+      enqueue.assign({ announcementsReceived: 0 });
+      enqueue.emit(buildAnnouncement(context, 'member', context.group === ''));
     }),
-    askAll: enqueueActions(({ context, enqueue }) => {
-      enqueue.assign({ crowd: 0 });
-      enqueue.emit(announcement(context, 'member', true));
+    requestAnnouncements: enqueueActions(({ context, enqueue }) => {
+      enqueue.assign({ announcementsReceived: 0 });
+      enqueue.emit(buildAnnouncement(context, 'member', true));
     }),
     reportSettled: emit({ type: 'membership.settled' as const }),
-    sendGoodbye: emit(({ context }) => goodbye(context, 'goodbye')),
-    sendRefused: emit(({ context }) => goodbye(context, 'refused')),
+    sendLeave: emit(({ context }) => buildLeaveMessage(context, 'goodbye')),
+    sendLeaveAsRejected: emit(({ context }) => buildLeaveMessage(context, 'refused')),
     /**
      * Handles an announcement: rejects an incompatible peer, or reports the peer and updates the
      * view.
@@ -413,46 +413,46 @@ export const membershipMachine = setup({
     handleAnnouncement: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.announce');
       const { from: peer, incarnation, store, host, port, group, phase, leader } = event;
-      if (isSelf(context, peer) || !isOurs(context, event.district)) return;
-      const crowd = context.crowd + 1;
+      if (isSelf(context, peer) || !isOwnDistrict(context, event.district)) return;
+      const announcementsReceived = context.announcementsReceived + 1;
       const [oldest, newest] = event.versions;
       const isVersionShared = oldest <= context.versions[1] && newest >= context.versions[0];
       if (!isVersionShared || !isCompatible(context, event)) {
-        enqueue.assign({ crowd });
+        enqueue.assign({ announcementsReceived });
         if (lookUp(context.refused, peer) === incarnation) return;
-        enqueue.emit(ourContract(context));
+        enqueue.emit(buildContractMessage(context));
         if (isVersionShared) return;
         const reason = `incompatible protocol versions (peer: ${oldest}–${newest}, local: ${context.versions.join('–')})`;
-        enqueue.assign({ refused: remember(context.refused, peer, incarnation) });
+        enqueue.assign({ refused: addToHistory(context.refused, peer, incarnation) });
         enqueue.emit({ type: 'membership.refused', peer, reason });
         return;
       }
-      const { gone, isGone } = checkGoodbye(context, peer, event);
-      const seen = valueAt(context.view, peer)?.incarnation ?? -1;
+      const { departedIncarnation, hasDeparted } = checkDeparture(context, peer, event);
+      const viewIncarnation = valueAt(context.view, peer)?.incarnation ?? -1;
       // A delayed message from an earlier incarnation must not restore the peer's old address.
-      const isLate = seen > incarnation;
-      if (isGone || isLate) {
-        enqueue.assign({ crowd });
+      const isLate = viewIncarnation > incarnation;
+      if (hasDeparted || isLate) {
+        enqueue.assign({ announcementsReceived });
         // The message may not be delayed: the sender may have lost its incarnation counter, so send
         // it the known incarnation.
-        const known = Math.max(gone, seen);
+        const known = Math.max(departedIncarnation, viewIncarnation);
         if (known <= incarnation || !(isSmall(context) || context.leader === context.id)) return;
         enqueue.emit(
-          incarnationMessage(context, { peer, announced: incarnation, known, host, port }),
+          buildStaleIncarnationMessage(context, { peer, announced: incarnation, known, host, port }),
         );
         return;
       }
-      const led = leader !== undefined && { leader };
-      enqueue.emit({ type: 'membership.sighted', peer, store, group, phase, ...led, host, port });
+      const leaderField = leader !== undefined && { leader };
+      enqueue.emit({ type: 'membership.sighted', peer, store, group, phase, ...leaderField, host, port });
       // Observers are not cluster members, so they are not added to the view or monitored.
       const isPeer = context.group !== '' && group === context.group && phase === 'member';
       if (!isPeer) {
-        enqueue.assign({ crowd });
+        enqueue.assign({ announcementsReceived });
         return;
       }
       const { changed, outputs } = addToView(context, peer, { incarnation, store, host, port });
       const isFirst = context.view.length === 0;
-      enqueue.assign({ crowd, ...changed, ...(isFirst && { metAt: event.at }) });
+      enqueue.assign({ announcementsReceived, ...changed, ...(isFirst && { peersSinceAt: event.at }) });
       for (const output of outputs) enqueue.emit(output);
     }),
     /**
@@ -462,18 +462,18 @@ export const membershipMachine = setup({
     compareView: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.beat');
       if (event.view === undefined) return;
-      const { leader, differsAt, address } = context;
+      const { leader, mismatchSinceAt, address } = context;
       if (leader === null || !address) return;
       if (event.view === expectedChecksum(context, leader)) {
-        enqueue.assign({ differsAt: null });
+        enqueue.assign({ mismatchSinceAt: null });
         return;
       }
-      const isOld = differsAt !== null && event.at - differsAt >= toleranceMs(context);
-      if (differsAt === null || isOld) enqueue.assign({ differsAt: event.at });
-      if (!isOld) return;
+      const isOverdue = mismatchSinceAt !== null && event.at - mismatchSinceAt >= mismatchToleranceMs(context);
+      if (mismatchSinceAt === null || isOverdue) enqueue.assign({ mismatchSinceAt: event.at });
+      if (!isOverdue) return;
       const message = {
         type: 'membership.compare' as const,
-        prints: partChecksums(livesOf(context)),
+        prints: computePartChecksums(ringEntriesOf(context)),
         reply: { ...address },
       };
       enqueue.emit({ type: 'wire.send', to: leader, message });
@@ -483,10 +483,10 @@ export const membershipMachine = setup({
       assertEvent(event, 'membership.compare');
       if (context.leader !== context.id) return;
       const members = membersOf(context);
-      for (const [part, print] of partChecksums(livesOf(context)).entries()) {
-        if (print === event.prints[part]) continue;
-        const those = members.filter(({ node }) => partOf(node) === part);
-        const message = { type: 'membership.view' as const, part, members: those };
+      for (const [part, checksum] of computePartChecksums(ringEntriesOf(context)).entries()) {
+        if (checksum === event.prints[part]) continue;
+        const partMembers = members.filter(({ node }) => partOf(node) === part);
+        const message = { type: 'membership.view' as const, part, members: partMembers };
         enqueue.emit({ type: 'wire.send', to: event.reply, message });
       }
     }),
@@ -497,31 +497,31 @@ export const membershipMachine = setup({
     mergeView: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.view');
       if (event.from !== context.leader) return;
-      let { view, print } = context;
+      let { view, checksum } = context;
       for (const { node, ...peer } of event.members) {
-        const { isGone } = checkGoodbye(context, node, { ...peer, at: event.at });
+        const { hasDeparted } = checkDeparture(context, node, { ...peer, at: event.at });
         const isKnown = (valueAt(view, node)?.incarnation ?? -1) >= peer.incarnation;
-        if (isSelf(context, node) || isGone || isKnown) continue;
-        const { changed, outputs } = addToView({ view, print }, node, peer);
-        ({ view, print } = changed);
+        if (isSelf(context, node) || hasDeparted || isKnown) continue;
+        const { changed, outputs } = addToView({ view, checksum }, node, peer);
+        ({ view, checksum } = changed);
         for (const output of outputs) enqueue.emit(output);
       }
-      enqueue.assign({ view, print });
-      const there = new Set(event.members.map(({ node }) => node));
+      enqueue.assign({ view, checksum });
+      const leaderNodes = new Set(event.members.map(({ node }) => node));
       for (const [peer] of context.view) {
-        if (partOf(peer) !== event.part || there.has(peer)) continue;
+        if (partOf(peer) !== event.part || leaderNodes.has(peer)) continue;
         enqueue.emit({ type: 'membership.doubted', peer });
       }
     }),
     compareContracts: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.contract');
-      if (!isOurs(context, event.district)) return;
+      if (!isOwnDistrict(context, event.district)) return;
       const { from: peer, incarnation } = event;
       if (isSelf(context, peer) || lookUp(context.refused, peer) === incarnation) return;
       const differences = contractDifferences(context.contract, event.contract);
       if (differences.length === 0) return;
-      if (acceptedBy(context.digests).includes(contractDigest(event.contract))) return;
-      enqueue.assign({ refused: remember(context.refused, peer, incarnation) });
+      if (acceptedDigestsOf(context.digests).includes(contractDigest(event.contract))) return;
+      enqueue.assign({ refused: addToHistory(context.refused, peer, incarnation) });
       enqueue.emit({
         type: 'membership.refused',
         peer,
@@ -529,47 +529,47 @@ export const membershipMachine = setup({
         code: 'contractMismatch',
       });
       // Reply with the local configuration, so that the peer can also report the differing keys.
-      enqueue.emit(ourContract(context));
+      enqueue.emit(buildContractMessage(context));
     }),
     removePeer: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['membership.goodbye', 'detector.failed']);
-      if (event.type === 'membership.goodbye' && isOurs(context, event.district)) {
-        const { from, incarnation: life, at: atMs } = event;
-        enqueue.assign({ departed: remember(context.departed, from, { life, atMs }) });
+      if (event.type === 'membership.goodbye' && isOwnDistrict(context, event.district)) {
+        const { from, incarnation, at: atMs } = event;
+        enqueue.assign({ departed: addToHistory(context.departed, from, { incarnation, atMs }) });
       }
       const leaving = departureOf(context, event);
       if (!leaving || valueAt(context.view, leaving.peer) === undefined) return;
       enqueue.assign({
         view: withoutPair(context.view, leaving.peer),
-        print: checksumWithout(context, leaving.peer),
+        checksum: checksumWithout(context, leaving.peer),
       });
       enqueue.emit({ type: 'membership.left', ...leaving });
     }),
     /** Records a report that a higher incarnation of this node exists. */
-    noteIncarnation: enqueueActions(({ context, event, enqueue }) => {
+    recordReportedIncarnation: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['membership.life', 'lamps.outlived', 'holder.outlived']);
-      const { id, incarnation, latest, unbelieved, isObserver } = context;
-      const life = lifeIn(context, event);
-      if (!life || isObserver || life.number < incarnation || life.number <= latest) return;
-      if (life.number - incarnation <= INCARNATION_STEP_MAX) {
-        enqueue.assign({ latest: life.number });
+      const { id, incarnation, reportedIncarnation, ignoredIncarnation, isObserver } = context;
+      const report = extractIncarnationReport(context, event);
+      if (!report || isObserver || report.number < incarnation || report.number <= reportedIncarnation) return;
+      if (report.number - incarnation <= INCARNATION_STEP_MAX) {
+        enqueue.assign({ reportedIncarnation: report.number });
         return;
       }
-      if (life.number === unbelieved) return;
-      enqueue.assign({ unbelieved: life.number });
-      const claim = `${life.whose} reports incarnation ${life.number} of ${id}`;
-      const reason = `${claim}, which is implausibly far ahead of the current incarnation ${incarnation}; ignored`;
-      enqueue.emit({ type: 'membership.refused', peer: life.from, reason });
+      if (report.number === ignoredIncarnation) return;
+      enqueue.assign({ ignoredIncarnation: report.number });
+      const reportText = `${report.source} reports incarnation ${report.number} of ${id}`;
+      const reason = `${reportText}, which is implausibly far ahead of the current incarnation ${incarnation}; ignored`;
+      enqueue.emit({ type: 'membership.refused', peer: report.from, reason });
     }),
     reportSuperseded: emit(({ context }) => ({
       type: 'membership.outlived' as const,
-      by: context.latest,
+      by: context.reportedIncarnation,
     })),
-    reportRival: emit(({ context: { id, latest } }) => ({
+    reportUnreachableDuplicate: emit(({ context: { id, reportedIncarnation } }) => ({
       type: 'membership.duplicate' as const,
-      reason: `another node with the id ${id} is unreachable from this host but keeps raising the incarnation (now ${latest})`,
+      reason: `another node with the id ${id} is unreachable from this host but keeps raising the incarnation (now ${reportedIncarnation})`,
     })),
-    challenge: enqueueActions(({ context, event, enqueue }) => {
+    sendChallenge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.announce');
       if (!context.address) return;
       enqueue.emit({
@@ -580,14 +580,14 @@ export const membershipMachine = setup({
           district: context.district,
           store: context.store,
           reply: { ...context.address },
-          presentMs: presentMs(context, event.at),
+          presentMs: computePresenceMs(context, event.at),
         },
       });
     }),
     /** Responds to a duplicate-id challenge to show that this node is running. */
-    answerChallenge: enqueueActions(({ context, event, enqueue }) => {
+    replyToChallenge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.challenge');
-      if (!isDouble(context, event)) return;
+      if (!isDuplicate(context, event)) return;
       enqueue.emit({
         type: 'wire.send',
         to: event.reply,
@@ -596,28 +596,28 @@ export const membershipMachine = setup({
     }),
     reportDuplicate: emit(({ context: { id, store }, event }) => {
       assertEvent(event, ['membership.present', 'membership.challenge']);
-      const does = event.type === 'membership.challenge' ? 'joined first' : 'is running';
-      const whose = event.store === store ? 'a copy of the local store' : event.store;
+      const evidence = event.type === 'membership.challenge' ? 'joined first' : 'is running';
+      const storeText = event.store === store ? 'a copy of the local store' : event.store;
       return {
         type: 'membership.duplicate' as const,
-        reason: `another node with the id ${id} ${does} (its store is ${whose}); give each host its own id and its own store`,
+        reason: `another node with the id ${id} ${evidence} (its store is ${storeText}); give each host its own id and its own store`,
       };
     }),
-    noteBeat: assign(({ context, event }) => {
+    recordHeartbeat: assign(({ context, event }) => {
       assertEvent(event, 'detector.beat');
-      return { beatAt: event.at, ...(isBreak(context, event.at) && { metAt: event.at }) };
+      return { lastHeartbeatAt: event.at, ...(isContactLost(context, event.at) && { peersSinceAt: event.at }) };
     }),
-    takeContract: assign(({ context, event }) => {
+    applyContract: assign(({ context, event }) => {
       assertEvent(event, 'contract.changed');
       const { timing, former, next = null } = event;
       const contract = { ...context.contract, timing };
       const { filed } = context.digests;
-      const digests = digestsOf(contract.discovery, { timing, filed, former, next });
+      const digests = computeDigests(contract.discovery, { timing, filed, former, next });
       return { contract, timing, digests };
     }),
-    noteLeader: assign(({ context: { ledAt }, event }) => {
+    recordLeader: assign(({ context: { leaderSinceAt }, event }) => {
       assertEvent(event, 'election.elected');
-      return { leader: event.leader, term: event.term, ledAt: ledAt ?? event.at };
+      return { leader: event.leader, term: event.term, leaderSinceAt: leaderSinceAt ?? event.at };
     }),
   },
 }).createMachine({
@@ -625,7 +625,7 @@ export const membershipMachine = setup({
   context: ({ input: { filed, agreed, ...input } }) => ({
     ...input,
     timing: input.contract.timing,
-    digests: digestsOf(input.contract.discovery, {
+    digests: computeDigests(input.contract.discovery, {
       timing: input.contract.timing,
       filed: contractDigest({ ...input.contract, timing: filed }),
       former: agreed?.former ?? [],
@@ -635,36 +635,36 @@ export const membershipMachine = setup({
     term: 0,
     leader: null,
     view: [],
-    crowd: 0,
-    print: 0,
-    differsAt: null,
+    announcementsReceived: 0,
+    checksum: 0,
+    mismatchSinceAt: null,
     refused: {},
     departed: {},
-    latest: -1,
-    unbelieved: -1,
-    ledAt: null,
-    metAt: 0,
-    beatAt: 0,
+    reportedIncarnation: -1,
+    ignoredIncarnation: -1,
+    leaderSinceAt: null,
+    peersSinceAt: 0,
+    lastHeartbeatAt: 0,
   }),
   initial: 'offline',
   on: {
-    'contract.changed': { actions: 'takeContract' },
+    'contract.changed': { actions: 'applyContract' },
     'membership.announce': { actions: 'handleAnnouncement' },
     'membership.contract': { actions: 'compareContracts' },
     'membership.goodbye': { actions: 'removePeer' },
-    'membership.life': { actions: 'noteIncarnation' },
-    'lamps.outlived': { actions: 'noteIncarnation' },
-    'holder.outlived': { actions: 'noteIncarnation' },
+    'membership.life': { actions: 'recordReportedIncarnation' },
+    'lamps.outlived': { actions: 'recordReportedIncarnation' },
+    'holder.outlived': { actions: 'recordReportedIncarnation' },
     'detector.failed': { actions: 'removePeer' },
-    'election.elected': { actions: 'noteLeader' },
+    'election.elected': { actions: 'recordLeader' },
     'election.lost': {
-      actions: assign({ leader: null, ledAt: null }),
+      actions: assign({ leader: null, leaderSinceAt: null }),
     },
     // A clock jump means that the host was suspended, which interrupts this node's continuous
     // presence in the cluster.
     'clock.jumped': {
       actions: assign({
-        ledAt: ({ context: { leader }, event }) => (leader === null ? null : event.at),
+        leaderSinceAt: ({ context: { leader }, event }) => (leader === null ? null : event.at),
       }),
     },
     'genesis.formed': { actions: assign({ group: ({ event }) => event.group }) },
@@ -683,12 +683,12 @@ export const membershipMachine = setup({
       entry: 'announceJoining',
       on: {
         'membership.announce': [
-          { guard: 'isDouble', target: '.challenging', actions: 'challenge' },
+          { guard: 'isDuplicate', target: '.challenging', actions: 'sendChallenge' },
           { actions: 'handleAnnouncement' },
         ],
-        'membership.challenge': { guard: 'isFirst', actions: 'answerChallenge' },
+        'membership.challenge': { guard: 'winsTieBreak', actions: 'replyToChallenge' },
         'membership.present': {
-          guard: 'isOwnName',
+          guard: 'isFromOwnId',
           target: 'duplicate',
           actions: 'reportDuplicate',
         },
@@ -701,7 +701,7 @@ export const membershipMachine = setup({
               { guard: 'isSuperseded', target: '#membership.outlived' },
               { target: '#membership.member' },
             ],
-            joinAnnounce: { guard: not('isCrowded'), actions: 'announceJoining' },
+            joinAnnounce: { guard: not('isAnnouncementBurst'), actions: 'announceJoining' },
           },
         },
         challenging: {
@@ -717,29 +717,29 @@ export const membershipMachine = setup({
     duplicate: {},
     member: {
       initial: 'settled',
-      entry: ['reportSettled', 'askAll'],
+      entry: ['reportSettled', 'requestAnnouncements'],
       on: {
         'membership.challenge': [
-          { guard: 'isNewcomer', target: 'duplicate', actions: 'reportDuplicate' },
-          { actions: 'answerChallenge' },
+          { guard: 'isChallengerEstablished', target: 'duplicate', actions: 'reportDuplicate' },
+          { actions: 'replyToChallenge' },
         ],
         'membership.present': {
-          guard: 'isOwnName',
+          guard: 'isFromOwnId',
           target: 'duplicate',
           actions: 'reportDuplicate',
         },
         'membership.compare': { actions: 'sendViewParts' },
         'membership.view': { actions: 'mergeView' },
         'detector.beat': [
-          { guard: 'isToCompare', actions: 'compareView' },
-          { actions: 'noteBeat' },
+          { guard: 'shouldCompareViews', actions: 'compareView' },
+          { actions: 'recordHeartbeat' },
         ],
         'genesis.formed': {
           target: '.asking',
           actions: assign({ group: ({ event }) => event.group }),
         },
         'enrolment.refused': 'refused',
-        'node.stopping': [{ guard: 'leads', target: 'handingOver' }, { target: 'leaving' }],
+        'node.stopping': [{ guard: 'isLeader', target: 'handingOver' }, { target: 'leaving' }],
       },
       states: {
         settled: {
@@ -747,31 +747,31 @@ export const membershipMachine = setup({
           after: { announce: { target: 'settled', reenter: true, actions: 'announce' } },
           on: {
             'membership.announce': [
-              { guard: 'isRival', actions: 'challenge' },
-              { guard: 'isAsking', target: 'answering', actions: 'handleAnnouncement' },
-              { guard: 'isDouble', target: 'answering' },
+              { guard: 'isNewerDuplicate', actions: 'sendChallenge' },
+              { guard: 'shouldRespond', target: 'answering', actions: 'handleAnnouncement' },
+              { guard: 'isDuplicate', target: 'answering' },
               { actions: 'handleAnnouncement' },
             ],
             'detector.beat': [
-              { guard: 'isStranger', target: 'asking' },
-              { guard: 'isToCompare', actions: 'compareView' },
+              { guard: 'isUnknownPeer', target: 'asking' },
+              { guard: 'shouldCompareViews', actions: 'compareView' },
             ],
-            'detector.obituary': { guard: 'isOwnObituary', target: 'answering' },
+            'detector.obituary': { guard: 'isOwnDeadNotice', target: 'answering' },
             // When new timing parameters take effect, the node announces its new configuration
             // digest.
             'contract.changed': [
-              { guard: 'isOtherTiming', target: 'answering', actions: 'takeContract' },
-              { actions: 'takeContract' },
+              { guard: 'hasTimingChanged', target: 'answering', actions: 'applyContract' },
+              { actions: 'applyContract' },
             ],
             'membership.view': [
-              { guard: 'isMissing', target: 'answering', actions: 'mergeView' },
+              { guard: 'isMissingFromLeaderView', target: 'answering', actions: 'mergeView' },
               { actions: 'mergeView' },
             ],
             // The new leader of a large view announces itself, because nodes that joined while
             // there was no leader received no response.
             'election.elected': [
-              { guard: 'leadsMany', target: 'answering', actions: 'noteLeader' },
-              { actions: 'noteLeader' },
+              { guard: 'isElectedInLargeView', target: 'answering', actions: 'recordLeader' },
+              { actions: 'recordLeader' },
             ],
           },
         },
@@ -780,18 +780,18 @@ export const membershipMachine = setup({
          * is using its id.
          */
         doubting: {
-          entry: 'askAll',
+          entry: 'requestAnnouncements',
           after: { listen: '#membership.outlived' },
           on: {
             'membership.announce': [
-              { guard: 'isRival', actions: 'challenge' },
-              { guard: 'isDouble', actions: 'answer' },
+              { guard: 'isNewerDuplicate', actions: 'sendChallenge' },
+              { guard: 'isDuplicate', actions: 'announceInResponse' },
               { actions: 'handleAnnouncement' },
             ],
           },
         },
-        answering: { after: { answer: { target: 'settled', actions: 'answer' } } },
-        asking: { after: { answer: { target: 'settled', actions: 'askAll' } } },
+        answering: { after: { answer: { target: 'settled', actions: 'announceInResponse' } } },
+        asking: { after: { answer: { target: 'settled', actions: 'requestAnnouncements' } } },
       },
     },
     /**
@@ -800,8 +800,8 @@ export const membershipMachine = setup({
      */
     outlived: {
       always: [
-        { guard: 'mayRestart', target: 'outbidding' },
-        { target: 'duplicate', actions: 'reportRival' },
+        { guard: 'canRestart', target: 'outbidding' },
+        { target: 'duplicate', actions: 'reportUnreachableDuplicate' },
       ],
     },
     /** The process stops this incarnation and restarts the node with a higher one. */
@@ -812,32 +812,32 @@ export const membershipMachine = setup({
      */
     refused: {
       initial: 'saying',
-      entry: 'sendRefused',
+      entry: 'sendLeaveAsRejected',
       always: { guard: 'isSuperseded', target: 'outlived' },
       on: { 'node.stopping': 'left' },
       states: {
-        saying: { after: { repeat: { target: 'said', actions: 'sendRefused' } } },
+        saying: { after: { repeat: { target: 'said', actions: 'sendLeaveAsRejected' } } },
         said: {},
       },
     },
     handingOver: {
-      on: { 'election.elected': { target: 'leaving', actions: 'noteLeader' } },
+      on: { 'election.elected': { target: 'leaving', actions: 'recordLeader' } },
       after: { handover: 'leaving' },
     },
     leaving: {
-      entry: 'sendGoodbye',
-      after: { repeat: { target: 'left', actions: 'sendGoodbye' } },
+      entry: 'sendLeave',
+      after: { repeat: { target: 'left', actions: 'sendLeave' } },
     },
     left: {},
   },
 });
 
-const incarnationMessage = (
+const buildStaleIncarnationMessage = (
   { district }: Context,
   {
     host,
     port,
-    ...told
+    ...fields
   }: Omit<Only<Message, 'membership.life'>, 'type' | 'district'> & {
     readonly host: string;
     readonly port: number;
@@ -845,48 +845,48 @@ const incarnationMessage = (
 ): Send => ({
   type: 'wire.send',
   to: { host, port },
-  message: { type: 'membership.life', district, ...told },
+  message: { type: 'membership.life', district, ...fields },
 });
 
 /**
  * Extracts the incarnation reported for this node and the source of the report. Returns undefined
  * if the report is addressed to another node or incarnation.
  */
-const lifeIn = (
+const extractIncarnationReport = (
   context: Context,
-  event: HeardAs<'membership.life'> | FactAs<'lamps.outlived' | 'holder.outlived'>,
+  event: InboundMessageOf<'membership.life'> | FactOf<'lamps.outlived' | 'holder.outlived'>,
 ) => {
   const { id, incarnation } = context;
   if (event.type === 'lamps.outlived')
-    return { number: event.by, from: id, whose: 'the lamp driver' };
-  if (event.type === 'holder.outlived') return { number: event.by, from: id, whose: 'the log' };
-  if (!isOurs(context, event.district)) return undefined;
+    return { number: event.by, from: id, source: 'the lamp driver' };
+  if (event.type === 'holder.outlived') return { number: event.by, from: id, source: 'the log' };
+  if (!isOwnDistrict(context, event.district)) return undefined;
   if (event.peer !== id || event.announced !== incarnation) return undefined;
-  return { number: event.known, from: event.from, whose: event.from };
+  return { number: event.known, from: event.from, source: event.from };
 };
 
 /** Returns the peer that this event removes from the view, and the reason. */
 const departureOf = (
   context: Context,
-  event: HeardAs<'membership.goodbye'> | FactAs<'detector.failed'>,
+  event: InboundMessageOf<'membership.goodbye'> | FactOf<'detector.failed'>,
 ) => {
   if (event.type === 'detector.failed') {
     return { peer: event.peer, how: 'failed' as const, reason: event.reason };
   }
-  if (!isOurs(context, event.district)) return undefined;
+  if (!isOwnDistrict(context, event.district)) return undefined;
   const { from: peer, why } = event;
   if (valueAt(context.view, peer)?.incarnation !== event.incarnation) return undefined;
   const reason = why === 'goodbye' ? 'graceful shutdown' : 'rejected by the district';
   return { peer, how: why, reason };
 };
 
-const remember = <T>(
-  lives: Readonly<Record<string, T>>,
+const addToHistory = <T>(
+  history: Readonly<Record<string, T>>,
   peer: string,
-  what: T,
+  value: T,
 ): Record<string, T> => {
-  const kept = Object.entries(withoutKey(lives, peer)).slice(-REMEMBERED_MAX + 1);
-  return { ...Object.fromEntries(kept), [peer]: what };
+  const retained = Object.entries(withoutKey(history, peer)).slice(-PEER_HISTORY_MAX + 1);
+  return { ...Object.fromEntries(retained), [peer]: value };
 };
 
 /**
@@ -894,20 +894,20 @@ const remember = <T>(
  * that leave. A reordered announcement must not restore the peer. If the same incarnation is still
  * sending after the heartbeat timeout, the leave message is treated as forged.
  */
-const checkGoodbye = (
+const checkDeparture = (
   { departed, timing }: Pick<Context, 'departed' | 'timing'>,
   peer: string,
   { incarnation, at: nowMs }: { readonly incarnation: number; readonly at: number },
 ) => {
-  const { life, atMs } = lookUp(departed, peer) ?? { life: -1, atMs: 0 };
-  const isLate = life === incarnation && nowMs - atMs <= timing.heartbeatTimeoutMs;
-  return { gone: life, isGone: life > incarnation || isLate };
+  const { incarnation: departedIncarnation, atMs } = lookUp(departed, peer) ?? { incarnation: -1, atMs: 0 };
+  const isLate = departedIncarnation === incarnation && nowMs - atMs <= timing.heartbeatTimeoutMs;
+  return { departedIncarnation, hasDeparted: departedIncarnation > incarnation || isLate };
 };
 
-type Viewing = Pick<Context, 'view' | 'print'>;
+type ViewState = Pick<Context, 'view' | 'checksum'>;
 
 interface ViewUpdate {
-  readonly changed: Viewing;
+  readonly changed: ViewState;
   readonly outputs: Only<Emitted, 'membership.joined' | 'membership.left'>[];
 }
 
@@ -915,33 +915,33 @@ interface ViewUpdate {
  * Returns the updated view and the events to emit after a peer has joined, restarted or changed its
  * address.
  */
-const addToView = ({ view, print }: Viewing, peer: string, entry: Peer): ViewUpdate => {
+const addToView = ({ view, checksum }: ViewState, peer: string, entry: Peer): ViewUpdate => {
   const { incarnation, store, host, port } = entry;
-  const known = valueAt(view, peer);
-  const isSame = known?.incarnation === incarnation && known.store === store;
-  const isKnown = isSame && known.host === host && known.port === port;
+  const existing = valueAt(view, peer);
+  const isSame = existing?.incarnation === incarnation && existing.store === store;
+  const isKnown = isSame && existing.host === host && existing.port === port;
   const outputs: ViewUpdate['outputs'] = [];
-  if (isKnown || (!known && view.length >= VIEW_MAX)) {
-    return { changed: { view, print }, outputs };
+  if (isKnown || (!existing && view.length >= VIEW_MAX)) {
+    return { changed: { view, checksum }, outputs };
   }
-  if (known && !isSame) {
+  if (existing && !isSame) {
     const reason = `restarted as incarnation ${incarnation}`;
     outputs.push({ type: 'membership.left', peer, how: 'restarted', reason });
   }
   const joined = { peer, peerIncarnation: incarnation, store, host, port };
   outputs.push({ type: 'membership.joined', ...joined });
-  const before = known ? entryOf(peer, known.incarnation).print : 0;
-  const after = entryOf(peer, incarnation).print;
+  const before = existing ? entryOf(peer, existing.incarnation).checksum : 0;
+  const after = entryOf(peer, incarnation).checksum;
   return {
-    changed: { view: withPair(view, peer, entry), print: (print - before + after) >>> 0 },
+    changed: { view: withPair(view, peer, entry), checksum: (checksum - before + after) >>> 0 },
     outputs,
   };
 };
 
 /** Returns the checksum of the view without `peer`. */
-const checksumWithout = ({ view, print }: Viewing, peer: string): number => {
-  const known = valueAt(view, peer);
-  return known ? (print - entryOf(peer, known.incarnation).print) >>> 0 : print;
+const checksumWithout = ({ view, checksum }: ViewState, peer: string): number => {
+  const existing = valueAt(view, peer);
+  return existing ? (checksum - entryOf(peer, existing.incarnation).checksum) >>> 0 : checksum;
 };
 
 /**
@@ -949,7 +949,7 @@ const checksumWithout = ({ view, print }: Viewing, peer: string): number => {
  * excludes that node, so the leader is subtracted and this node is added.
  */
 const expectedChecksum = (context: Context, leader: string): number =>
-  (checksumWithout(context, leader) + entryOf(context.id, context.incarnation).print) >>> 0;
+  (checksumWithout(context, leader) + entryOf(context.id, context.incarnation).checksum) >>> 0;
 
 /** Returns all nodes in the view, including this node. */
 const membersOf = ({ id: node, incarnation, store, address, view }: Context) => {
@@ -958,14 +958,14 @@ const membersOf = ({ id: node, incarnation, store, address, view }: Context) => 
   return [{ node, incarnation, store, host, port }, ...others];
 };
 
-const livesOf = (context: Context) =>
+const ringEntriesOf = (context: Context) =>
   membersOf(context).map(({ node, incarnation }) => entryOf(node, incarnation));
 
 /**
  * Returns how long a view mismatch is tolerated before the node queries the leader, since updates
  * may still be in flight. The delay has a per-node jitter, so that nodes do not all query at once.
  */
-const toleranceMs = (context: Context): number => {
+const mismatchToleranceMs = (context: Context): number => {
   const { retryMs, announceMs } = context.timing;
-  return retryMs + announceMs * shareOf(context.id) * (sizeOf(context) / VIEW_MAX);
+  return retryMs + announceMs * jitterOf(context.id) * (sizeOf(context) / VIEW_MAX);
 };

@@ -27,8 +27,8 @@
  * - Keeping the store id, because a voter of the old cluster would then return with an empty store.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
-import { isAbove } from '../../protocol/cluster/group-name.ts';
+import { ALL, type Emitted, type FactOf, type InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { ranksAbove } from '../../protocol/cluster/group-name.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 
 export interface MergeInput {
@@ -46,22 +46,22 @@ export interface Context extends MergeInput {
   readonly group: string;
   readonly leader: string | null;
   /** Local time since which this node has had no leader. */
-  readonly sinceAt: number;
+  readonly leaderlessSinceAt: number;
   /** The cluster to which this node has sent a merge request. */
-  readonly wanted: string;
+  readonly targetCluster: string;
 }
 
 export type Events =
-  | HeardAs<'merge.ask' | 'merge.welcome'>
-  | FactAs<'membership.sighted' | 'genesis.formed' | 'election.elected' | 'election.lost'>
-  | FactAs<'wire.opened' | 'storage.written' | 'contract.changed'>;
+  | InboundMessageOf<'merge.ask' | 'merge.welcome'>
+  | FactOf<'membership.sighted' | 'genesis.formed' | 'election.elected' | 'election.lost'>
+  | FactOf<'wire.opened' | 'storage.written' | 'contract.changed'>;
 
-const RESET = 1;
+const RESET_TICKET = 1;
 
 /** True if this node may move to the cluster `other`, which is known to have a leader. */
-const mayYield = ({ group, leader, sinceAt, timing }: Context, other: string, now: number) => {
-  const patienceMs = timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
-  return isAbove(other, group) || (leader === null && now - sinceAt >= patienceMs);
+const canMergeInto = ({ group, leader, leaderlessSinceAt, timing }: Context, other: string, now: number) => {
+  const leaderlessTimeoutMs = timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
+  return ranksAbove(other, group) || (leader === null && now - leaderlessSinceAt >= leaderlessTimeoutMs);
 };
 
 /**
@@ -72,47 +72,47 @@ export const mergeMachine = setup({
   types: {} as { input: MergeInput; context: Context; events: Events; emitted: Emitted },
   delays: { retry: ({ context }) => context.timing.retryMs },
   guards: {
-    isBetter: ({ context, event }) => {
+    isMergeTarget: ({ context, event }) => {
       assertEvent(event, 'membership.sighted');
       return (
         context.address !== null &&
         event.group !== '' &&
         event.group !== context.group &&
         event.leader !== undefined &&
-        mayYield(context, event.group, event.at)
+        canMergeInto(context, event.group, event.at)
       );
     },
-    isWelcome: ({ context, event }) => {
+    isMergeAccepted: ({ context, event }) => {
       assertEvent(event, 'merge.welcome');
-      return event.group === context.wanted && mayYield(context, event.group, event.at);
+      return event.group === context.targetCluster && canMergeInto(context, event.group, event.at);
     },
-    isForUs: ({ context, event }) => {
+    isLeaderOfTarget: ({ context, event }) => {
       assertEvent(event, 'merge.ask');
       return event.wanted === context.group && context.leader === context.id;
     },
-    isWritten: ({ event }) => {
+    isOwnWrite: ({ event }) => {
       assertEvent(event, 'storage.written');
-      return event.owner === 'merge' && event.ticket === RESET;
+      return event.owner === 'merge' && event.ticket === RESET_TICKET;
     },
   },
   actions: {
-    noteLeader: assign(({ event }) => {
+    recordLeader: assign(({ event }) => {
       assertEvent(event, 'election.elected');
       return { leader: event.leader };
     }),
-    loseLeader: assign(({ event }) => {
+    clearLeader: assign(({ event }) => {
       assertEvent(event, 'election.lost');
-      return { leader: null, sinceAt: event.at };
+      return { leader: null, leaderlessSinceAt: event.at };
     }),
-    askLeader: enqueueActions(({ context: { district, address }, event, enqueue }) => {
+    requestMerge: enqueueActions(({ context: { district, address }, event, enqueue }) => {
       assertEvent(event, 'membership.sighted');
       if (!address) return;
-      const wanted = event.group;
-      const message = { type: 'merge.ask' as const, district, wanted, reply: address };
-      enqueue.assign({ wanted });
+      const targetCluster = event.group;
+      const message = { type: 'merge.ask' as const, district, wanted: targetCluster, reply: address };
+      enqueue.assign({ targetCluster });
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),
-    sendWelcome: enqueueActions(({ context: { district }, event, enqueue }) => {
+    acceptMerge: enqueueActions(({ context: { district }, event, enqueue }) => {
       assertEvent(event, 'merge.ask');
       const message = { type: 'merge.welcome' as const, district };
       enqueue.emit({ type: 'wire.send', to: event.reply, message });
@@ -120,12 +120,12 @@ export const mergeMachine = setup({
     resetStore: emit(({ context }) => ({
       type: 'storage.reset' as const,
       owner: 'merge',
-      ticket: RESET,
-      puts: [{ key: 'group', value: { group: context.wanted, voters: [] } }],
+      ticket: RESET_TICKET,
+      puts: [{ key: 'group', value: { group: context.targetCluster, voters: [] } }],
     })),
-    reportYielded: emit(({ context }) => ({
+    reportMerged: emit(({ context }) => ({
       type: 'merge.yielded' as const,
-      group: context.wanted,
+      group: context.targetCluster,
     })),
   },
 }).createMachine({
@@ -135,8 +135,8 @@ export const mergeMachine = setup({
     address: null,
     group: '',
     leader: null,
-    sinceAt: 0,
-    wanted: '',
+    leaderlessSinceAt: 0,
+    targetCluster: '',
   }),
   initial: 'alone',
   on: {
@@ -144,8 +144,8 @@ export const mergeMachine = setup({
     'wire.opened': {
       actions: assign({ address: ({ event }) => ({ host: event.host, port: event.port }) }),
     },
-    'election.elected': { actions: 'noteLeader' },
-    'election.lost': { actions: 'loseLeader' },
+    'election.elected': { actions: 'recordLeader' },
+    'election.lost': { actions: 'clearLeader' },
   },
   states: {
     alone: {
@@ -154,28 +154,28 @@ export const mergeMachine = setup({
           target: 'watching',
           actions: assign({
             group: ({ event }) => event.group,
-            sinceAt: ({ event }) => event.at,
+            leaderlessSinceAt: ({ event }) => event.at,
           }),
         },
       },
     },
     watching: {
       on: {
-        'membership.sighted': { guard: 'isBetter', target: 'asking', actions: 'askLeader' },
-        'merge.ask': { guard: 'isForUs', actions: 'sendWelcome' },
+        'membership.sighted': { guard: 'isMergeTarget', target: 'asking', actions: 'requestMerge' },
+        'merge.ask': { guard: 'isLeaderOfTarget', actions: 'acceptMerge' },
       },
     },
     asking: {
       on: {
-        'merge.ask': { guard: 'isForUs', actions: 'sendWelcome' },
-        'merge.welcome': { guard: 'isWelcome', target: 'yielding' },
+        'merge.ask': { guard: 'isLeaderOfTarget', actions: 'acceptMerge' },
+        'merge.welcome': { guard: 'isMergeAccepted', target: 'yielding' },
       },
       after: { retry: 'watching' },
     },
     yielding: {
       entry: 'resetStore',
-      on: { 'storage.written': { guard: 'isWritten', target: 'yielded' } },
+      on: { 'storage.written': { guard: 'isOwnWrite', target: 'yielded' } },
     },
-    yielded: { entry: 'reportYielded' },
+    yielded: { entry: 'reportMerged' },
   },
 });

@@ -5,11 +5,11 @@
 import { ALL, type Emitted, type Only, type Send } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys } from '../collections/immutable-map.ts';
-import { entryIn, isSmall, MONITORS, monitoredBy, monitorsOf, type Ring } from './monitor-ring.ts';
+import { findEntry, isSmall, MONITORS, monitoredBy, monitorsOf, type Ring } from './monitor-ring.ts';
 import { type MonitoredPeer, nextDeadline } from './suspicion.ts';
 
 /** Maximum number of peers that are asked to probe an unresponsive peer (k in SWIM). */
-const HELPERS_MAX = 3;
+const INDIRECT_PROBES_MAX = 3;
 
 /** The state that determines which peers a node monitors. */
 export interface MonitoringState {
@@ -21,10 +21,10 @@ export interface MonitoringState {
   readonly peers: Readonly<Record<string, MonitoredPeer>>;
 }
 
-export const WAKE = 'detector:look';
+export const CHECK_TIMER_ID = 'detector:look';
 
 /** Requests a timer for the earliest deadline of any peer, but not before `soonestMs`. */
-export const nextWake = (
+export const scheduleNextCheck = (
   { timing, peers }: Pick<MonitoringState, 'timing' | 'peers'>,
   soonestMs = Number.NEGATIVE_INFINITY,
 ): Only<Emitted, 'clock.wake'>[] => {
@@ -33,79 +33,79 @@ export const nextWake = (
     firstMs = Math.min(firstMs, nextDeadline(timing, peers[peer] as MonitoredPeer));
   }
   if (firstMs === Number.POSITIVE_INFINITY) return [];
-  return [{ type: 'clock.wake', id: WAKE, atMs: Math.max(soonestMs, firstMs) }];
+  return [{ type: 'clock.wake', id: CHECK_TIMER_ID, atMs: Math.max(soonestMs, firstMs) }];
 };
 
-export const probeOf = (peer: string): Send => ({
+export const buildProbe = (peer: string): Send => ({
   type: 'wire.send',
   to: peer,
   message: { type: 'detector.probe' },
 });
 
 /** Returns the peers that this node must monitor, each with its expected heartbeat interval. */
-const assignmentsOf = ({
+const computeAssignments = ({
   id,
   ring,
   leader,
   timing: { beatMs },
 }: MonitoringState): Map<string, number> => {
   if (isSmall(ring)) {
-    return new Map(ring.filter((life) => life.id !== id).map((life) => [life.id, beatMs]));
+    return new Map(ring.filter((entry) => entry.id !== id).map((entry) => [entry.id, beatMs]));
   }
-  const duties = new Map(monitoredBy(ring, id).map((peer) => [peer, beatMs * MONITORS]));
-  if (leader !== null && leader !== id && entryIn(ring, leader)) duties.set(leader, beatMs);
-  return duties;
+  const assignments = new Map(monitoredBy(ring, id).map((peer) => [peer, beatMs * MONITORS]));
+  if (leader !== null && leader !== id && findEntry(ring, leader)) assignments.set(leader, beatMs);
+  return assignments;
 };
 
 /**
  * Updates the set of monitored peers after a change of view or leader. Peers that remain monitored
  * keep their records.
  */
-export const reassign = (
+export const reassignMonitoredPeers = (
   context: MonitoringState,
   now: number,
 ): { peers: MonitoringState['peers']; outputs: Emitted[] } => {
-  const watching: [string, MonitoredPeer][] = [];
+  const records: [string, MonitoredPeer][] = [];
   const outputs: Emitted[] = [];
   let isChanged = false;
-  const take = (peer: string, watched: MonitoredPeer) => {
-    watching.push([peer, watched]);
-    isChanged ||= lookUp(context.peers, peer) !== watched;
+  const addRecord = (peer: string, record: MonitoredPeer) => {
+    records.push([peer, record]);
+    isChanged ||= lookUp(context.peers, peer) !== record;
   };
-  const duties = assignmentsOf(context);
-  for (const [peer, everyMs] of duties) {
-    const { incarnation = 0 } = entryIn(context.ring, peer) ?? {};
-    const known = lookUp(context.peers, peer);
-    if (known?.incarnation !== incarnation) {
-      take(peer, newRecord(now, { incarnation, everyMs, why: 'duty' }));
+  const assignments = computeAssignments(context);
+  for (const [peer, expectedIntervalMs] of assignments) {
+    const { incarnation = 0 } = findEntry(context.ring, peer) ?? {};
+    const existing = lookUp(context.peers, peer);
+    if (existing?.incarnation !== incarnation) {
+      addRecord(peer, createPeerRecord(now, { incarnation, expectedIntervalMs, purpose: 'duty' }));
       // Probe the new peer to open a connection. A reset of that connection will signal the peer's
       // crash.
-      outputs.push(probeOf(peer));
-    } else if (known.everyMs === everyMs && known.why === 'duty') take(peer, known);
-    else take(peer, { ...known, everyMs, intervalsMs: [], why: 'duty' });
+      outputs.push(buildProbe(peer));
+    } else if (existing.expectedIntervalMs === expectedIntervalMs && existing.purpose === 'duty') addRecord(peer, existing);
+    else addRecord(peer, { ...existing, expectedIntervalMs, intervalsMs: [], purpose: 'duty' });
   }
   for (const peer of sortedKeys(context.peers)) {
-    const known = context.peers[peer] as MonitoredPeer;
-    const isHere = entryIn(context.ring, peer)?.incarnation === known.incarnation;
-    if (known.why === 'doubt' && isHere && !duties.has(peer)) take(peer, known);
+    const existing = context.peers[peer] as MonitoredPeer;
+    const isInView = findEntry(context.ring, peer)?.incarnation === existing.incarnation;
+    if (existing.purpose === 'doubt' && isInView && !assignments.has(peer)) addRecord(peer, existing);
   }
-  const peers = Object.fromEntries(watching);
+  const peers = Object.fromEntries(records);
   const { timing } = context;
-  return { peers, outputs: isChanged ? [...outputs, ...nextWake({ timing, peers })] : outputs };
+  return { peers, outputs: isChanged ? [...outputs, ...scheduleNextCheck({ timing, peers })] : outputs };
 };
 
-export const newRecord = (
+export const createPeerRecord = (
   lastAt: number,
-  rest: Pick<MonitoredPeer, 'incarnation' | 'everyMs' | 'why'>,
-): MonitoredPeer => ({ ...rest, lastAt, intervalsMs: [], standing: 'trusted', probe: 'none' });
+  rest: Pick<MonitoredPeer, 'incarnation' | 'expectedIntervalMs' | 'purpose'>,
+): MonitoredPeer => ({ ...rest, lastAt, intervalsMs: [], status: 'trusted', probe: 'none' });
 
 /**
  * Chooses the peers that relay an indirect probe to `peer`. Peers known to be alive are preferred.
  */
-export const helpersFor = ({ id, peers, ring }: MonitoringState, peer: string): string[] => {
-  const trusted = sortedKeys(peers).filter((name) => peers[name]?.standing === 'trusted');
+export const chooseProbeRelays = ({ id, peers, ring }: MonitoringState, peer: string): string[] => {
+  const trusted = sortedKeys(peers).filter((name) => peers[name]?.status === 'trusted');
   const others = isSmall(ring) ? [] : monitorsOf(ring, id).filter((name) => !lookUp(peers, name));
-  return [...trusted, ...others].filter((name) => name !== peer).slice(0, HELPERS_MAX);
+  return [...trusted, ...others].filter((name) => name !== peer).slice(0, INDIRECT_PROBES_MAX);
 };
 
 /**
@@ -126,18 +126,18 @@ export const isConnected = (
  * Builds the events for a failed peer: a local `detector.failed` and, in a large view, a multicast
  * dead notice.
  */
-export const failureEvents = (
+export const buildFailureEvents = (
   context: MonitoringState,
   peer: string,
   reason: string,
 ): Emitted[] => {
   const outputs: Emitted[] = [{ type: 'detector.failed', peer, reason }];
   const { id, ring } = context;
-  const life = entryIn(ring, peer);
+  const entry = findEntry(ring, peer);
   // Only the peer's ring monitors send the dead notice. Otherwise every node that monitors the peer
   // for another reason would send one at the same time.
-  if (!life || isSmall(ring) || !monitorsOf(ring, peer).includes(id)) return outputs;
-  const { incarnation: peerIncarnation } = life;
+  if (!entry || isSmall(ring) || !monitorsOf(ring, peer).includes(id)) return outputs;
+  const { incarnation: peerIncarnation } = entry;
   const message = { type: 'detector.obituary' as const, peer, peerIncarnation, reason };
   return [...outputs, { type: 'wire.send', to: ALL, message }];
 };

@@ -17,7 +17,7 @@
  * monitors.
  */
 
-import { PARTS } from '../../protocol/cluster/event.ts';
+import { VIEW_PARTS } from '../../protocol/cluster/event.ts';
 
 /** Maximum view size, including this node, at which heartbeats are sent all-to-all. */
 export const ALL_TO_ALL_MAX = 16;
@@ -29,16 +29,16 @@ export interface RingEntry {
   readonly id: string;
   readonly incarnation: number;
   /** The node's position on the ring: the hash of its id. */
-  readonly place: number;
+  readonly position: number;
   /** The node's contribution to the view checksum: the hash of its id and incarnation. */
-  readonly print: number;
+  readonly checksum: number;
 }
 
 /** All nodes in the view, including this node, sorted by ring position. */
 export type Ring = readonly RingEntry[];
 
 /** Computes a 32-bit hash: FNV-1a followed by the MurmurHash3 finaliser. */
-const hashOf = (text: string): number => {
+const hashString = (text: string): number => {
   let hash = 0x811c9dc5;
   for (let k = 0; k < text.length; k += 1) {
     hash = Math.imul(hash ^ text.charCodeAt(k), 0x01000193);
@@ -49,30 +49,30 @@ const hashOf = (text: string): number => {
 };
 
 /** Caches ring entries by node id, because hashing two strings on every heartbeat would be slow. */
-const lives = new Map<string, RingEntry>();
-const LIVES_MAX = 4096;
+const entryCache = new Map<string, RingEntry>();
+const ENTRY_CACHE_MAX = 4096;
 
 export const entryOf = (id: string, incarnation: number): RingEntry => {
-  const known = lives.get(id);
-  if (known?.incarnation === incarnation) return known;
-  const print = hashOf(`${id} ${incarnation}`);
-  const life = Object.freeze({ id, incarnation, place: known?.place ?? hashOf(id), print });
-  if (lives.size >= LIVES_MAX) lives.clear();
-  lives.set(id, life);
-  return life;
+  const cached = entryCache.get(id);
+  if (cached?.incarnation === incarnation) return cached;
+  const checksum = hashString(`${id} ${incarnation}`);
+  const entry = Object.freeze({ id, incarnation, position: cached?.position ?? hashString(id), checksum });
+  if (entryCache.size >= ENTRY_CACHE_MAX) entryCache.clear();
+  entryCache.set(id, entry);
+  return entry;
 };
 
-const placeFor = (id: string): number => lives.get(id)?.place ?? hashOf(id);
+const positionOf = (id: string): number => entryCache.get(id)?.position ?? hashString(id);
 
 /**
  * Binary search: returns the index of `id` in the ring, or the index at which it would be inserted.
  */
-const indexFor = (ring: Ring, id: string, place: number): number => {
+const lowerBound = (ring: Ring, id: string, position: number): number => {
   let [low, high] = [0, ring.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    const life = ring[middle] as RingEntry;
-    const isBefore = life.place < place || (life.place === place && life.id < id);
+    const entry = ring[middle] as RingEntry;
+    const isBefore = entry.position < position || (entry.position === position && entry.id < id);
     if (isBefore) low = middle + 1;
     else high = middle;
   }
@@ -80,21 +80,21 @@ const indexFor = (ring: Ring, id: string, place: number): number => {
 };
 
 const indexOf = (ring: Ring, id: string): number => {
-  const index = indexFor(ring, id, placeFor(id));
+  const index = lowerBound(ring, id, positionOf(id));
   return ring[index]?.id === id ? index : -1;
 };
 
 /** Returns the ring entry of `id`, or undefined if the node is not in the view. */
-export const entryIn = (ring: Ring, id: string): RingEntry | undefined => ring[indexOf(ring, id)];
+export const findEntry = (ring: Ring, id: string): RingEntry | undefined => ring[indexOf(ring, id)];
 
 /**
  * Returns a copy of the ring with the entry added, replacing any other incarnation of the same
  * node.
  */
-export const withEntry = (ring: Ring, life: RingEntry): Ring => {
-  const index = indexFor(ring, life.id, life.place);
+export const withEntry = (ring: Ring, entry: RingEntry): Ring => {
+  const index = lowerBound(ring, entry.id, entry.position);
   const next = [...ring];
-  next.splice(index, ring[index]?.id === life.id ? 1 : 0, life);
+  next.splice(index, ring[index]?.id === entry.id ? 1 : 0, entry);
   return next;
 };
 
@@ -106,7 +106,7 @@ export const withoutEntry = (ring: Ring, id: string): Ring => {
 export const isSmall = (ring: Ring): boolean => ring.length <= ALL_TO_ALL_MAX;
 
 /** Returns the nodes at the given ring distances from `id`, without duplicates. */
-const around = (ring: Ring, id: string, distances: readonly number[]): string[] => {
+const neighboursAt = (ring: Ring, id: string, distances: readonly number[]): string[] => {
   const index = indexOf(ring, id);
   const { length } = ring;
   if (index < 0) return [];
@@ -115,34 +115,34 @@ const around = (ring: Ring, id: string, distances: readonly number[]): string[] 
     .map((distance) => (ring[(index + distance + length) % length] as RingEntry).id);
 };
 
-const AFTER = Array.from({ length: MONITORS }, (_, k) => k + 1);
-const BEFORE = AFTER.map((distance) => -distance);
+const SUCCESSOR_DISTANCES = Array.from({ length: MONITORS }, (_, k) => k + 1);
+const PREDECESSOR_DISTANCES = SUCCESSOR_DISTANCES.map((distance) => -distance);
 
 /**
  * Caches the last `monitorsOf` result for each ring, because a node looks up its own monitors on
  * every heartbeat.
  */
-const monitors = new WeakMap<Ring, { readonly id: string; readonly names: readonly string[] }>();
+const monitorCache = new WeakMap<Ring, { readonly id: string; readonly names: readonly string[] }>();
 
 /** Returns the nodes that monitor `id` in a large view. */
 export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
-  const known = monitors.get(ring);
-  if (known?.id === id) return known.names;
-  const names = around(ring, id, AFTER);
-  monitors.set(ring, { id, names });
+  const cached = monitorCache.get(ring);
+  if (cached?.id === id) return cached.names;
+  const names = neighboursAt(ring, id, SUCCESSOR_DISTANCES);
+  monitorCache.set(ring, { id, names });
   return names;
 };
 
 /** Returns the nodes that `id` monitors in a large view. */
-export const monitoredBy = (ring: Ring, id: string): string[] => around(ring, id, BEFORE);
+export const monitoredBy = (ring: Ring, id: string): string[] => neighboursAt(ring, id, PREDECESSOR_DISTANCES);
 
 /**
  * Computes an order-independent checksum of a set of ring entries. Different sets almost always
  * have different checksums.
  */
-export const checksumOf = (lives: Iterable<Pick<RingEntry, 'print'>>): number => {
+export const computeChecksum = (entries: Iterable<Pick<RingEntry, 'checksum'>>): number => {
   let sum = 0;
-  for (const { print } of lives) sum = (sum + print) >>> 0;
+  for (const { checksum } of entries) sum = (sum + checksum) >>> 0;
   return sum;
 };
 
@@ -150,20 +150,20 @@ export const checksumOf = (lives: Iterable<Pick<RingEntry, 'print'>>): number =>
  * Returns the index of the view part (hash bucket) that contains `id`. Views are compared part by
  * part.
  */
-export const partOf = (id: string): number => Math.floor((placeFor(id) / 2 ** 32) * PARTS);
+export const partOf = (id: string): number => Math.floor((positionOf(id) / 2 ** 32) * VIEW_PARTS);
 
 /** Computes the checksum of each part of a view. */
-export const partChecksums = (lives: Iterable<RingEntry>): number[] => {
-  const prints = new Array<number>(PARTS).fill(0);
-  for (const { id, print } of lives) {
+export const computePartChecksums = (entries: Iterable<RingEntry>): number[] => {
+  const checksums = new Array<number>(VIEW_PARTS).fill(0);
+  for (const { id, checksum } of entries) {
     const part = partOf(id);
-    prints[part] = ((prints[part] as number) + print) >>> 0;
+    checksums[part] = ((checksums[part] as number) + checksum) >>> 0;
   }
-  return prints;
+  return checksums;
 };
 
 /**
  * Returns a fraction in [0, 1) derived from the node id. It serves as deterministic jitter for
  * actions that many nodes would otherwise perform at once.
  */
-export const shareOf = (id: string): number => placeFor(id) / 2 ** 32;
+export const jitterOf = (id: string): number => positionOf(id) / 2 ** 32;

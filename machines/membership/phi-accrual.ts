@@ -8,7 +8,7 @@
  * timer suffices and φ need not be polled.
  */
 
-export interface Arrivals {
+export interface IntervalStats {
   readonly meanMs: number;
   readonly deviationMs: number;
 }
@@ -17,10 +17,10 @@ export interface Arrivals {
  * Computes the mean and standard deviation of the heartbeat intervals. Falls back to `expectedMs`
  * if there are fewer than four intervals.
  */
-export const arrivalsOf = (
+export const computeIntervalStats = (
   intervalsMs: readonly number[],
   { expectedMs, floorMs }: { expectedMs: number; floorMs: number },
-): Arrivals => {
+): IntervalStats => {
   if (intervalsMs.length < 4)
     return { meanMs: expectedMs, deviationMs: Math.max(floorMs, expectedMs / 4) };
   // Plain loops for speed: this runs for every peer several times per second.
@@ -33,17 +33,17 @@ export const arrivalsOf = (
   return { meanMs, deviationMs: Math.max(floorMs, Math.sqrt(variance)) };
 };
 
-const LARGEST = 16;
+const PHI_MAX = 16;
 
 /**
  * Computes φ for a delay of `y` standard deviations. The result is capped, so that it stays finite
  * when the exponential overflows.
  */
 const phiOfDeviations = (y: number): number =>
-  Math.min(LARGEST, Math.log10(1 + Math.exp(y * (1.5976 + 0.070566 * y * y))));
+  Math.min(PHI_MAX, Math.log10(1 + Math.exp(y * (1.5976 + 0.070566 * y * y))));
 
 /** Returns φ after `silenceMs` without a heartbeat. */
-export const phiAfter = (silenceMs: number, { meanMs, deviationMs }: Arrivals): number =>
+export const phiAfter = (silenceMs: number, { meanMs, deviationMs }: IntervalStats): number =>
   phiOfDeviations((silenceMs - meanMs) / deviationMs);
 
 /**
@@ -64,10 +64,10 @@ const deviationsAt = (phi: number): number => {
  * Caches the last bisection result. One entry is enough, because a cluster configuration has only
  * one φ threshold.
  */
-let solved = { phi: 0, deviations: 0 };
+let cachedSolution = { phi: 0, deviations: 0 };
 
 /** Returns the time without a heartbeat, in milliseconds, after which φ reaches `phi`. */
-export const silenceUntil = (phi: number, { meanMs, deviationMs }: Arrivals): number => {
-  if (solved.phi !== phi) solved = { phi, deviations: deviationsAt(phi) };
-  return meanMs + solved.deviations * deviationMs;
+export const timeToPhiMs = (phi: number, { meanMs, deviationMs }: IntervalStats): number => {
+  if (cachedSolution.phi !== phi) cachedSolution = { phi, deviations: deviationsAt(phi) };
+  return meanMs + cachedSolution.deviations * deviationMs;
 };

@@ -4,7 +4,7 @@
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
-import { type Arrivals, arrivalsOf, phiAfter, silenceUntil } from './phi-accrual.ts';
+import { type IntervalStats, computeIntervalStats, phiAfter, timeToPhiMs } from './phi-accrual.ts';
 
 /**
  * A peer is declared failed this long before the heartbeat timeout (T_hb), so that the bound holds
@@ -15,40 +15,40 @@ const MARGIN_MS = 100;
 export interface MonitoredPeer {
   readonly incarnation: number;
   /** Expected interval between the peer's heartbeats. */
-  readonly everyMs: number;
+  readonly expectedIntervalMs: number;
   /**
    * Local time at which the peer was last known to be alive, moved forward by the duration of any
    * local stall.
    */
   readonly lastAt: number;
   readonly intervalsMs: readonly number[];
-  readonly standing: 'trusted' | 'suspected';
+  readonly status: 'trusted' | 'suspected';
   readonly probe: 'none' | 'direct' | 'indirect';
   /**
    * `duty` if this node is assigned to monitor the peer. `doubt` if the peer is missing from the
    * leader's view and is monitored only until it responds once.
    */
-  readonly why: 'duty' | 'doubt';
+  readonly purpose: 'duty' | 'doubt';
 }
 
-export const arrivalsAt = (timing: Timing, { intervalsMs, everyMs }: MonitoredPeer): Arrivals => {
-  const limits = { expectedMs: everyMs, floorMs: timing.deviationFloorMs };
-  const { meanMs, deviationMs } = arrivalsOf(intervalsMs, limits);
+export const intervalStatsOf = (timing: Timing, { intervalsMs, expectedIntervalMs }: MonitoredPeer): IntervalStats => {
+  const limits = { expectedMs: expectedIntervalMs, floorMs: timing.deviationFloorMs };
+  const { meanMs, deviationMs } = computeIntervalStats(intervalsMs, limits);
   return { meanMs: meanMs + timing.acceptablePauseMs, deviationMs };
 };
 
 /** Returns the time of the next escalation step if the peer stays unresponsive. */
-export const nextDeadline = (timing: Timing, watched: MonitoredPeer): number => {
+export const nextDeadline = (timing: Timing, record: MonitoredPeer): number => {
   const { suspicionPhi, heartbeatTimeoutMs, probeTimeoutMs } = timing;
   let waitMs = heartbeatTimeoutMs - MARGIN_MS;
-  if (watched.standing === 'trusted') {
-    waitMs = Math.min(waitMs, silenceUntil(suspicionPhi, arrivalsAt(timing, watched)));
+  if (record.status === 'trusted') {
+    waitMs = Math.min(waitMs, timeToPhiMs(suspicionPhi, intervalStatsOf(timing, record)));
   }
-  if (watched.probe === 'none') waitMs = Math.min(waitMs, heartbeatTimeoutMs / 2);
-  if (watched.probe === 'direct') {
+  if (record.probe === 'none') waitMs = Math.min(waitMs, heartbeatTimeoutMs / 2);
+  if (record.probe === 'direct') {
     waitMs = Math.min(waitMs, heartbeatTimeoutMs / 2 + probeTimeoutMs);
   }
-  return watched.lastAt + waitMs;
+  return record.lastAt + waitMs;
 };
 
 type Output = Extract<Emitted, { type: 'detector.suspected' | 'detector.failed' | 'wire.send' }>;
@@ -56,29 +56,29 @@ type Output = Extract<Emitted, { type: 'detector.suspected' | 'detector.failed' 
 /** A monitored peer, and the nodes that can relay an indirect probe to it. */
 export interface Suspect {
   readonly peer: string;
-  readonly watched: MonitoredPeer;
-  readonly helpers: () => readonly string[];
+  readonly record: MonitoredPeer;
+  readonly relays: () => readonly string[];
 }
 
 /**
  * Performs the escalation steps that are due for an unresponsive peer. Returns the updated record,
  * the events to emit, and the failure reason if the peer has failed.
  */
-export const judgeSilence = (
+export const escalateSuspicion = (
   timing: Timing,
-  { peer, watched, helpers }: Suspect,
+  { peer, record, relays }: Suspect,
   now: number,
 ): { next: MonitoredPeer; outputs: Output[]; failed?: string } => {
   const { heartbeatTimeoutMs, probeTimeoutMs, suspicionPhi } = timing;
-  const silenceMs = now - watched.lastAt;
+  const silenceMs = now - record.lastAt;
   const outputs: Output[] = [];
-  let next = watched;
-  if (next.standing === 'trusted') {
-    const arrivals = arrivalsAt(timing, next);
-    const phi = phiAfter(silenceMs, arrivals);
+  let next = record;
+  if (next.status === 'trusted') {
+    const stats = intervalStatsOf(timing, next);
+    const phi = phiAfter(silenceMs, stats);
     if (phi >= suspicionPhi - 1e-6) {
-      next = { ...next, standing: 'suspected' };
-      const reason = suspicionReason(timing, { silenceMs, phi }, arrivals);
+      next = { ...next, status: 'suspected' };
+      const reason = formatSuspicionReason(timing, { silenceMs, phi }, stats);
       outputs.push({ type: 'detector.suspected', peer, reason, phi });
     }
   }
@@ -88,21 +88,21 @@ export const judgeSilence = (
   }
   if (next.probe === 'direct' && silenceMs >= heartbeatTimeoutMs / 2 + probeTimeoutMs) {
     next = { ...next, probe: 'indirect' };
-    for (const helper of helpers()) {
-      outputs.push({ type: 'wire.send', to: helper, message: { type: 'detector.ask', peer } });
+    for (const relay of relays()) {
+      outputs.push({ type: 'wire.send', to: relay, message: { type: 'detector.ask', peer } });
     }
   }
   if (silenceMs < heartbeatTimeoutMs - MARGIN_MS) return { next, outputs };
-  const silent = `no heartbeat for ${Math.round(silenceMs)} ms`;
-  const failed = `${silent}; no response to direct or indirect probes`;
+  const timeoutText = `no heartbeat for ${Math.round(silenceMs)} ms`;
+  const failed = `${timeoutText}; no response to direct or indirect probes`;
   return { next, outputs, failed };
 };
 
-const suspicionReason = (
+const formatSuspicionReason = (
   { acceptablePauseMs }: Timing,
   { silenceMs, phi }: { silenceMs: number; phi: number },
-  { meanMs, deviationMs }: Arrivals,
+  { meanMs, deviationMs }: IntervalStats,
 ): string => {
-  const every = `every ${Math.round(meanMs - acceptablePauseMs)} ± ${Math.round(deviationMs)} ms`;
-  return `no heartbeat for ${Math.round(silenceMs)} ms, expected ${every}, φ ${phi.toFixed(1)}`;
+  const intervalText = `every ${Math.round(meanMs - acceptablePauseMs)} ± ${Math.round(deviationMs)} ms`;
+  return `no heartbeat for ${Math.round(silenceMs)} ms, expected ${intervalText}, φ ${phi.toFixed(1)}`;
 };

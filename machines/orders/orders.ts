@@ -15,18 +15,18 @@
  * end of the stored log. Otherwise an older snapshot could briefly interrupt ordered flashing.
  */
 import { assertEvent, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { isForced } from '../replicated-state/orders.ts';
+import { isForcingOrder } from '../replicated-state/orders.ts';
 import type { StoredOrders } from './stored-orders.ts';
 
 /** Interval at which the wall clock is polled while any order has an expiry time. */
-const LOOK_MS = 60_000;
-const WAKE = 'orders:look';
+const CLOCK_POLL_INTERVAL_MS = 60_000;
+const POLL_TIMER_ID = 'orders:look';
 
 /** Tolerated skew between the clocks of operators and nodes. */
-const CLOCKS_MS = 600_000;
+const CLOCK_SKEW_MS = 600_000;
 
 export interface OrdersInput {
   readonly intersection: Intersection | null;
@@ -46,17 +46,17 @@ export interface Context extends OrdersInput {
    */
   readonly isCaughtUp: boolean;
   /** The active orders that were last published in `orders.changed`. */
-  readonly standing: readonly Order[];
+  readonly activeOrders: readonly Order[];
 }
 
 export type Events =
-  | FactAs<'membership.settled' | 'clock.due' | 'clock.told'>
-  | FactAs<'replica.committed' | 'replica.restored'>;
+  | FactOf<'membership.settled' | 'clock.due' | 'clock.told'>
+  | FactOf<'replica.committed' | 'replica.restored'>;
 
-const isSame = (a: readonly Order[], b: readonly Order[]): boolean =>
+const areOrdersEqual = (a: readonly Order[], b: readonly Order[]): boolean =>
   JSON.stringify(a) === JSON.stringify(b);
 
-const hasEnd = ({ untilMs }: Order): boolean => untilMs !== undefined;
+const hasExpiry = ({ untilMs }: Order): boolean => untilMs !== undefined;
 
 /**
  * State machine that tracks the operator orders (overrides) for one intersection.
@@ -69,12 +69,12 @@ export const ordersMachine = setup({
   types: {} as { input: OrdersInput; context: Context; events: Events; emitted: Emitted },
   guards: {
     hasNoIntersection: ({ context }) => context.intersection === null,
-    isLook: ({ event }) => {
+    isPollTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE;
+      return event.id === POLL_TIMER_ID;
     },
     /** Skips log entries that do not affect orders, which is most of them. */
-    isOfOrders: ({ context, event }) => {
+    affectsOrders: ({ context, event }) => {
       assertEvent(event, 'replica.committed');
       if (!context.isCaughtUp) return true;
       const { kind } = event.command;
@@ -82,7 +82,7 @@ export const ordersMachine = setup({
     },
   },
   actions: {
-    followLog: enqueueActions(({ context, event, enqueue }) => {
+    updateFromLog: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const { intersection, stored } = context;
       const isCaughtUp =
@@ -98,33 +98,33 @@ export const ordersMachine = setup({
      * Publishes the active orders and removes expired ones. Reads the wall clock only if an order
      * has an expiry time.
      */
-    tellOrders: enqueueActions(({ context, event, enqueue }) => {
-      const { orders, standing, intersection } = context;
+    publishOrders: enqueueActions(({ context, event, enqueue }) => {
+      const { orders, activeOrders, intersection } = context;
       const wallMs = event.type === 'clock.told' ? event.wallMs : undefined;
-      if (orders.some(hasEnd) && wallMs === undefined) {
+      if (orders.some(hasExpiry) && wallMs === undefined) {
         enqueue.emit({ type: 'clock.ask' });
         return;
       }
       const nowMs = wallMs ?? 0;
-      const forcedUntilMs = nowMs + (context.forcedMsMax ?? Number.POSITIVE_INFINITY) + CLOCKS_MS;
-      const isOver = ({ order, untilMs }: Order) =>
+      const forcedUntilMs = nowMs + (context.forcedMsMax ?? Number.POSITIVE_INFINITY) + CLOCK_SKEW_MS;
+      const isExpired = ({ order, untilMs }: Order) =>
         untilMs !== undefined &&
-        (untilMs <= nowMs || (isForced({ order }) && untilMs > forcedUntilMs));
-      const left = orders.filter((order) => !isOver(order));
-      for (const { order, of, untilMs } of orders.filter(isOver)) {
+        (untilMs <= nowMs || (isForcingOrder({ order }) && untilMs > forcedUntilMs));
+      const remaining = orders.filter((order) => !isExpired(order));
+      for (const { order, of, untilMs } of orders.filter(isExpired)) {
         if (!intersection || untilMs === undefined) continue;
-        const what = { order, ...(of !== undefined && { of }), untilMs };
-        const command = { kind: 'order.end' as const, intersection: intersection.id, ...what };
+        const fields = { order, ...(of !== undefined && { of }), untilMs };
+        const command = { kind: 'order.end' as const, intersection: intersection.id, ...fields };
         enqueue.emit({ type: 'replica.request', owner: 'orders', ticket: 1, command });
       }
-      const ends = left.flatMap(({ untilMs }) => (untilMs === undefined ? [] : [untilMs]));
-      if (orders.some(hasEnd)) {
-        const nextMs = Math.min(LOOK_MS, ...ends.map((untilMs) => untilMs - nowMs));
-        enqueue.emit({ type: 'clock.wake', id: WAKE, atMs: event.at + nextMs });
+      const expiryTimes = remaining.flatMap(({ untilMs }) => (untilMs === undefined ? [] : [untilMs]));
+      if (orders.some(hasExpiry)) {
+        const nextMs = Math.min(CLOCK_POLL_INTERVAL_MS, ...expiryTimes.map((untilMs) => untilMs - nowMs));
+        enqueue.emit({ type: 'clock.wake', id: POLL_TIMER_ID, atMs: event.at + nextMs });
       }
-      if (isSame(left, standing)) return;
-      enqueue.assign({ standing: left });
-      enqueue.emit({ type: 'orders.changed', orders: [...left] });
+      if (areOrdersEqual(remaining, activeOrders)) return;
+      enqueue.assign({ activeOrders: remaining });
+      enqueue.emit({ type: 'orders.changed', orders: [...remaining] });
     }),
   },
 }).createMachine({
@@ -133,7 +133,7 @@ export const ordersMachine = setup({
     ...input,
     orders: input.stored.orders,
     isCaughtUp: input.stored.index === 0,
-    standing: [],
+    activeOrders: [],
   }),
   initial: 'starting',
   states: {
@@ -142,17 +142,17 @@ export const ordersMachine = setup({
       on: {
         // The node sends no lamp commands before this event, so orders need not be published
         // earlier.
-        'membership.settled': { target: 'following', actions: 'tellOrders' },
-        'replica.committed': { guard: 'isOfOrders', actions: 'followLog' },
-        'replica.restored': { actions: 'followLog' },
+        'membership.settled': { target: 'following', actions: 'publishOrders' },
+        'replica.committed': { guard: 'affectsOrders', actions: 'updateFromLog' },
+        'replica.restored': { actions: 'updateFromLog' },
       },
     },
     following: {
       on: {
-        'replica.committed': { guard: 'isOfOrders', actions: ['followLog', 'tellOrders'] },
-        'replica.restored': { actions: ['followLog', 'tellOrders'] },
-        'clock.due': { guard: 'isLook', actions: 'tellOrders' },
-        'clock.told': { actions: 'tellOrders' },
+        'replica.committed': { guard: 'affectsOrders', actions: ['updateFromLog', 'publishOrders'] },
+        'replica.restored': { actions: ['updateFromLog', 'publishOrders'] },
+        'clock.due': { guard: 'isPollTimer', actions: 'publishOrders' },
+        'clock.told': { actions: 'publishOrders' },
       },
     },
     idle: {},

@@ -17,14 +17,14 @@ export interface StoredOrders {
   readonly term: number;
 }
 
-export const storedOrders = (
+export const recoverOrders = (
   { base, first, entries }: StoredLog,
   intersection: Intersection | null,
 ): StoredOrders => {
   const skipped = Math.max(0, (base?.index ?? 0) + 1 - first);
   const state = entries
     .slice(skipped)
-    .reduce((reached, { command }) => apply(reached, command), base?.state ?? initialState([]));
+    .reduce((accumulated, { command }) => apply(accumulated, command), base?.state ?? initialState([]));
   return {
     orders: (state.orders ?? []).filter((order) => order.intersection === intersection?.id),
     index: Math.max(base?.index ?? 0, first + entries.length - 1),

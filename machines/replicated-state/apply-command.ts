@@ -3,8 +3,8 @@
  * check made when a command was proposed is repeated here, so an invalid command has no effect on
  * any node.
  */
-import { pathText } from '../../protocol/assert.ts';
-import type { Emitted, Heard } from '../../protocol/cluster/event.ts';
+import { formatProblemPath } from '../../protocol/assert.ts';
+import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import {
   type Command,
   MEMBERS_MAX,
@@ -19,32 +19,32 @@ import { checkIntersection, checkPlan } from '../../protocol/district/check-inte
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { contractDifferences } from '../../protocol/district/timing.ts';
-import { lruCache } from '../collections/lru-cache.ts';
-import { changeContract, contractProblems } from './contract-commands.ts';
-import { endOrders, endProblems, giveOrder, giveProblems } from './orders.ts';
-import { beginRest, noteReady, readyProblems, restProblems } from './rest.ts';
+import { createLruCache } from '../collections/lru-cache.ts';
+import { applyContractCommand, validateContractCommand } from './contract-commands.ts';
+import { endOrders, validateOrderEnd, applyOrder, validateOrder } from './orders.ts';
+import { applyFlashInterval, applyOrderReady, validateOrderReady, validateFlashInterval } from './rest.ts';
 import {
-  enteredWithout,
-  enterNode,
-  enterProblems,
-  grantProblems,
+  removeRegistration,
+  registerNode,
+  validateRegistration,
+  validateGrantCommand,
   grantRights,
-  openProblems,
+  validateTimescaleOpening,
   openTimescale,
-  releaseProblems,
+  validateRelease,
   releaseRight,
 } from './right-of-way.ts';
 
 /** Maximum number of cached initial states, which the nodes of one process share. */
-const FIRST_STATES_MAX = 16;
-const firstStates = lruCache<State>(FIRST_STATES_MAX);
+const INITIAL_STATES_MAX = 16;
+const initialStateCache = createLruCache<State>(INITIAL_STATES_MAX);
 
 /**
  * Returns the state before the first log entry. Equal voter lists yield the same object, so that
  * the nodes of a simulation share their states.
  */
 export const initialState = (voters: readonly Voter[]): State =>
-  firstStates(JSON.stringify(voters), () => ({ voters: [...voters], members: [] }));
+  initialStateCache(JSON.stringify(voters), () => ({ voters: [...voters], members: [] }));
 
 /**
  * Cache of the intersections for each member list. Most commands leave the member list unchanged.
@@ -54,16 +54,16 @@ const intersections = new WeakMap<readonly Member[], readonly Intersection[]>();
 export const intersectionsOf = ({ members }: Pick<State, 'members'>): readonly Intersection[] => {
   const found = intersections.get(members);
   if (found) return found;
-  const known = new Map<string, Intersection>();
+  const byId = new Map<string, Intersection>();
   for (const { intersection } of members) {
-    if (intersection && !known.has(intersection.id)) known.set(intersection.id, intersection);
+    if (intersection && !byId.has(intersection.id)) byId.set(intersection.id, intersection);
   }
-  const all = [...known.values()];
+  const all = [...byId.values()];
   intersections.set(members, all);
   return all;
 };
 
-const placeOf = (state: State, { intersection }: { readonly intersection: string }) =>
+const findIntersection = (state: State, { intersection }: { readonly intersection: string }) =>
   intersectionsOf(state).find(({ id }) => id === intersection);
 
 interface Evaluation {
@@ -83,16 +83,16 @@ const evaluations = new WeakMap<Command, Evaluation[]>();
 const EVALUATIONS_MAX = 8;
 
 const evaluate = (state: State, command: Command): Evaluation => {
-  const known = evaluations.get(command);
-  const before = known?.find((one) => one.state === state);
-  if (before) return before;
+  const cached = evaluations.get(command);
+  const hit = cached?.find((one) => one.state === state);
+  if (hit) return hit;
   const problems = findProblems(state, command);
-  const next = problems.length > 0 ? state : change(state, command);
+  const next = problems.length > 0 ? state : applyValidCommand(state, command);
   const evaluation = { state, problems, next };
-  if (!known) evaluations.set(command, [evaluation]);
+  if (!cached) evaluations.set(command, [evaluation]);
   else {
-    if (known.length >= EVALUATIONS_MAX) known.shift();
-    known.push(evaluation);
+    if (cached.length >= EVALUATIONS_MAX) cached.shift();
+    cached.push(evaluation);
   }
   return evaluation;
 };
@@ -105,13 +105,13 @@ export const apply = (state: State, command: Command): State => evaluate(state, 
  * `replica.restored` change it. The replica attaches the new state to `replica.committed`; if that
  * state is missing, the command is applied here.
  */
-export const stateAfter = (state: State, event: Emitted | Heard): State => {
+export const applyEventToState = (state: State, event: Emitted | InboundMessage): State => {
   if (event.type === 'replica.restored') return event.state;
   if (event.type !== 'replica.committed') return state;
   return event.state ?? apply(state, event.command);
 };
 
-const change = (state: State, command: Command): State => {
+const applyValidCommand = (state: State, command: Command): State => {
   switch (command.kind) {
     case 'term.open':
       return state;
@@ -126,10 +126,10 @@ const change = (state: State, command: Command): State => {
       // Operator orders are retained, because the node may only be restarting while people work in
       // the intersection.
       const { plan, preemptions = [], entered, ...others } = state;
-      const still = entered && enteredWithout(state, command.node);
-      const rest = { ...others, ...(still && { entered: still }) };
-      const standing = preemptions.filter(({ intersection }) => served.has(intersection));
-      const next = withPreemptions({ ...rest, members }, standing);
+      const remainingEntered = entered && removeRegistration(state, command.node);
+      const rest = { ...others, ...(remainingEntered && { entered: remainingEntered }) };
+      const active = preemptions.filter(({ intersection }) => served.has(intersection));
+      const next = withPreemptions({ ...rest, members }, active);
       if (!plan) return next;
       const intersections = plan.intersections.filter(({ id }) => served.has(id));
       return { ...next, plan: { ...plan, intersections } };
@@ -141,7 +141,7 @@ const change = (state: State, command: Command): State => {
     case 'timescale.open':
       return openTimescale(state, command);
     case 'right.enter':
-      return enterNode(state, command);
+      return registerNode(state, command);
     case 'right.grant':
       return grantRights(state, command);
     case 'right.release':
@@ -152,17 +152,17 @@ const change = (state: State, command: Command): State => {
       // A cabinet renews its preemption while the input is active. A renewed call keeps its
       // position in the queue.
       const isRenewed = call.isLocal && preemptions.some(({ id }) => id === call.id);
-      const standing = isRenewed
-        ? preemptions.map((known) => (known.id === call.id ? call : known))
-        : [...othersThan(state, call.id), call];
-      return withPreemptions(state, standing.slice(-PREEMPTIONS_MAX));
+      const active = isRenewed
+        ? preemptions.map((existing) => (existing.id === call.id ? call : existing))
+        : [...preemptionsWithout(state, call.id), call];
+      return withPreemptions(state, active.slice(-PREEMPTIONS_MAX));
     }
     case 'preempt.clear':
-      return withPreemptions(state, othersThan(state, command.id));
+      return withPreemptions(state, preemptionsWithout(state, command.id));
     case 'priority.call':
       return state;
     case 'order.give':
-      return giveOrder(state, command);
+      return applyOrder(state, command);
     case 'timetable.set': {
       const { timetable: _, ...rest } = state;
       return command.timetable ? { ...rest, timetable: command.timetable } : rest;
@@ -170,29 +170,29 @@ const change = (state: State, command: Command): State => {
     case 'order.end':
       return endOrders(state, command);
     case 'order.ready':
-      return noteReady(state, command);
+      return applyOrderReady(state, command);
     case 'right.rest': {
-      const place = placeOf(state, command);
-      return place ? beginRest(state, command, place) : state;
+      const intersection = findIntersection(state, command);
+      return intersection ? applyFlashInterval(state, command, intersection) : state;
     }
     case 'contract.prepare':
     case 'contract.ready':
     case 'contract.switch':
     case 'contract.withdraw':
-      return changeContract(state, command);
+      return applyContractCommand(state, command);
   }
 };
 
-const othersThan = ({ preemptions = [] }: State, call: string) =>
+const preemptionsWithout = ({ preemptions = [] }: State, call: string) =>
   preemptions.filter(({ id }) => id !== call);
 
 /**
  * Sets the preemptions. An empty list is omitted, so that the state equals a state that never had
  * preemptions.
  */
-const withPreemptions = (state: State, standing: readonly Preemption[]): State => {
+const withPreemptions = (state: State, active: readonly Preemption[]): State => {
   const { preemptions: _, ...rest } = state;
-  return standing.length > 0 ? { ...rest, preemptions: [...standing] } : rest;
+  return active.length > 0 ? { ...rest, preemptions: [...active] } : rest;
 };
 
 const byNode = (a: { node: string }, b: { node: string }) => (a.node < b.node ? -1 : 1);
@@ -200,7 +200,7 @@ const byNode = (a: { node: string }, b: { node: string }) => (a.node < b.node ? 
 /**
  * Returns the reasons why `command` cannot be applied to `state`, or an empty list if it is valid.
  */
-export const problemsOf = (state: State, command: Command): readonly string[] =>
+export const validateCommand = (state: State, command: Command): readonly string[] =>
   evaluate(state, command).problems;
 
 const findProblems = (state: State, command: Command): string[] => {
@@ -209,71 +209,71 @@ const findProblems = (state: State, command: Command): string[] => {
     case 'timetable.set':
       return [];
     case 'district.admit':
-      return admitProblems(state, command);
+      return validateAdmission(state, command);
     case 'district.dismiss':
       return state.members.some(({ node }) => node === command.node)
         ? []
         : [`${command.node} is not a member`];
     case 'voters.change':
-      return voterProblems(state, command.voters);
+      return validateVoterChange(state, command.voters);
     case 'plan.adopt':
       return checkPlan(command.plan, intersectionsOf(state)).map(
-        ({ path, message }) => `${pathText(path)}: ${message}`,
+        ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
       );
     case 'timescale.open':
-      return openProblems(state, command);
+      return validateTimescaleOpening(state, command);
     case 'right.enter':
-      return enterProblems(state, command);
+      return validateRegistration(state, command);
     case 'right.grant':
-      return grantProblems(state, command);
+      return validateGrantCommand(state, command);
     case 'right.release':
-      return releaseProblems(state, command);
+      return validateRelease(state, command);
     case 'preempt.call':
     case 'priority.call':
-      return placeProblems(state, command);
+      return validateCallTarget(state, command);
     case 'preempt.clear':
       return state.preemptions?.some(({ id }) => id === command.id)
         ? []
         : [`no active preemption with id ${command.id}`];
     case 'order.give': {
-      const found = placeOf(state, command);
-      return found ? giveProblems(state, command, found) : unknownPlace(state, command);
+      const found = findIntersection(state, command);
+      return found ? validateOrder(state, command, found) : describeUnknownIntersection(state, command);
     }
     case 'order.end':
-      return endProblems(state, command);
+      return validateOrderEnd(state, command);
     case 'order.ready':
-      return readyProblems(state, command);
+      return validateOrderReady(state, command);
     case 'right.rest':
-      return restProblems(state, command, placeOf(state, command));
+      return validateFlashInterval(state, command, findIntersection(state, command));
     case 'contract.prepare':
     case 'contract.ready':
     case 'contract.switch':
     case 'contract.withdraw':
-      return contractProblems(state, command);
+      return validateContractCommand(state, command);
   }
 };
 
 /**
  * Checks that a call's intersection and signal group exist. The error message lists the valid ids.
  */
-const placeProblems = (
+const validateCallTarget = (
   state: State,
   { intersection, group }: Pick<Preemption, 'intersection' | 'group'>,
 ): string[] => {
-  const found = placeOf(state, { intersection });
-  if (!found) return unknownPlace(state, { intersection });
+  const found = findIntersection(state, { intersection });
+  if (!found) return describeUnknownIntersection(state, { intersection });
   const groups = found.groups.map(({ id }) => id);
   return groups.includes(group)
     ? []
     : [`no group ${group} at ${intersection}; it has ${groups.join(', ')}`];
 };
 
-const unknownPlace = (state: State, { intersection }: { readonly intersection: string }) => {
-  const there = intersectionsOf(state).map(({ id }) => id);
-  return [`no intersection ${intersection} in this district; it has ${there.sort().join(', ')}`];
+const describeUnknownIntersection = (state: State, { intersection }: { readonly intersection: string }) => {
+  const ids = intersectionsOf(state).map(({ id }) => id);
+  return [`no intersection ${intersection} in this district; it has ${ids.sort().join(', ')}`];
 };
 
-const admitProblems = (state: State, { node, intersection }: Member): string[] => {
+const validateAdmission = (state: State, { node, intersection }: Member): string[] => {
   const problems: string[] = [];
   const former = state.members.find((member) => member.node === node);
   if (!former && state.members.length >= MEMBERS_MAX)
@@ -299,12 +299,12 @@ const admitProblems = (state: State, { node, intersection }: Member): string[] =
     );
   }
   for (const { path, message } of checkIntersection(intersection)) {
-    problems.push(`${intersection.id}.${pathText(path)}: ${message}`);
+    problems.push(`${intersection.id}.${formatProblemPath(path)}: ${message}`);
   }
   return problems;
 };
 
-const voterProblems = ({ voters, members }: State, next: readonly Voter[]): string[] => {
+const validateVoterChange = ({ voters, members }: State, next: readonly Voter[]): string[] => {
   const key = ({ node, store }: Voter) => `${node} ${store}`;
   const before = new Set(voters.map(key));
   const after = new Set(next.map(key));

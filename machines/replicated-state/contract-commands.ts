@@ -3,19 +3,19 @@
  * helper functions for `apply-command.ts`. `machines/consensus/contract.ts` describes the phases of
  * a change.
  */
-import { pathText } from '../../protocol/assert.ts';
+import { formatProblemPath } from '../../protocol/assert.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import {
   type ContractState,
-  changeProblems,
-  changesBetween,
-  FORMER_MAX,
-  longer,
+  checkTimingChange,
+  listTimingChanges,
+  FORMER_CONTRACTS_MAX,
+  maxLeaseBound,
 } from '../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 
-type Contractual = Prepare | Ready | Switch | Withdraw;
+type ContractCommand = Prepare | Ready | Switch | Withdraw;
 type Prepare = Extract<Command, { kind: 'contract.prepare' }>;
 type Ready = Extract<Command, { kind: 'contract.ready' }>;
 type Switch = Extract<Command, { kind: 'contract.switch' }>;
@@ -25,55 +25,55 @@ type Withdraw = Extract<Command, { kind: 'contract.withdraw' }>;
  * Returns the reasons why a configuration command cannot be applied to `state`, or an empty list if
  * it is valid.
  */
-export const contractProblems = (state: State, command: Contractual): string[] => {
+export const validateContractCommand = (state: State, command: ContractCommand): string[] => {
   switch (command.kind) {
     case 'contract.prepare':
-      return prepareProblems(state, command);
+      return validatePrepare(state, command);
     case 'contract.ready':
-      return readyProblems(state, command);
+      return validateReady(state, command);
     case 'contract.switch':
-      return switchProblems(state, command);
+      return validateSwitch(state, command);
     case 'contract.withdraw':
-      return nextProblems(state, command.next);
+      return validatePendingChange(state, command.next);
   }
 };
 
 /** Returns the state after applying a valid configuration command. */
-export const changeContract = (state: State, command: Contractual): State => {
+export const applyContractCommand = (state: State, command: ContractCommand): State => {
   switch (command.kind) {
     case 'contract.prepare':
-      return prepare(state, command);
+      return applyPrepare(state, command);
     case 'contract.ready':
-      return ready(state, command);
+      return applyReady(state, command);
     case 'contract.switch':
-      return switchOver(state);
+      return applySwitch(state);
     case 'contract.withdraw':
-      return withdraw(state);
+      return applyWithdraw(state);
   }
 };
 
-const isSame = (a: Timing, b: Timing): boolean => digestOf(a) === digestOf(b);
+const isSameTiming = (a: Timing, b: Timing): boolean => digestOf(a) === digestOf(b);
 
 /**
  * Checks that `from` is the active cluster configuration. Returns an error that lists the
  * differences, or an empty list.
  */
-export const notInForce = (inForce: Timing, from: Timing): string[] =>
-  isSame(inForce, from)
+export const validateActiveContract = (active: Timing, from: Timing): string[] =>
+  isSameTiming(active, from)
     ? []
     : [
-        `the district uses a different cluster configuration: ${changesBetween(from, inForce).join(', ')}`,
+        `the district uses a different cluster configuration: ${listTimingChanges(from, active).join(', ')}`,
       ];
 
-const prepareProblems = ({ contract }: State, { from, to }: Prepare): string[] => {
-  const problems = changeProblems(from, to).map(
-    ({ path, message }) => `${pathText(path)}: ${message}`,
+const validatePrepare = ({ contract }: State, { from, to }: Prepare): string[] => {
+  const problems = checkTimingChange(from, to).map(
+    ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
   );
   if (!contract) return problems;
   const { timing, next } = contract;
-  problems.push(...notInForce(timing, from));
-  if (next && !isSame(next.timing, to)) {
-    const changes = changesBetween(timing, next.timing).join(', ');
+  problems.push(...validateActiveContract(timing, from));
+  if (next && !isSameTiming(next.timing, to)) {
+    const changes = listTimingChanges(timing, next.timing).join(', ');
     problems.push(`another configuration change is in progress: ${changes}`);
   }
   return problems;
@@ -83,20 +83,20 @@ const prepareProblems = ({ contract }: State, { from, to }: Prepare): string[] =
  * Starts a configuration change. A duplicate command has no effect, so members that are already
  * ready stay ready.
  */
-const prepare = (state: State, { from, to }: Prepare): State => {
+const applyPrepare = (state: State, { from, to }: Prepare): State => {
   const { version = 0, former = [], longest = from, next } = state.contract ?? {};
   if (next) return state;
   const contract: ContractState = {
     version: version + 1,
     timing: from,
     former,
-    longest: longer(longer(longest, from), to),
+    longest: maxLeaseBound(maxLeaseBound(longest, from), to),
     next: { timing: to, ready: [] },
   };
   return { ...state, contract };
 };
 
-const nextProblems = ({ contract }: State, next: string): string[] =>
+const validatePendingChange = ({ contract }: State, next: string): string[] =>
   contract?.next && digestOf(contract.next.timing) === next
     ? []
     : ['no such configuration change is in progress'];
@@ -105,7 +105,7 @@ const nextProblems = ({ contract }: State, next: string): string[] =>
  * Returns the members that have not reported readiness for the pending configuration with their
  * current store.
  */
-export const unreadyOf = ({ members, contract }: State): string[] =>
+export const findUnreadyMembers = ({ members, contract }: State): string[] =>
   members
     .filter(
       ({ node, store }) =>
@@ -113,13 +113,13 @@ export const unreadyOf = ({ members, contract }: State): string[] =>
     )
     .map(({ node }) => node);
 
-const readyProblems = (state: State, { next, node, store }: Ready): string[] => {
+const validateReady = (state: State, { next, node, store }: Ready): string[] => {
   const isMember = state.members.some((member) => member.node === node && member.store === store);
-  const strange = isMember ? [] : [`${node} with store ${store} is not a member`];
-  return [...nextProblems(state, next), ...strange];
+  const membershipProblems = isMember ? [] : [`${node} with store ${store} is not a member`];
+  return [...validatePendingChange(state, next), ...membershipProblems];
 };
 
-const ready = (state: State, { node, store }: Ready): State => {
+const applyReady = (state: State, { node, store }: Ready): State => {
   const { contract } = state;
   if (!contract?.next) return state;
   const others = contract.next.ready.filter((one) => one.node !== node);
@@ -128,32 +128,32 @@ const ready = (state: State, { node, store }: Ready): State => {
 };
 
 /** Validates a configuration switch. Every member that is not ready must be listed as absent. */
-const switchProblems = (state: State, { next, absent }: Switch): string[] => {
-  const problems = nextProblems(state, next);
+const validateSwitch = (state: State, { next, absent }: Switch): string[] => {
+  const problems = validatePendingChange(state, next);
   if (problems.length > 0) return problems;
-  const passedOver = unreadyOf(state).filter((node) => !absent.includes(node));
-  return passedOver.map((node) => `${node} has not reported that it is ready`);
+  const unlisted = findUnreadyMembers(state).filter((node) => !absent.includes(node));
+  return unlisted.map((node) => `${node} has not reported that it is ready`);
 };
 
-const switchOver = (state: State): State => {
+const applySwitch = (state: State): State => {
   const { contract } = state;
   if (!contract?.next) return state;
   const { version, timing, former, longest, next } = contract;
-  const before = [...former, timing].filter((known) => !isSame(known, next.timing));
+  const before = [...former, timing].filter((known) => !isSameTiming(known, next.timing));
   return {
     ...state,
     contract: {
       version: version + 1,
       timing: next.timing,
-      former: before.slice(-FORMER_MAX),
+      former: before.slice(-FORMER_CONTRACTS_MAX),
       longest,
     },
   };
 };
 
-const withdraw = (state: State): State => {
+const applyWithdraw = (state: State): State => {
   const { contract } = state;
   if (!contract) return state;
-  const { next: _, ...kept } = contract;
-  return { ...state, contract: { ...kept, version: kept.version + 1 } };
+  const { next: _, ...rest } = contract;
+  return { ...state, contract: { ...rest, version: rest.version + 1 } };
 };

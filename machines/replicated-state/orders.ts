@@ -11,18 +11,18 @@ import {
 } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
-type Give = Extract<Command, { kind: 'order.give' }>;
-type End = Extract<Command, { kind: 'order.end' }>;
+type GiveOrderCommand = Extract<Command, { kind: 'order.give' }>;
+type EndOrderCommand = Extract<Command, { kind: 'order.end' }>;
 
 const LAMP_ORDERS: readonly OrderKind[] = ['flash', 'dark', 'stage'];
-const FORCED: readonly OrderKind[] = ['sensor', 'input', 'output'];
+const FORCING_ORDERS: readonly OrderKind[] = ['sensor', 'input', 'output'];
 
 /** True if the operator order controls all lamps of the intersection. */
 export const isLampOrder = ({ order }: Pick<Order, 'order'>): boolean =>
   LAMP_ORDERS.includes(order);
 
 /** True if the operator order forces the value of a sensor, an input or an output. */
-export const isForced = ({ order }: Pick<Order, 'order'>): boolean => FORCED.includes(order);
+export const isForcingOrder = ({ order }: Pick<Order, 'order'>): boolean => FORCING_ORDERS.includes(order);
 
 /** True if a new operator order replaces an active one. */
 const replaces = (next: Order, former: Order): boolean => {
@@ -31,22 +31,22 @@ const replaces = (next: Order, former: Order): boolean => {
   return next.order === former.order && next.of === former.of;
 };
 
-const isEnded = ({ intersection, order, of, untilMs }: End, standing: Order): boolean =>
-  standing.intersection === intersection &&
-  (order === undefined || standing.order === order) &&
-  (of === undefined || standing.of === of) &&
-  (untilMs === undefined || standing.untilMs === untilMs);
+const isEndedBy = ({ intersection, order, of, untilMs }: EndOrderCommand, active: Order): boolean =>
+  active.intersection === intersection &&
+  (order === undefined || active.order === order) &&
+  (of === undefined || active.of === of) &&
+  (untilMs === undefined || active.untilMs === untilMs);
 
 /**
  * Sets the operator orders. An empty list is omitted, so that the state equals a state that never
  * had orders.
  */
-export const withOrders = (state: State, standing: readonly Order[]): State => {
+export const withOrders = (state: State, active: readonly Order[]): State => {
   const { orders: _, ...rest } = state;
-  return standing.length > 0 ? { ...rest, orders: [...standing] } : rest;
+  return active.length > 0 ? { ...rest, orders: [...active] } : rest;
 };
 
-export const giveOrder = (state: State, { kind: _, ...order }: Give): State => {
+export const applyOrder = (state: State, { kind: _, ...order }: GiveOrderCommand): State => {
   const { orders = [] } = state;
   const former = orders.find((one) => replaces(order, one));
   // Nodes that have already left normal signal operation do not need to confirm that again.
@@ -54,43 +54,43 @@ export const giveOrder = (state: State, { kind: _, ...order }: Give): State => {
   return withOrders(state, [...orders.filter((one) => one !== former), { ...order, ...ready }]);
 };
 
-export const endOrders = (state: State, command: End): State =>
+export const endOrders = (state: State, command: EndOrderCommand): State =>
   withOrders(
     state,
-    (state.orders ?? []).filter((standing) => !isEnded(command, standing)),
+    (state.orders ?? []).filter((active) => !isEndedBy(command, active)),
   );
 
-export const endProblems = ({ orders = [] }: State, command: End): string[] =>
-  orders.some((standing) => isEnded(command, standing))
+export const validateOrderEnd = ({ orders = [] }: State, command: EndOrderCommand): string[] =>
+  orders.some((active) => isEndedBy(command, active))
     ? []
     : [`no active ${command.order ?? 'operator'} order at ${command.intersection}`];
 
 /** Returns the reasons why an operator order is invalid for an existing intersection. */
-export const giveProblems = (
+export const validateOrder = (
   { orders = [] }: State,
-  { intersection, order, of, on, value, untilMs }: Give,
+  { intersection, order, of, on, value, untilMs }: GiveOrderCommand,
   { stages, groups }: Intersection,
 ): string[] => {
   const problems: string[] = [];
-  const known = (what: string, ids: readonly string[]) => {
-    if (of === undefined) problems.push(`specify the ${what}: ${ids.join(', ')}`);
+  const requireTarget = (kind: string, ids: readonly string[]) => {
+    if (of === undefined) problems.push(`specify the ${kind}: ${ids.join(', ')}`);
     else if (!ids.includes(of)) {
-      problems.push(`no ${what} ${of} at ${intersection}; it has ${ids.join(', ')}`);
+      problems.push(`no ${kind} ${of} at ${intersection}; it has ${ids.join(', ')}`);
     }
   };
   if (order === 'stage') {
-    known(
+    requireTarget(
       'stage',
       stages.map(({ id }) => id),
     );
   }
   if (order === 'input') {
-    known(
+    requireTarget(
       'input',
       groups.flatMap(({ id }) => [`preempt:${id}`, `call:${id}`]),
     );
   }
-  if (isForced({ order })) {
+  if (isForcingOrder({ order })) {
     if (of === undefined) problems.push(`specify the ${order} to force`);
     if (on === undefined) problems.push('specify whether to force the value on or off');
     if (untilMs === undefined) problems.push('a forced value requires an end time');
@@ -98,8 +98,8 @@ export const giveProblems = (
   if (order === 'sensitivity' && (of === undefined || value === undefined)) {
     problems.push('specify the sensor and its sensitivity');
   }
-  const here = orders.filter((standing) => standing.intersection === intersection);
-  if (here.length >= ORDERS_MAX)
+  const activeOrders = orders.filter((active) => active.intersection === intersection);
+  if (activeOrders.length >= ORDERS_MAX)
     problems.push(`the intersection already has the maximum of ${ORDERS_MAX} active orders`);
   return problems;
 };

@@ -22,40 +22,40 @@ import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
-import { clearOf, isEmpty, newestOf, rightOf, withRight } from './right-of-way.ts';
+import { computeClearTimeMs, isEmptyInterval, newestTimescaleOf, rightOf, withRight } from './right-of-way.ts';
 
-type Rest = Extract<Command, { kind: 'right.rest' }>;
-type Ready = Extract<Command, { kind: 'order.ready' }>;
+type FlashIntervalCommand = Extract<Command, { kind: 'right.rest' }>;
+type OrderReadyCommand = Extract<Command, { kind: 'order.ready' }>;
 
 /** Returns the active flashing or dark override at an intersection, if any. */
-export const restOrderAt = ({ orders = [] }: State, intersection: string): Order | undefined =>
+export const findFlashOrder = ({ orders = [] }: State, intersection: string): Order | undefined =>
   orders.find((one) => one.intersection === intersection && orderedLamps([one]) !== undefined);
 
-const entryOf = ({ entered = [] }: State, node: string) =>
+const registeredIncarnationOf = ({ entered = [] }: State, node: string) =>
   entered.find((one) => one.node === node)?.incarnation;
 
 /**
  * True if the node's current incarnation has confirmed that its lamp driver has left normal signal
  * operation.
  */
-export const isReadyToRest = (state: State, intersection: string, node: string): boolean =>
-  restOrderAt(state, intersection)?.ready?.some(
-    (one) => one.node === node && one.incarnation === entryOf(state, node),
+export const isReadyToFlash = (state: State, intersection: string, node: string): boolean =>
+  findFlashOrder(state, intersection)?.ready?.some(
+    (one) => one.node === node && one.incarnation === registeredIncarnationOf(state, node),
   ) === true;
 
-export const readyProblems = (
+export const validateOrderReady = (
   state: State,
-  { intersection, node, incarnation }: Ready,
+  { intersection, node, incarnation }: OrderReadyCommand,
 ): string[] => {
-  if (!restOrderAt(state, intersection))
+  if (!findFlashOrder(state, intersection))
     return [`no flashing or dark order is active at ${intersection}`];
-  return entryOf(state, node) === incarnation
+  return registeredIncarnationOf(state, node) === incarnation
     ? []
     : [`this incarnation of ${node} is not registered`];
 };
 
-export const noteReady = (state: State, { intersection, node, incarnation }: Ready): State => {
-  const order = restOrderAt(state, intersection);
+export const applyOrderReady = (state: State, { intersection, node, incarnation }: OrderReadyCommand): State => {
+  const order = findFlashOrder(state, intersection);
   const others = order?.ready?.filter((one) => one.node !== node) ?? [];
   const ready = [...others, { node, incarnation }].sort((a, b) => (a.node < b.node ? -1 : 1));
   return {
@@ -68,43 +68,43 @@ export const noteReady = (state: State, { intersection, node, incarnation }: Rea
  * Returns the flash interval on the newest timescale that has not ended yet and can therefore be
  * extended.
  */
-export const presentRest = (
+export const findOpenFlashInterval = (
   state: State,
   intersection: string,
   nowMs: number,
 ): Interval | undefined =>
   rightOf(state, intersection)?.intervals.findLast(
-    ({ byOrder, term, untilMs }) => byOrder && term === newestOf(state)?.term && untilMs > nowMs,
+    ({ byOrder, term, untilMs }) => byOrder && term === newestTimescaleOf(state)?.term && untilMs > nowMs,
   );
 
 /**
  * Returns the earliest time at which every granted green, including its amber and red clearance,
  * has definitely ended.
  */
-export const greensClearMs = (state: State, intersection: string): number =>
+export const computeGreensClearTimeMs = (state: State, intersection: string): number =>
   Math.max(
     Number.NEGATIVE_INFINITY,
     ...(rightOf(state, intersection)?.intervals ?? [])
-      .filter((one) => !one.byOrder && !isEmpty(one))
-      .map((one) => clearOf(state, one)),
+      .filter((one) => !one.byOrder && !isEmptyInterval(one))
+      .map((one) => computeClearTimeMs(state, one)),
   );
 
-export const restProblems = (
+export const validateFlashInterval = (
   state: State,
-  command: Rest,
-  place: Intersection | undefined,
+  command: FlashIntervalCommand,
+  intersection: Intersection | undefined,
 ): string[] => {
   const { term, nowMs, fromMs, untilMs, present } = command;
-  const newest = newestOf(state);
-  if (!place || !isShared(place)) return [`no shared intersection ${command.intersection}`];
+  const newest = newestTimescaleOf(state);
+  if (!intersection || !isShared(intersection)) return [`no shared intersection ${command.intersection}`];
   if (term !== newest?.term) return [`timescale ${term} is not the newest`];
   if (nowMs < newest.startMs)
     return [`the grant time ${nowMs} ms is before the start of its timescale`];
   const problems: string[] = [];
-  for (const node of nodesOf(place)) {
+  for (const node of nodesOf(intersection)) {
     const sinceMs =
-      present.find((known) => known.node === node)?.sinceMs ?? Number.NEGATIVE_INFINITY;
-    if (!isReadyToRest(state, place.id, node))
+      present.find((presence) => presence.node === node)?.sinceMs ?? Number.NEGATIVE_INFINITY;
+    if (!isReadyToFlash(state, intersection.id, node))
       problems.push(`${node} has not left normal signal operation`);
     if (untilMs > Math.min(sinceMs, nowMs) + newest.horizonMs) {
       problems.push(
@@ -112,28 +112,28 @@ export const restProblems = (
       );
     }
   }
-  const own = presentRest(state, place.id, nowMs);
-  const isExtended = own?.fromMs === fromMs && untilMs >= own.untilMs;
+  const openInterval = findOpenFlashInterval(state, intersection.id, nowMs);
+  const isExtended = openInterval?.fromMs === fromMs && untilMs >= openInterval.untilMs;
   if (!isExtended && fromMs < nowMs)
     problems.push('the flash interval starts before the grant time');
   // Check extensions too, because greens may have been granted after the flash interval that is
   // being extended.
-  if (fromMs < greensClearMs(state, place.id))
+  if (fromMs < computeGreensClearTimeMs(state, intersection.id))
     problems.push('the flash interval is too close to a green');
   if (untilMs <= fromMs) problems.push('the flash interval must end after it starts');
   return problems;
 };
 
-export const beginRest = (
+export const applyFlashInterval = (
   state: State,
-  command: Rest,
+  command: FlashIntervalCommand,
   { id, groups, nodes }: Intersection,
 ): State => {
   const { term, nowMs, fromMs, untilMs } = command;
   const right = rightOf(state, id);
-  const before = (right?.intervals ?? []).filter(
+  const retained = (right?.intervals ?? []).filter(
     (one) =>
-      clearOf(state, one) > nowMs && !(one.byOrder && one.term === term && one.fromMs === fromMs),
+      computeClearTimeMs(state, one) > nowMs && !(one.byOrder && one.term === term && one.fromMs === fromMs),
   );
   const added = groups.map(
     ({ id: group }): Interval => ({
@@ -149,5 +149,5 @@ export const beginRest = (
   );
   // The stages go on where they were.
   const last = right?.last ?? { stage: id, fromMs, greenUntilMs: fromMs, plannedMs: fromMs, term };
-  return withRight(state, { intersection: id, last, intervals: [...before, ...added] });
+  return withRight(state, { intersection: id, last, intervals: [...retained, ...added] });
 };

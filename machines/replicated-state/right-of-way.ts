@@ -46,7 +46,7 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 
 import type {
-  Entered,
+  NodeRegistration,
   Grant,
   Interval,
   RightOfWay,
@@ -57,17 +57,17 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 
-type Open = Extract<Command, { kind: 'timescale.open' }>;
-type Enter = Extract<Command, { kind: 'right.enter' }>;
-type GrantRights = Extract<Command, { kind: 'right.grant' }>;
-type Release = Extract<Command, { kind: 'right.release' }>;
+type OpenTimescaleCommand = Extract<Command, { kind: 'timescale.open' }>;
+type RegisterCommand = Extract<Command, { kind: 'right.enter' }>;
+type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
+type ReleaseCommand = Extract<Command, { kind: 'right.release' }>;
 
 /** Returns the maximum divergence of two clocks over `ms`, if each drifts by at most `driftPpm`. */
-export const driftMs = (ms: number, driftPpm: number): number =>
+export const maxDriftMs = (ms: number, driftPpm: number): number =>
   (Math.abs(ms) * 2 * driftPpm) / 1e6;
 
 /** Returns the most recently opened timescale, which is the one on which rights are granted. */
-export const newestOf = ({ timescales = [] }: State): Timescale | undefined => timescales.at(-1);
+export const newestTimescaleOf = ({ timescales = [] }: State): Timescale | undefined => timescales.at(-1);
 
 /** Returns the node that controls a signal group. */
 const holderOf = (intersection: Intersection | undefined, group: string): string =>
@@ -83,16 +83,16 @@ export const rightOf = ({ rights = [] }: State, id: string): RightOfWay | undefi
  * Returns the earliest time on the newest timescale at which a conflicting right may start after
  * `interval`, allowing for clock bounds and drift.
  */
-export const clearOf = (state: State, interval: Pick<Interval, 'term' | 'untilMs'>): number => {
-  const newest = newestOf(state);
-  const own = state.timescales?.find(({ term }) => term === interval.term);
-  if (!newest || !own) return Number.POSITIVE_INFINITY;
-  const boundsMs = newest.clockBoundMs + own.clockBoundMs;
-  if (own === newest) return interval.untilMs + boundsMs;
+export const computeClearTimeMs = (state: State, interval: Pick<Interval, 'term' | 'untilMs'>): number => {
+  const newest = newestTimescaleOf(state);
+  const timescale = state.timescales?.find(({ term }) => term === interval.term);
+  if (!newest || !timescale) return Number.POSITIVE_INFINITY;
+  const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;
+  if (timescale === newest) return interval.untilMs + boundsMs;
   const { startMs } = newest;
-  const driftPpm = Math.max(newest.driftPpm, own.driftPpm);
-  const relation = newest.related.find(({ term }) => term === own.term);
-  if (!relation) return startMs + longestMs(own.horizonMs, driftPpm) + boundsMs;
+  const driftPpm = Math.max(newest.driftPpm, timescale.driftPpm);
+  const relation = newest.related.find(({ term }) => term === timescale.term);
+  if (!relation) return startMs + maxElapsedMs(timescale.horizonMs, driftPpm) + boundsMs;
   const clearMs = interval.untilMs + boundsMs + relation.boundMs;
   return clearMs <= startMs ? startMs : startMs + (clearMs - startMs) / (1 - (2 * driftPpm) / 1e6);
 };
@@ -101,69 +101,69 @@ export const clearOf = (state: State, interval: Pick<Interval, 'term' | 'untilMs
  * Returns the maximum time that one clock can measure while another measures `ms`. Uses (1 + δ) /
  * (1 − δ) ≤ 1 + 3 δ, which holds for δ ≤ 1/3.
  */
-const longestMs = (ms: number, driftPpm: number): number => ms + driftMs(ms, 1.5 * driftPpm);
+const maxElapsedMs = (ms: number, driftPpm: number): number => ms + maxDriftMs(ms, 1.5 * driftPpm);
 
 /**
  * Returns how long a node must wait after joining a cluster, by its own clock, before it counts as
  * present. By then, every right that relied on its presence in a previous cluster has ended and is
  * unlit.
  */
-export const settlingMs = (
+export const computeSettlingTimeMs = (
   timing: Pick<Timing, 'rightHorizonMs' | 'clockBoundMsMax' | 'clockDriftPpmMax'>,
-): number => longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax);
+): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax);
 
 /** True if a right has zero length, because it was released before it started. */
-export const isEmpty = ({ fromMs, untilMs }: Pick<Interval, 'fromMs' | 'untilMs'>): boolean =>
+export const isEmptyInterval = ({ fromMs, untilMs }: Pick<Interval, 'fromMs' | 'untilMs'>): boolean =>
   untilMs <= fromMs;
 
 /**
  * Returns a predicate that checks whether two rights may overlap. They may overlap if their signal
  * groups do not conflict, taking into account whether each green is protected or permissive.
  */
-export const isCompatible = (
+export const createOverlapCheck = (
   intersection: Pick<Intersection, 'groups' | 'conflicts' | 'yields'>,
-): ((a: Light, b: Light) => boolean) => {
+): ((a: GreenKind, b: GreenKind) => boolean) => {
   const table = conflictsOf(intersection);
-  const known = new Set(intersection.groups.map(({ id }) => id));
+  const groupIds = new Set(intersection.groups.map(({ id }) => id));
   return (a, b) => {
     if (a.byOrder || b.byOrder) return a.byOrder === b.byOrder;
     return (
       a.group === b.group ||
-      (known.has(a.group) &&
-        known.has(b.group) &&
+      (groupIds.has(a.group) &&
+        groupIds.has(b.group) &&
         table.allows(a.group, a.permissive, b.group, b.permissive))
     );
   };
 };
-type Light = Pick<Interval, 'group' | 'permissive' | 'byOrder'>;
+type GreenKind = Pick<Interval, 'group' | 'permissive' | 'byOrder'>;
 
-export const openProblems = (state: State, opening: Open): string[] => {
+export const validateTimescaleOpening = (state: State, opening: OpenTimescaleCommand): string[] => {
   const { term, to } = opening;
-  const newest = newestOf(state);
+  const newest = newestTimescaleOf(state);
   const problems: string[] = [];
   const { timing } = state.contract ?? {};
   // A leader that has not applied a configuration change yet is rejected, and proposes again once
   // it has applied the change.
-  const isInForce =
+  const matchesActiveConfig =
     !timing ||
     (opening.horizonMs === timing.rightHorizonMs &&
       opening.clockBoundMs === timing.clockBoundMsMax &&
       opening.driftPpm === timing.clockDriftPpmMax);
-  if (!isInForce)
+  if (!matchesActiveConfig)
     problems.push(
       'the horizon, clock bound or drift differs from the active cluster configuration',
     );
   if (newest && term <= newest.term)
     problems.push(`timescale ${term} is not newer than timescale ${newest.term}`);
-  if (to && !state.timescales?.some((known) => known.term === to.term)) {
+  if (to && !state.timescales?.some((timescale) => timescale.term === to.term)) {
     problems.push(`no timescale ${to.term}`);
   }
   return problems;
 };
 
-export const openTimescale = (state: State, { kind: _, to, ...opened }: Open): State => {
-  const named = new Set(state.rights?.flatMap(({ intervals }) => intervals.map((i) => i.term)));
-  const older = (state.timescales ?? []).filter((known) => named.has(known.term));
+export const openTimescale = (state: State, { kind: _, to, ...opened }: OpenTimescaleCommand): State => {
+  const referencedTerms = new Set(state.rights?.flatMap(({ intervals }) => intervals.map((i) => i.term)));
+  const older = (state.timescales ?? []).filter((timescale) => referencedTerms.has(timescale.term));
   const base = state.timescales?.find(({ term }) => term === to?.term);
   const related = older.flatMap(({ term }) => {
     if (!to || !base) return [];
@@ -171,32 +171,32 @@ export const openTimescale = (state: State, { kind: _, to, ...opened }: Open): S
     const before = base.related.find((relation) => relation.term === term);
     if (!before) return [];
     const driftPpm = Math.max(opened.driftPpm, base.driftPpm);
-    const grownMs = driftMs(opened.startMs - base.startMs, driftPpm);
-    return [{ term, boundMs: to.boundMs + before.boundMs + grownMs }];
+    const accumulatedDriftMs = maxDriftMs(opened.startMs - base.startMs, driftPpm);
+    return [{ term, boundMs: to.boundMs + before.boundMs + accumulatedDriftMs }];
   });
   return { ...state, timescales: [...older, { ...opened, related }] };
 };
 
-export const enterProblems = (state: State, { node, incarnation }: Enter): string[] => {
+export const validateRegistration = (state: State, { node, incarnation }: RegisterCommand): string[] => {
   const intersection = state.members.find((member) => member.node === node)?.intersection;
-  const known = state.entered?.find((entered) => entered.node === node);
+  const registration = state.entered?.find((entered) => entered.node === node);
   if (!intersection || !isShared(intersection))
     return [`${node} does not serve a shared intersection`];
-  if (known && known.incarnation > incarnation) {
-    return [`a newer incarnation of ${node} is already registered (${known.incarnation})`];
+  if (registration && registration.incarnation > incarnation) {
+    return [`a newer incarnation of ${node} is already registered (${registration.incarnation})`];
   }
   return [];
 };
 
-export const enterNode = (state: State, { node, incarnation }: Enter): State => {
+export const registerNode = (state: State, { node, incarnation }: RegisterCommand): State => {
   const others = (state.entered ?? []).filter((entered) => entered.node !== node);
   const entered = [...others, { node, incarnation }];
   return { ...state, entered: entered.sort((a, b) => (a.node < b.node ? -1 : 1)) };
 };
 
-export const grantProblems = (state: State, command: GrantRights): string[] => {
+export const validateGrantCommand = (state: State, command: GrantCommand): string[] => {
   const { term, nowMs, grants } = command;
-  const newest = newestOf(state);
+  const newest = newestTimescaleOf(state);
   const intersection = intersectionOf(state, command.intersection);
   if (!intersection || !isShared(intersection)) {
     return [`no shared intersection ${command.intersection}`];
@@ -210,20 +210,20 @@ export const grantProblems = (state: State, command: GrantRights): string[] => {
   }
   const endMs = Math.max(...grants.map(({ untilMs }) => untilMs));
   const nodes = nodesOf(intersection);
-  const reached = presentUntilMs(state, command, nodes) + newest.horizonMs;
-  if (endMs > reached) {
+  const latestEndMs = computeMajorityPresenceMs(state, command, nodes) + newest.horizonMs;
+  if (endMs > latestEndMs) {
     problems.push(
       `the end time ${endMs} ms is more than one horizon after ` +
         `a majority of ${nodes.join(', ')} was last known to be present`,
     );
   }
   for (const grant of grants)
-    problems.push(...singleGrantProblems(state, command, { intersection, grant }));
-  const isTogether = isCompatible(intersection);
+    problems.push(...validateGrant(state, command, { intersection, grant }));
+  const mayOverlap = createOverlapCheck(intersection);
   for (const [k, a] of grants.entries()) {
     for (const b of grants.slice(0, k)) {
       if (a.group === b.group) problems.push(`${a.group} is granted twice`);
-      else if (!isTogether(a, b) && !areApart(a, b, 2 * newest.clockBoundMs)) {
+      else if (!mayOverlap(a, b) && !areSeparated(a, b, 2 * newest.clockBoundMs)) {
         problems.push(`${a.group} and ${b.group} conflict`);
       }
     }
@@ -235,34 +235,34 @@ export const grantProblems = (state: State, command: GrantRights): string[] => {
  * Returns the latest time at which a majority of the intersection's nodes is known to have been in
  * this cluster.
  */
-const presentUntilMs = (state: State, { present, nowMs }: GrantRights, nodes: string[]): number => {
-  const since = nodes.map((node) => {
-    const isHere =
+const computeMajorityPresenceMs = (state: State, { present, nowMs }: GrantCommand, nodes: string[]): number => {
+  const presenceTimes = nodes.map((node) => {
+    const isRegisteredMember =
       state.entered?.some((entered) => entered.node === node) &&
       state.members.some((member) => member.node === node);
-    const at = present.find((known) => known.node === node)?.sinceMs;
-    return isHere && at !== undefined ? Math.min(at, nowMs) : Number.NEGATIVE_INFINITY;
+    const at = present.find((presence) => presence.node === node)?.sinceMs;
+    return isRegisteredMember && at !== undefined ? Math.min(at, nowMs) : Number.NEGATIVE_INFINITY;
   });
-  return since.sort((a, b) => b - a)[Math.floor(nodes.length / 2)] ?? Number.NEGATIVE_INFINITY;
+  return presenceTimes.sort((a, b) => b - a)[Math.floor(nodes.length / 2)] ?? Number.NEGATIVE_INFINITY;
 };
 
 type Span = Pick<Grant, 'fromMs' | 'untilMs'>;
-const areApart = (a: Span, b: Span, gapMs: number): boolean =>
+const areSeparated = (a: Span, b: Span, gapMs: number): boolean =>
   a.fromMs >= b.untilMs + gapMs || b.fromMs >= a.untilMs + gapMs;
 
-const singleGrantProblems = (
+const validateGrant = (
   state: State,
-  { term, nowMs }: GrantRights,
+  { term, nowMs }: GrantCommand,
   { intersection, grant }: { intersection: Intersection; grant: Grant },
 ): string[] => {
   const { group, fromMs, untilMs } = grant;
   if (!intersection.groups.some(({ id }) => id === group)) return [`no group ${group}`];
   const problems: string[] = [];
   const intervals = rightOf(state, intersection.id)?.intervals ?? [];
-  const own = intervals.filter(
-    (known) => known.group === group && known.term === term && !known.byOrder,
+  const groupRights = intervals.filter(
+    (interval) => interval.group === group && interval.term === term && !interval.byOrder,
   );
-  const extended = own.find((known) => known.fromMs === fromMs);
+  const extended = groupRights.find((interval) => interval.fromMs === fromMs);
   if (untilMs <= fromMs) problems.push(`${group}: the right of way must end after it starts`);
   if (extended) {
     if (extended.released) problems.push(`${group}: cannot extend a released right of way`);
@@ -279,17 +279,17 @@ const singleGrantProblems = (
       problems.push(`${group}: an extension cannot switch between protected and permissive green`);
   } else {
     if (fromMs < nowMs) problems.push(`${group}: the right of way starts before the grant time`);
-    const others = own.filter((known) => !isEmpty(known));
-    if (others.some((known) => fromMs < known.untilMs && known.fromMs < untilMs)) {
+    const others = groupRights.filter((interval) => !isEmptyInterval(interval));
+    if (others.some((interval) => fromMs < interval.untilMs && interval.fromMs < untilMs)) {
       problems.push(`${group}: the right of way overlaps another right of the same signal group`);
     }
   }
-  const isTogether = isCompatible(intersection);
-  const gapMs = 2 * (newestOf(state)?.clockBoundMs ?? 0);
+  const mayOverlap = createOverlapCheck(intersection);
+  const gapMs = 2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);
   for (const other of intervals) {
-    if (isEmpty(other) || isTogether(grant, other)) continue;
-    const isApart = other.term === term && areApart(grant, other, gapMs);
-    if (!isApart && fromMs < clearOf(state, other)) {
+    if (isEmptyInterval(other) || mayOverlap(grant, other)) continue;
+    const isSeparated = other.term === term && areSeparated(grant, other, gapMs);
+    if (!isSeparated && fromMs < computeClearTimeMs(state, other)) {
       problems.push(
         `${group}: the right of way is too close to the conflicting right of ${other.group}`,
       );
@@ -298,24 +298,24 @@ const singleGrantProblems = (
   return problems;
 };
 
-export const grantRights = (state: State, command: GrantRights): State => {
+export const grantRights = (state: State, command: GrantCommand): State => {
   const { intersection, term, nowMs, grants, last } = command;
-  const fromMs = new Set(grants.map((one) => `${one.group} ${one.fromMs}`));
-  const before = (rightOf(state, intersection)?.intervals ?? []).filter(
-    (known) =>
-      clearOf(state, known) > nowMs &&
-      (known.byOrder || known.term !== term || !fromMs.has(`${known.group} ${known.fromMs}`)),
+  const grantKeys = new Set(grants.map((one) => `${one.group} ${one.fromMs}`));
+  const retained = (rightOf(state, intersection)?.intervals ?? []).filter(
+    (interval) =>
+      computeClearTimeMs(state, interval) > nowMs &&
+      (interval.byOrder || interval.term !== term || !grantKeys.has(`${interval.group} ${interval.fromMs}`)),
   );
   const served = intersectionOf(state, intersection);
   const added = grants.map((one) => {
     const node = holderOf(served, one.group);
     return { ...one, node, term, released: false };
   });
-  const intervals = [...before, ...added].sort(inOrder);
+  const intervals = [...retained, ...added].sort(compareIntervals);
   return withRight(state, { intersection, last: { ...last, term }, intervals });
 };
 
-const inOrder = (a: Interval, b: Interval): number =>
+const compareIntervals = (a: Interval, b: Interval): number =>
   a.term - b.term || a.fromMs - b.fromMs || (a.group < b.group ? -1 : 1);
 
 export const withRight = (state: State, right: RightOfWay): State => {
@@ -324,31 +324,31 @@ export const withRight = (state: State, right: RightOfWay): State => {
   return { ...state, rights: rights.sort((a, b) => (a.intersection < b.intersection ? -1 : 1)) };
 };
 
-export const releaseProblems = (state: State, command: Release): string[] => {
+export const validateRelease = (state: State, command: ReleaseCommand): string[] => {
   const { node, incarnation, group } = command;
-  const life = state.entered?.find((entered) => entered.node === node)?.incarnation;
-  if (life !== incarnation) return [`this incarnation of ${node} is not registered`];
+  const registeredIncarnation = state.entered?.find((entered) => entered.node === node)?.incarnation;
+  if (registeredIncarnation !== incarnation) return [`this incarnation of ${node} is not registered`];
   const intervals = rightOf(state, command.intersection)?.intervals;
-  const named = intervals?.find((known) => isNamed(known, command));
-  const holder = named?.node ?? holderOf(intersectionOf(state, command.intersection), group);
+  const target = intervals?.find((interval) => matchesRelease(interval, command));
+  const holder = target?.node ?? holderOf(intersectionOf(state, command.intersection), group);
   return holder === node ? [] : [`${node} is not the holder of signal group ${group}`];
 };
 
-const isNamed = (known: Interval, { group, term, fromMs }: Release): boolean =>
-  known.group === group && known.term === term && known.fromMs === fromMs;
+const matchesRelease = (interval: Interval, { group, term, fromMs }: ReleaseCommand): boolean =>
+  interval.group === group && interval.term === term && interval.fromMs === fromMs;
 
-export const releaseRight = (state: State, command: Release): State => {
+export const releaseRight = (state: State, command: ReleaseCommand): State => {
   const right = rightOf(state, command.intersection);
   if (!right) return state;
-  const intervals = right.intervals.map((known) =>
-    isNamed(known, command)
-      ? { ...known, released: true, untilMs: cut(known, command.untilMs) }
-      : known,
+  const intervals = right.intervals.map((interval) =>
+    matchesRelease(interval, command)
+      ? { ...interval, released: true, untilMs: clampToInterval(interval, command.untilMs) }
+      : interval,
   );
   return withRight(state, { ...right, intervals });
 };
 
-const cut = ({ fromMs, untilMs }: Interval, atMs: number): number =>
+const clampToInterval = ({ fromMs, untilMs }: Interval, atMs: number): number =>
   Math.max(fromMs, Math.min(untilMs, atMs));
 
 /**
@@ -356,7 +356,7 @@ const cut = ({ fromMs, untilMs }: Interval, atMs: number): number =>
  * holds rights. Otherwise, an earlier incarnation could register again and release a right that the
  * newer incarnation is using.
  */
-export const enteredWithout = ({ entered, rights }: State, gone: string): Entered[] | undefined => {
-  const isHolder = rights?.some(({ intervals }) => intervals.some(({ node }) => node === gone));
-  return isHolder ? entered : entered?.filter(({ node }) => node !== gone);
+export const removeRegistration = ({ entered, rights }: State, dismissedNode: string): NodeRegistration[] | undefined => {
+  const isHolder = rights?.some(({ intervals }) => intervals.some(({ node }) => node === dismissedNode));
+  return isHolder ? entered : entered?.filter(({ node }) => node !== dismissedNode);
 };

@@ -4,16 +4,16 @@
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { FactAs } from '../../protocol/cluster/event.ts';
+import type { FactOf } from '../../protocol/cluster/event.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withoutKey } from '../collections/immutable-map.ts';
 
 /** Interval at which the preemption for an active preempt input is renewed. */
-const RENEW_MS = 20_000;
+const RENEWAL_INTERVAL_MS = 20_000;
 
-export interface Inputs {
+export interface CabinetInputs {
   /** The signal groups with a pedestrian call, sorted. */
   readonly calls: readonly string[];
   /**
@@ -25,25 +25,25 @@ export interface Inputs {
    * The signal groups whose preempt input has ended while their preemption is still active in the
    * log.
    */
-  readonly over: readonly string[];
+  readonly endedInputs: readonly string[];
   /** The lamp state that the lamp driver last reported. */
   readonly shown: Lamps | null;
 }
 
-interface Place extends Inputs {
+interface CabinetContext extends CabinetInputs {
   readonly id: string;
   readonly timing: Timing;
   readonly intersection: Intersection | null;
 }
 
-const isOwn = ({ id, intersection }: Place, group: string): boolean =>
+const isOwnGroup = ({ id, intersection }: CabinetContext, group: string): boolean =>
   intersection?.nodes?.[group] === id;
 
 /**
  * Returns the id of a signal group's local preemption. The id is the same regardless of which node
  * proposes the preemption.
  */
-export const callId = ({ intersection }: Pick<Place, 'intersection'>, group: string): string => {
+export const localPreemptionId = ({ intersection }: Pick<CabinetContext, 'intersection'>, group: string): string => {
   const id = `local:${intersection?.id}/${group}`;
   return id.length <= 64 ? id : digestOf([id]);
 };
@@ -52,44 +52,44 @@ export const callId = ({ intersection }: Pick<Place, 'intersection'>, group: str
  * Returns the delay before this node proposes a preemption. Other nodes wait so that the node that
  * controls the signal group proposes first.
  */
-const waitMs = (place: Place, group: string): number =>
-  isOwn(place, group) ? 0 : 2 * place.timing.retryMs;
+const proposalDelayMs = (context: CabinetContext, group: string): number =>
+  isOwnGroup(context, group) ? 0 : 2 * context.timing.retryMs;
 
 /** Returns the context update for a change of a cabinet input. */
-export const withInput = (place: Place, event: FactAs<'lamps.input'>): Partial<Inputs> => {
+export const applyCabinetInput = (context: CabinetContext, event: FactOf<'lamps.input'>): Partial<CabinetInputs> => {
   const { input, group, active, at } = event;
-  const { intersection, calls, inputs, over, shown } = place;
-  const known = intersection?.groups.find(({ id }) => id === group);
-  if (!known) return {};
+  const { intersection, calls, inputs, endedInputs, shown } = context;
+  const signalGroup = intersection?.groups.find(({ id }) => id === group);
+  if (!signalGroup) return {};
   if (input === 'call') {
-    const isVain = !active || !known.onCall || shown?.[group] === 'green';
-    return isVain || calls.includes(group) ? {} : { calls: [...calls, group].sort() };
+    const isIgnored = !active || !signalGroup.onCall || shown?.[group] === 'green';
+    return isIgnored || calls.includes(group) ? {} : { calls: [...calls, group].sort() };
   }
   if (active === Object.hasOwn(inputs, group)) return {};
-  if (!active) return { inputs: withoutKey(inputs, group), over: [...over, group].sort() };
-  const dueMs = at + waitMs(place, group);
-  return { inputs: { ...inputs, [group]: dueMs }, over: over.filter((one) => one !== group) };
+  if (!active) return { inputs: withoutKey(inputs, group), endedInputs: [...endedInputs, group].sort() };
+  const dueMs = at + proposalDelayMs(context, group);
+  return { inputs: { ...inputs, [group]: dueMs }, endedInputs: endedInputs.filter((one) => one !== group) };
 };
 
 /** Returns the context update for a committed command. */
-export const withCommand = (place: Place, event: FactAs<'replica.committed'>): Partial<Inputs> => {
+export const applyCommandToInputs = (context: CabinetContext, event: FactOf<'replica.committed'>): Partial<CabinetInputs> => {
   const { command, at } = event;
-  const { inputs, over, calls } = place;
+  const { inputs, endedInputs, calls } = context;
   switch (command.kind) {
     case 'preempt.call': {
       const { id, group } = command;
-      if (id !== callId(place, group) || !Object.hasOwn(inputs, group)) return {};
-      return { inputs: { ...inputs, [group]: at + RENEW_MS + waitMs(place, group) } };
+      if (id !== localPreemptionId(context, group) || !Object.hasOwn(inputs, group)) return {};
+      return { inputs: { ...inputs, [group]: at + RENEWAL_INTERVAL_MS + proposalDelayMs(context, group) } };
     }
     case 'preempt.clear':
-      return { over: over.filter((group) => callId(place, group) !== command.id) };
+      return { endedInputs: endedInputs.filter((group) => localPreemptionId(context, group) !== command.id) };
     case 'right.grant': {
-      if (command.intersection !== place.intersection?.id) return {};
+      if (command.intersection !== context.intersection?.id) return {};
       // This node may be unable to observe other nodes' lamps, so a call for their signal group
       // counts as served once it is granted.
       const granted = command.grants.map(({ group }) => group);
-      const isDone = (group: string) => granted.includes(group) && !isOwn(place, group);
-      return { calls: calls.filter((group) => !isDone(group)) };
+      const isServed = (group: string) => granted.includes(group) && !isOwnGroup(context, group);
+      return { calls: calls.filter((group) => !isServed(group)) };
     }
     default:
       return {};

@@ -24,17 +24,17 @@
  *   contact expects the best available service, and needs to know its limits.
  */
 import { assertEvent, assign, enqueueActions, not, or, setup, stateIn } from 'xstate';
-import type { Emitted, FactAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { sortedKeys } from '../collections/immutable-map.ts';
-import { callId, type Inputs, withCommand, withInput } from './cabinet-inputs.ts';
+import { localPreemptionId, type CabinetInputs, applyCommandToInputs, applyCabinetInput } from './cabinet-inputs.ts';
 
 /** Time after which the preemption for a preempt input expires unless it is renewed. */
-const FOR_S = 60;
-const CALL = 1;
-const CLEAR = 2;
+const PREEMPTION_DURATION_S = 60;
+const CALL_TICKET = 1;
+const CLEAR_TICKET = 2;
 
 export interface DemandInput {
   readonly id: string;
@@ -42,16 +42,16 @@ export interface DemandInput {
   readonly intersection: Intersection | null;
 }
 
-export interface Context extends DemandInput, Inputs {
+export interface Context extends DemandInput, CabinetInputs {
   readonly leader: string | null;
 }
 
 export type Events =
-  | FactAs<'lamps.input' | 'lamps.ready' | 'lamps.lost' | 'lamps.refused' | 'lamps.accepted'>
-  | FactAs<'lamps.shown' | 'election.elected' | 'replica.committed' | 'replica.answered'>
-  | FactAs<'contract.changed'>;
+  | FactOf<'lamps.input' | 'lamps.ready' | 'lamps.lost' | 'lamps.refused' | 'lamps.accepted'>
+  | FactOf<'lamps.shown' | 'election.elected' | 'replica.committed' | 'replica.answered'>
+  | FactOf<'contract.changed'>;
 
-const cannotLight = or([
+const areLampsUnavailable = or([
   stateIn({ shared: { driver: 'dark' } }),
   stateIn({ shared: { driver: 'refused' } }),
 ]);
@@ -84,67 +84,67 @@ export const demandMachine = setup({
   guards: {
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     hasCalls: ({ context }) => context.calls.length > 0,
-    hasInputs: ({ context: { inputs, over } }) => sortedKeys(inputs).length > 0 || over.length > 0,
+    hasInputs: ({ context: { inputs, endedInputs } }) => sortedKeys(inputs).length > 0 || endedInputs.length > 0,
   },
   actions: {
-    noteLeader: assign(({ event }) => {
+    recordLeader: assign(({ event }) => {
       assertEvent(event, 'election.elected');
       return { leader: event.leader };
     }),
-    takeInput: assign(({ context, event }) => {
+    applyInput: assign(({ context, event }) => {
       assertEvent(event, 'lamps.input');
-      return withInput(context, event);
+      return applyCabinetInput(context, event);
     }),
     /**
      * Ends all preempt inputs when the lamp driver disconnects. After reconnecting, the driver
      * reports all active inputs again.
      */
-    dropInputs: assign(({ context: { inputs, over } }) => ({
+    endAllInputs: assign(({ context: { inputs, endedInputs } }) => ({
       inputs: {},
-      over: [...new Set([...over, ...sortedKeys(inputs)])].sort(),
+      endedInputs: [...new Set([...endedInputs, ...sortedKeys(inputs)])].sort(),
       shown: null,
     })),
-    noteShown: assign(({ context, event }) => {
+    recordLampState: assign(({ context, event }) => {
       assertEvent(event, 'lamps.shown');
       const { lamps: shown } = event;
       return { shown, calls: context.calls.filter((group) => shown[group] !== 'green') };
     }),
-    followLog: assign(({ context, event }) => {
+    applyEntry: assign(({ context, event }) => {
       assertEvent(event, 'replica.committed');
-      return withCommand(context, event);
+      return applyCommandToInputs(context, event);
     }),
     /**
      * Stops trying to clear ended preempt inputs once the log rejects the request because no such
      * preemption exists.
      */
-    forgetOver: assign(({ event }) => {
+    dropEndedInputs: assign(({ event }) => {
       assertEvent(event, 'replica.answered');
-      const isRefused =
+      const isRejected =
         event.owner === 'demand' &&
-        event.ticket === CLEAR &&
+        event.ticket === CLEAR_TICKET &&
         event.problems.length > 0 &&
         !event.transient;
-      return isRefused ? { over: [] } : {};
+      return isRejected ? { endedInputs: [] } : {};
     }),
     sendDemand: enqueueActions(({ context, enqueue }, { isDark }: { isDark: boolean }) => {
       const { id, leader, intersection } = context;
-      const said = { intersection: intersection?.id ?? '', calls: [...context.calls], isDark };
-      enqueue.emit({ type: 'demand.changed', ...said });
+      const report = { intersection: intersection?.id ?? '', calls: [...context.calls], isDark };
+      enqueue.emit({ type: 'demand.changed', ...report });
       if (leader === null || leader === id) return;
-      enqueue.emit({ type: 'wire.send', to: leader, message: { type: 'demand.tell', ...said } });
+      enqueue.emit({ type: 'wire.send', to: leader, message: { type: 'demand.tell', ...report } });
     }),
     proposePreemptions: enqueueActions(({ context, event, enqueue }) => {
-      const { intersection, inputs, over } = context;
-      const ask = { type: 'replica.request' as const, owner: 'demand' };
+      const { intersection, inputs, endedInputs } = context;
+      const request = { type: 'replica.request' as const, owner: 'demand' };
       for (const group of sortedKeys(inputs)) {
         if ((inputs[group] ?? 0) > event.at) continue;
-        const place = { id: callId(context, group), intersection: intersection?.id ?? '', group };
-        const command = { kind: 'preempt.call' as const, ...place, forS: FOR_S, isLocal: true };
-        enqueue.emit({ ...ask, ticket: CALL, command });
+        const call = { id: localPreemptionId(context, group), intersection: intersection?.id ?? '', group };
+        const command = { kind: 'preempt.call' as const, ...call, forS: PREEMPTION_DURATION_S, isLocal: true };
+        enqueue.emit({ ...request, ticket: CALL_TICKET, command });
       }
-      for (const group of over) {
-        const command = { kind: 'preempt.clear' as const, id: callId(context, group) };
-        enqueue.emit({ ...ask, ticket: CLEAR, command });
+      for (const group of endedInputs) {
+        const command = { kind: 'preempt.clear' as const, id: localPreemptionId(context, group) };
+        enqueue.emit({ ...request, ticket: CLEAR_TICKET, command });
       }
     }),
   },
@@ -155,7 +155,7 @@ export const demandMachine = setup({
     leader: null,
     calls: [],
     inputs: {},
-    over: [],
+    endedInputs: [],
     shown: null,
   }),
   initial: 'alone',
@@ -170,12 +170,12 @@ export const demandMachine = setup({
       states: {
         knowledge: {
           on: {
-            'election.elected': { actions: 'noteLeader' },
-            'lamps.input': { actions: 'takeInput' },
-            'lamps.lost': { actions: 'dropInputs' },
-            'lamps.shown': { actions: 'noteShown' },
-            'replica.committed': { actions: 'followLog' },
-            'replica.answered': { actions: 'forgetOver' },
+            'election.elected': { actions: 'recordLeader' },
+            'lamps.input': { actions: 'applyInput' },
+            'lamps.lost': { actions: 'endAllInputs' },
+            'lamps.shown': { actions: 'recordLampState' },
+            'replica.committed': { actions: 'applyEntry' },
+            'replica.answered': { actions: 'dropEndedInputs' },
           },
         },
         driver: {
@@ -212,19 +212,19 @@ export const demandMachine = setup({
           states: {
             none: {
               always: [
-                { guard: cannotLight, target: 'dark' },
+                { guard: areLampsUnavailable, target: 'dark' },
                 { guard: 'hasCalls', target: 'calls' },
               ],
             },
             dark: {
               entry: { type: 'sendDemand', params: { isDark: true } },
-              always: { guard: not(cannotLight), target: 'over' },
+              always: { guard: not(areLampsUnavailable), target: 'over' },
               after: { retry: { target: 'dark', reenter: true } },
             },
             calls: {
               entry: { type: 'sendDemand', params: { isDark: false } },
               always: [
-                { guard: cannotLight, target: 'dark' },
+                { guard: areLampsUnavailable, target: 'dark' },
                 { guard: not('hasCalls'), target: 'over' },
               ],
               after: { retry: { target: 'calls', reenter: true } },

@@ -16,23 +16,23 @@
  */
 
 import type { Grant, Interval, RightOfWay } from '../../protocol/cluster/right-of-way.ts';
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
-import { clearOf, isEmpty, newestOf } from '../replicated-state/right-of-way.ts';
+import { computeClearTimeMs, isEmptyInterval, newestTimescaleOf } from '../replicated-state/right-of-way.ts';
 import { type ControllerState, cycleSlack, findPlan, splitsOf } from '../signal-control/splits.ts';
-import { EXTENSION_MS, greenUntil, halfSlackMs } from '../signal-control/stage-choice.ts';
+import { TRANSIT_EXTENSION_MS, greenEndMs, halfSlackMs } from '../signal-control/stage-choice.ts';
 import {
-  COMMIT_MS,
-  clearMs,
+  COMMIT_ALLOWANCE_MS,
+  computeConflictClearMs,
   type GrantInput,
-  type GrantRights,
-  grantCommand,
+  type GrantCommand,
+  createGrantCommand,
   LATE_MS,
-  lightOf,
-  relightMs,
+  greenKindOf,
+  computeNextGreenStartMs,
   tailMs,
-  uniqueStartMs,
-  usableGroups,
+  chooseUniqueStartMs,
+  findUsableGroups,
 } from './grant.ts';
 
 /** A priority call from an approaching transit vehicle. */
@@ -42,58 +42,58 @@ export interface TransitCall {
 }
 
 /** Returns the called signal groups that have no current or upcoming green. */
-export const unservedCalls = (
-  { outlook, right }: GrantInput,
+export const findUnservedCalls = (
+  { view, right }: GrantInput,
   calls: readonly string[],
 ): string[] => {
-  const isOver = (one: Interval) =>
-    clearOf(outlook.state, one) <= outlook.nowMs + boundsMs(outlook);
-  const isComing = (group: string) =>
-    right?.intervals.some((one) => one.group === group && !isEmpty(one) && !isOver(one));
-  return calls.filter((group) => !isComing(group));
+  const hasEnded = (one: Interval) =>
+    computeClearTimeMs(view.state, one) <= view.nowMs + separationMs(view);
+  const hasUpcomingGreen = (group: string) =>
+    right?.intervals.some((one) => one.group === group && !isEmptyInterval(one) && !hasEnded(one));
+  return calls.filter((group) => !hasUpcomingGreen(group));
 };
 
 /** Returns the required separation between conflicting rights: twice the clock bound. */
-const boundsMs = ({ state }: GrantInput['outlook']): number =>
-  2 * (newestOf(state)?.clockBoundMs ?? 0);
+const separationMs = ({ state }: GrantInput['view']): number =>
+  2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);
 
 /**
  * Returns the end time of a green, adjusted for transit priority. Without a transit call, returns
  * the planned end.
  */
-export const endWithPriority = (
-  situation: ControllerState,
+export const adjustEndForPriority = (
+  controller: ControllerState,
   { stage, fromMs, untilMs }: Green,
   transit: TransitCall | undefined,
 ): number => {
   if (!transit) return untilMs;
-  const { intersection } = situation;
-  if (!litBy(stage).includes(transit.group)) {
+  const { intersection } = controller;
+  if (!greenGroupsOf(stage).includes(transit.group)) {
     return Math.min(untilMs, fromMs + halfSlackMs(intersection, { stage, fromMs, untilMs }));
   }
-  const isPlanned = findPlan(situation) !== undefined;
-  const spareMs = isPlanned ? cycleSlack(intersection, splitsOf(situation)).spareMs : EXTENSION_MS;
-  const wishMs = untilMs + Math.min(EXTENSION_MS, spareMs);
-  return Math.max(untilMs, Math.min(wishMs, fromMs + maxGreenMs(intersection, stage)));
+  const isPlanned = findPlan(controller) !== undefined;
+  const spareMs = isPlanned ? cycleSlack(intersection, splitsOf(controller)).spareMs : TRANSIT_EXTENSION_MS;
+  const extendedEndMs = untilMs + Math.min(TRANSIT_EXTENSION_MS, spareMs);
+  return Math.max(untilMs, Math.min(extendedEndMs, fromMs + maxGreenMs(intersection, stage)));
 };
 
 /** Returns the last granted stage with its planned end adjusted for transit priority. */
-export const lastWithPriority = (
-  situation: ControllerState,
+export const adjustLastStageForPriority = (
+  controller: ControllerState,
   last: RightOfWay['last'],
   transit: TransitCall | undefined,
 ): RightOfWay['last'] => {
-  const stage = situation.intersection.stages.find(({ id }) => id === last.stage);
+  const stage = controller.intersection.stages.find(({ id }) => id === last.stage);
   if (!transit || !stage || last.call !== undefined) return last;
   const { fromMs, greenUntilMs, plannedMs } = last;
-  if (litBy(stage).includes(transit.group)) {
-    const untilMs = endWithPriority(situation, { stage, fromMs, untilMs: plannedMs }, transit);
+  if (greenGroupsOf(stage).includes(transit.group)) {
+    const untilMs = adjustEndForPriority(controller, { stage, fromMs, untilMs: plannedMs }, transit);
     return { ...last, plannedMs: untilMs, call: transit.id };
   }
   // Shorten from the plan's full length, not from the current end, because this code runs
   // repeatedly for the same green.
-  const fullMs = greenUntil(situation, stage, fromMs);
-  const untilMs = endWithPriority(situation, { stage, fromMs, untilMs: fullMs }, transit);
+  const fullMs = greenEndMs(controller, stage, fromMs);
+  const untilMs = adjustEndForPriority(controller, { stage, fromMs, untilMs: fullMs }, transit);
   return { ...last, plannedMs: Math.max(greenUntilMs, Math.min(plannedMs, untilMs)) };
 };
 
@@ -101,21 +101,21 @@ export const lastWithPriority = (
  * Adds called pedestrian signal groups to the last granted stage, if enough of its green remains.
  */
 export const admitPedestrians = (
-  place: GrantInput,
+  input: GrantInput,
   last: RightOfWay['last'],
   walks: readonly string[],
-): GrantRights | undefined => {
-  const stage = place.intersection.stages.find(({ id }) => id === last.stage);
+): GrantCommand | undefined => {
+  const stage = input.intersection.stages.find(({ id }) => id === last.stage);
   if (!stage || last.call !== undefined) return undefined;
-  const grants = usableGroups(place, stage).flatMap((group): Grant[] => {
-    const light = lightOf(stage, group);
-    const soonMs = Math.max(place.outlook.nowMs + COMMIT_MS, last.fromMs);
-    const clear = Math.max(soonMs, clearMs(place, light), relightMs(place, light));
-    const fromMs = uniqueStartMs(place, [{ group }], clear);
+  const grants = findUsableGroups(input, stage).flatMap((group): Grant[] => {
+    const green = greenKindOf(stage, group);
+    const earliestMs = Math.max(input.view.nowMs + COMMIT_ALLOWANCE_MS, last.fromMs);
+    const clearTimeMs = Math.max(earliestMs, computeConflictClearMs(input, green), computeNextGreenStartMs(input, green));
+    const fromMs = chooseUniqueStartMs(input, [{ group }], clearTimeMs);
     const untilMs = last.greenUntilMs + tailMs(group);
-    const leastMs = ((group.redAmberS ?? 0) + group.minGreenS) * 1000 + LATE_MS;
-    const isFit = last.greenUntilMs - fromMs >= leastMs && untilMs <= place.limitMs;
-    return walks.includes(group.id) && isFit ? [{ ...light, fromMs, untilMs }] : [];
+    const minDurationMs = ((group.redAmberS ?? 0) + group.minGreenS) * 1000 + LATE_MS;
+    const fits = last.greenUntilMs - fromMs >= minDurationMs && untilMs <= input.limitMs;
+    return walks.includes(group.id) && fits ? [{ ...green, fromMs, untilMs }] : [];
   });
-  return grants.length > 0 ? grantCommand(place, last, grants) : undefined;
+  return grants.length > 0 ? createGrantCommand(input, last, grants) : undefined;
 };

@@ -12,28 +12,28 @@ import type {
   Timescale,
 } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
-import { litBy, nodesOf } from '../../protocol/district/queries.ts';
+import { greenGroupsOf, nodesOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { clearanceMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
-import { clearOf, isCompatible, isEmpty } from '../replicated-state/right-of-way.ts';
+import { computeClearTimeMs, createOverlapCheck, isEmptyInterval } from '../replicated-state/right-of-way.ts';
 
-export type GrantRights = Extract<Command, { kind: 'right.grant' }>;
+export type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 
 /** Margin reserved at the end of every right of way, in case a lamp switches to red late. */
 export const LATE_MS = 250;
 /** Time allowed for a grant to be committed and to reach a lamp driver. */
-export const COMMIT_MS = 1_000;
+export const COMMIT_ALLOWANCE_MS = 1_000;
 /**
  * Length of the increments in which a stage is granted. Longer increments need fewer commands, but
  * fix the schedule further ahead.
  */
-const PIECE_MS = 4_000;
+const GRANT_INCREMENT_MS = 4_000;
 /** Minimum lead time before a preemption's green can start. */
-export const AT_ONCE_MS = 300;
+export const MIN_LEAD_TIME_MS = 300;
 /** Minimum gap between two separate greens of the same signal group. */
-const APART_MS = 100;
+const GREEN_GAP_MS = 100;
 
-export interface Outlook {
+export interface ScheduleView {
   readonly state: State;
   readonly timing: Timing;
   /** The current time on the newest timescale. */
@@ -47,14 +47,14 @@ export interface Outlook {
    * The nodes in the membership view whose lamps are available. Other nodes receive no grants,
    * because they could not use them.
    */
-  readonly here: readonly string[];
+  readonly availableNodes: readonly string[];
 }
 
 /**
  * Returns how far ahead rights must always be granted, so that the lamps keep running while a
  * failed leader is replaced.
  */
-export const minAheadMs = (intersection: Intersection, timing: Timing): number =>
+export const minLookaheadMs = (intersection: Intersection, timing: Timing): number =>
   timing.heartbeatTimeoutMs + 2 * timing.electionTimeoutMs + clearanceMs(intersection);
 
 /** Returns the time from the end of a signal group's green to the end of its right of way. */
@@ -62,31 +62,31 @@ export const tailMs = ({ amberS, redClearanceS }: Group): number =>
   (amberS + redClearanceS) * 1000 + LATE_MS;
 
 export interface GrantInput {
-  readonly outlook: Outlook;
+  readonly view: ScheduleView;
   readonly intersection: Intersection;
-  readonly scale: Timescale;
+  readonly timescale: Timescale;
   readonly right: RightOfWay | undefined;
   /** The latest time at which a right of way may end. */
   readonly limitMs: number;
 }
 
-export const isRelated = ({ term, related }: Timescale, other: number): boolean =>
+export const isRelatedTimescale = ({ term, related }: Timescale, other: number): boolean =>
   other === term || related.some((relation) => relation.term === other);
 
 /** Returns the signal groups of a stage whose nodes are registered and available. */
-export const usableGroups = (
-  { outlook, intersection }: Pick<GrantInput, 'outlook' | 'intersection'>,
+export const findUsableGroups = (
+  { view, intersection }: Pick<GrantInput, 'view' | 'intersection'>,
   stage: Stage,
 ): Group[] => {
-  const lit = new Set(litBy(stage));
+  const lit = new Set(greenGroupsOf(stage));
   return intersection.groups.filter(({ id }) => {
     const holder = intersection.nodes?.[id] ?? '';
-    const isEntered = outlook.state.entered?.some(({ node }) => node === holder);
-    return lit.has(id) && isEntered && outlook.here.includes(holder);
+    const isRegistered = view.state.entered?.some(({ node }) => node === holder);
+    return lit.has(id) && isRegistered && view.availableNodes.includes(holder);
   });
 };
 
-export const lightOf = (stage: Stage, { id }: Group) => ({
+export const greenKindOf = (stage: Stage, { id }: Group) => ({
   group: id,
   permissive: !stage.green.includes(id),
 });
@@ -95,67 +95,67 @@ export const lightOf = (stage: Stage, { id }: Group) => ({
  * Returns the signal group's right on the newest timescale if it can be extended. A right whose
  * green has ended cannot be extended.
  */
-export const extendableInterval = (
-  { right, scale, outlook: { nowMs } }: GrantInput,
-  light: Light,
+export const findExtendableInterval = (
+  { right, timescale, view: { nowMs } }: GrantInput,
+  green: GreenKind,
   group: Group,
 ): Interval | undefined => {
   const own = right?.intervals.findLast(
     ({ group, term, released, byOrder }) =>
-      group === light.group && term === scale.term && !released && !byOrder,
+      group === green.group && term === timescale.term && !released && !byOrder,
   );
-  const isStill =
-    own && own.permissive === light.permissive && own.untilMs - tailMs(group) > nowMs + AT_ONCE_MS;
-  return isStill && own.untilMs >= (right?.last.greenUntilMs ?? 0) ? own : undefined;
+  const isStillGreen =
+    own && own.permissive === green.permissive && own.untilMs - tailMs(group) > nowMs + MIN_LEAD_TIME_MS;
+  return isStillGreen && own.untilMs >= (right?.last.greenUntilMs ?? 0) ? own : undefined;
 };
 
 /** Returns the right under which a signal group is currently green, if that green can continue. */
-const litInterval = (
-  { right, scale, outlook: { nowMs } }: GrantInput,
-  light: Light,
+const findLitInterval = (
+  { right, timescale, view: { nowMs } }: GrantInput,
+  green: GreenKind,
   group: Group,
 ): Interval | undefined =>
   right?.intervals.find(
     (own) =>
-      own.group === light.group &&
-      own.term === scale.term &&
-      own.permissive === light.permissive &&
+      own.group === green.group &&
+      own.term === timescale.term &&
+      own.permissive === green.permissive &&
       !own.released &&
       !own.byOrder &&
       own.fromMs <= nowMs &&
-      own.untilMs - tailMs(group) > nowMs + AT_ONCE_MS,
+      own.untilMs - tailMs(group) > nowMs + MIN_LEAD_TIME_MS,
   );
 
 /** Returns the earliest time at which a signal group is clear of all conflicting rights. */
-export const clearMs = (place: GrantInput, light: Light): number => {
-  const { outlook, intersection, right } = place;
-  const isTogether = isCompatible(intersection);
+export const computeConflictClearMs = (input: GrantInput, green: GreenKind): number => {
+  const { view, intersection, right } = input;
+  const mayOverlap = createOverlapCheck(intersection);
   const others = (right?.intervals ?? []).filter(
-    (interval) => !isEmpty(interval) && !isTogether(light, interval),
+    (interval) => !isEmptyInterval(interval) && !mayOverlap(green, interval),
   );
-  return Math.max(outlook.nowMs, ...others.map((interval) => clearOf(outlook.state, interval)));
+  return Math.max(view.nowMs, ...others.map((interval) => computeClearTimeMs(view.state, interval)));
 };
 
 /**
  * Returns the earliest time at which a signal group can start a new green. A gap is required,
  * because adjacent rights are merged into one green.
  */
-export const relightMs = ({ outlook, right, scale }: GrantInput, { group }: Light): number => {
-  const own = (right?.intervals ?? []).filter((one) => one.group === group && !isEmpty(one));
+export const computeNextGreenStartMs = ({ view, right, timescale }: GrantInput, { group }: GreenKind): number => {
+  const own = (right?.intervals ?? []).filter((one) => one.group === group && !isEmptyInterval(one));
   // Times on different timescales cannot be compared directly.
-  const isHere = ({ term }: Interval) => term === scale.term;
+  const isOnNewestTimescale = ({ term }: Interval) => term === timescale.term;
   const greenEndMs = (one: Interval) =>
-    isHere(one) ? one.untilMs + APART_MS : clearOf(outlook.state, one);
+    isOnNewestTimescale(one) ? one.untilMs + GREEN_GAP_MS : computeClearTimeMs(view.state, one);
   return Math.max(Number.NEGATIVE_INFINITY, ...own.map(greenEndMs));
 };
 
-export type Light = Pick<Grant, 'group' | 'permissive'>;
+export type GreenKind = Pick<Grant, 'group' | 'permissive'>;
 
 /**
  * Returns a stage that gives signal group `group` a protected green. If the intersection defines no
  * such stage, creates one for that group alone.
  */
-export const stageFor = ({ stages, groups }: Intersection, group: string): Stage | undefined =>
+export const findProtectedStage = ({ stages, groups }: Intersection, group: string): Stage | undefined =>
   stages.find(({ green }) => green.includes(group)) ??
   (groups.some(({ id }) => id === group) ? { id: group, green: [group] } : undefined);
 
@@ -163,33 +163,33 @@ export const stageFor = ({ stages, groups }: Intersection, group: string): Stage
  * Returns the time until which the green of `groups` can be granted now. The result is limited by
  * the grant increment, the planned end and the horizon.
  */
-export const endOf = (
-  { outlook: { nowMs, timing }, intersection, limitMs }: GrantInput,
+export const computeGreenEndMs = (
+  { view: { nowMs, timing }, intersection, limitMs }: GrantInput,
   groups: readonly Group[],
   { least, planned }: { least: number; planned: number },
 ): number => {
-  const longestMs = Math.max(0, ...groups.map(tailMs));
-  const enoughMs = nowMs + minAheadMs(intersection, timing) + PIECE_MS;
-  const wanted = Math.max(least, Math.min(planned, enoughMs));
-  return Math.min(wanted, limitMs - longestMs);
+  const maxTailMs = Math.max(0, ...groups.map(tailMs));
+  const lookaheadEndMs = nowMs + minLookaheadMs(intersection, timing) + GRANT_INCREMENT_MS;
+  const targetMs = Math.max(least, Math.min(planned, lookaheadEndMs));
+  return Math.min(targetMs, limitMs - maxTailMs);
 };
 
 /**
  * Returns a start time that no existing right of these signal groups uses. A right is identified by
  * its start time, so a new right must not reuse the start time of a released one.
  */
-export const uniqueStartMs = (
-  { right, scale }: GrantInput,
+export const chooseUniqueStartMs = (
+  { right, timescale }: GrantInput,
   lights: readonly { readonly group: Group }[],
   startMs: number,
 ): number => {
   const isTaken = right?.intervals.some(
     (one) =>
       one.fromMs === startMs &&
-      one.term === scale.term &&
+      one.term === timescale.term &&
       lights.some(({ group }) => group.id === one.group),
   );
-  return isTaken ? startMs + APART_MS : startMs;
+  return isTaken ? startMs + GREEN_GAP_MS : startMs;
 };
 
 export interface StageRequest {
@@ -206,50 +206,50 @@ export interface StageRequest {
 }
 
 export const grantStage = (
-  place: GrantInput,
-  { stage, endMs, groups, fromMs, soonMs = COMMIT_MS, call, by = {} }: StageRequest,
-): GrantRights | undefined => {
-  const { outlook, intersection } = place;
+  input: GrantInput,
+  { stage, endMs, groups, fromMs, soonMs = COMMIT_ALLOWANCE_MS, call, by = {} }: StageRequest,
+): GrantCommand | undefined => {
+  const { view, intersection } = input;
   const lights = groups.map((group) => {
-    const light = lightOf(stage, group);
+    const green = greenKindOf(stage, group);
     const own =
       call === undefined
-        ? extendableInterval(place, light, group)
-        : litInterval(place, light, group);
-    return { group, light, own, clearMs: Math.max(clearMs(place, light), relightMs(place, light)) };
+        ? findExtendableInterval(input, green, group)
+        : findLitInterval(input, green, group);
+    return { group, light: green, own, clearMs: Math.max(computeConflictClearMs(input, green), computeNextGreenStartMs(input, green)) };
   });
   const starting = lights.filter(({ own }) => !own);
-  const soonestMs = Math.max(
+  const earliestMs = Math.max(
     fromMs,
-    outlook.nowMs + soonMs,
+    view.nowMs + soonMs,
     ...starting.map(({ clearMs: clear }) => clear),
   );
-  const startMs = uniqueStartMs(place, starting, soonestMs);
+  const startMs = chooseUniqueStartMs(input, starting, earliestMs);
   const redAmberMs = Math.max(0, ...starting.map(({ group }) => (group.redAmberS ?? 0) * 1000));
   const greenMs = startMs + redAmberMs;
   const least = greenMs + minGreenMs(intersection, { ...stage }) + LATE_MS;
   const plannedMs = Math.max(least, endMs(greenMs));
-  const greenUntilMs = endOf(place, groups, { least, planned: plannedMs });
+  const greenUntilMs = computeGreenEndMs(input, groups, { least, planned: plannedMs });
   if (greenUntilMs < least) return undefined;
-  const words = { ...by, ...(call !== undefined && { call }) };
-  const grants = lights.map(({ group, light, own }) => ({
-    ...light,
+  const cause = { ...by, ...(call !== undefined && { call }) };
+  const grants = lights.map(({ group, light: green, own }) => ({
+    ...green,
     fromMs: own?.fromMs ?? startMs,
     untilMs: greenUntilMs + tailMs(group),
-    ...(words.call !== undefined && { call: words.call }),
+    ...(cause.call !== undefined && { call: cause.call }),
   }));
-  const last = { stage: stage.id, fromMs: startMs, greenUntilMs, plannedMs, ...words };
-  return grantCommand(place, last, grants);
+  const last = { stage: stage.id, fromMs: startMs, greenUntilMs, plannedMs, ...cause };
+  return createGrantCommand(input, last, grants);
 };
 
-export const grantCommand = (
-  { outlook: { nowMs, present }, intersection, scale }: GrantInput,
-  last: GrantRights['last'],
+export const createGrantCommand = (
+  { view: { nowMs, present }, intersection, timescale }: GrantInput,
+  last: GrantCommand['last'],
   grants: Grant[],
-): GrantRights => ({
+): GrantCommand => ({
   kind: 'right.grant',
   intersection: intersection.id,
-  term: scale.term,
+  term: timescale.term,
   nowMs,
   present: nodesOf(intersection).flatMap((node) => {
     const sinceMs = present[node];

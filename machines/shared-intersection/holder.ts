@@ -30,28 +30,28 @@
  * - Requesting each green when it is due. Every lamp change would have to wait for a majority.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup, stateIn } from 'xstate';
-import type { Emitted, FactAs, Flash, Show } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, Flash, ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Estimate, withEstimate } from '../consensus/clock-estimate.ts';
-import { firstStanding, nextBoundaryMs } from '../intersection-model/standing-calls.ts';
-import { initialState, stateAfter } from '../replicated-state/apply-command.ts';
-import { isReadyToRest } from '../replicated-state/rest.ts';
-import { settlingMs } from '../replicated-state/right-of-way.ts';
+import { firstActiveCall, nextBoundaryMs } from '../intersection-model/standing-calls.ts';
+import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
+import { isReadyToFlash } from '../replicated-state/rest.ts';
+import { computeSettlingTimeMs } from '../replicated-state/right-of-way.ts';
 import {
-  grantedSequence,
+  buildGrantedSequence,
   type HolderView,
   isSameSequence,
-  litUntilOf,
+  computeLitUntilMs,
   type Release,
-  releasesFor,
-  releasesInTime,
-  unconfirmedReleases,
+  computePreemptionReleases,
+  computeActualReleases,
+  filterUncommittedReleases,
 } from './granted-greens.ts';
-import { isSameFlash, orderedFlashAt } from './ordered-lamps.ts';
-import { callsAt, type ReceivedTimes, receivedTimes } from './preemptions.ts';
+import { isSameFlash, computeFlashOverride } from './ordered-lamps.ts';
+import { listPreemptionCalls, type ReceivedTimes, updateReceivedTimes } from './preemptions.ts';
 
 export interface HolderInput {
   readonly id: string;
@@ -68,21 +68,21 @@ export interface HolderInput {
 }
 
 export interface Context extends HolderInput {
-  readonly group: string;
+  readonly cluster: string;
   readonly state: State;
   readonly estimates: readonly Estimate[];
   readonly lampBoundMs: number;
-  readonly given: readonly Release[];
+  readonly pendingReleases: readonly Release[];
   /**
    * The ticket of the last lamp sequence sent. Releases are proposed once the lamp driver has
    * accepted that sequence.
    */
   readonly ticket: number;
-  readonly heard: ReceivedTimes;
+  readonly preemptionsReceivedAt: ReceivedTimes;
   /** The last lamp sequence sent, or null if it must be resent. */
-  readonly shown: Show['timelines'] | null;
+  readonly sentTimelines: ShowLampsRequest['timelines'] | null;
   /** The last sequence that the lamp driver is known to have accepted. */
-  readonly followed: Show['timelines'] | null;
+  readonly acceptedTimelines: ShowLampsRequest['timelines'] | null;
   /**
    * The flash command sent instead of a lamp sequence while a flashing or dark override is active.
    */
@@ -92,22 +92,22 @@ export interface Context extends HolderInput {
 }
 
 export type Events =
-  | FactAs<'genesis.formed' | 'storage.written' | 'election.elected' | 'clock.due'>
-  | FactAs<'replica.committed' | 'replica.restored'>
-  | FactAs<'timekeeper.synced' | 'timekeeper.voided'>
-  | FactAs<'lamps.ready' | 'lamps.lost' | 'lamps.refused' | 'lamps.accepted' | 'node.stopping'>
-  | FactAs<'contract.changed'>;
+  | FactOf<'genesis.formed' | 'storage.written' | 'election.elected' | 'clock.due'>
+  | FactOf<'replica.committed' | 'replica.restored'>
+  | FactOf<'timekeeper.synced' | 'timekeeper.voided'>
+  | FactOf<'lamps.ready' | 'lamps.lost' | 'lamps.refused' | 'lamps.accepted' | 'node.stopping'>
+  | FactOf<'contract.changed'>;
 
-const SETTLED = 1;
-const ENTER = 1;
-const RELEASE = 2;
-const READY = 3;
-const WAKE_SETTLED = 'holder:settled';
-const WAKE_AGAIN = 'holder:again';
-const WAKE_CALL = 'holder:call';
+const SETTLED_TICKET = 1;
+const REGISTER_TICKET = 1;
+const RELEASE_TICKET = 2;
+const READY_TICKET = 3;
+const SETTLING_TIMER = 'holder:settled';
+const RETRY_TIMER = 'holder:again';
+const PREEMPTION_TIMER = 'holder:call';
 
 /** Returns the registered incarnation of a node, or -1 if the node is not registered. */
-const enteredIncarnation = ({ entered = [] }: State, id: string): number =>
+const registeredIncarnationOf = ({ entered = [] }: State, id: string): number =>
   entered.find(({ node }) => node === id)?.incarnation ?? -1;
 
 const holderViewOf = ({ intersection, ...context }: Context): HolderView | null =>
@@ -130,41 +130,41 @@ export const holderMachine = setup({
   delays: { retry: ({ context }) => context.timing.retryMs },
   guards: {
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
-    hasSettledHere: ({ context }) => context.settled === context.group,
-    isSettled: ({ event }) => {
+    hasSettledInCluster: ({ context }) => context.settled === context.cluster,
+    isSettlingTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE_SETTLED;
+      return event.id === SETTLING_TIMER;
     },
-    isRetry: ({ event }) => {
+    isRetryTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE_AGAIN;
+      return event.id === RETRY_TIMER;
     },
-    isCall: ({ event }) => {
+    isPreemptionTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE_CALL;
+      return event.id === PREEMPTION_TIMER;
     },
-    isWritten: ({ event }) => {
+    isSettledPersisted: ({ event }) => {
       assertEvent(event, 'storage.written');
-      return event.owner === 'holder' && event.ticket === SETTLED;
+      return event.owner === 'holder' && event.ticket === SETTLED_TICKET;
     },
-    hasEntered: ({ context: { state, id, incarnation } }) =>
-      enteredIncarnation(state, id) === incarnation,
+    isRegistered: ({ context: { state, id, incarnation } }) =>
+      registeredIncarnationOf(state, id) === incarnation,
     mayCommandLamps: stateIn({ active: { standing: 'following', driver: 'present' } }),
   },
   actions: {
-    followLog: enqueueActions(({ context, event, enqueue }) => {
+    applyEntry: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const state = stateAfter(context.state, event);
+      const state = applyEventToState(context.state, event);
       if (state === context.state) return;
-      const given = unconfirmedReleases(context.given, state, context.intersection?.id ?? '');
+      const pendingReleases = filterUncommittedReleases(context.pendingReleases, state, context.intersection?.id ?? '');
       const command = event.type === 'replica.committed' ? { command: event.command } : {};
-      const heard = receivedTimes(state, context.heard, { now: event.at, ...command });
-      enqueue.assign({ state, given, heard });
-      const by = enteredIncarnation(state, context.id);
-      if (by <= context.incarnation || by === enteredIncarnation(context.state, context.id)) return;
+      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, { now: event.at, ...command });
+      enqueue.assign({ state, pendingReleases, preemptionsReceivedAt });
+      const by = registeredIncarnationOf(state, context.id);
+      if (by <= context.incarnation || by === registeredIncarnationOf(context.state, context.id)) return;
       enqueue.emit({ type: 'holder.outlived', by });
     }),
-    takeTime: assign(({ context, event }) => {
+    recordClockEstimate: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.synced');
       const { term, offsetMs, boundMs, isOwn, at: takenMs } = event;
       return {
@@ -175,46 +175,46 @@ export const holderMachine = setup({
      * Marks the greens that conflict with a preemption for release. The releases are proposed once
      * the lamp driver has accepted a sequence without those greens.
      */
-    giveUpForCall: enqueueActions(({ context, event, enqueue }) => {
-      const holding = holderViewOf(context);
-      if (!holding) return;
-      const place = { intersection: holding.intersection.id, now: event.at };
-      const calls = callsAt(context.state, context.heard, place);
-      const called = firstStanding(calls, event.at);
-      const given = called ? releasesFor(holding, called, event.at) : [];
-      if (given.length > 0) enqueue.assign({ given: [...context.given, ...given], shown: null });
+    releaseForPreemption: enqueueActions(({ context, event, enqueue }) => {
+      const view = holderViewOf(context);
+      if (!view) return;
+      const query = { intersection: view.intersection.id, now: event.at };
+      const calls = listPreemptionCalls(context.state, context.preemptionsReceivedAt, query);
+      const activeCall = firstActiveCall(calls, event.at);
+      const releases = activeCall ? computePreemptionReleases(view, activeCall, event.at) : [];
+      if (releases.length > 0) enqueue.assign({ pendingReleases: [...context.pendingReleases, ...releases], sentTimelines: null });
       const atMs = nextBoundaryMs(calls, event.at);
-      if (atMs !== undefined) enqueue.emit({ type: 'clock.wake', id: WAKE_CALL, atMs });
+      if (atMs !== undefined) enqueue.emit({ type: 'clock.wake', id: PREEMPTION_TIMER, atMs });
     }),
-    showGranted: enqueueActions(({ context, event, enqueue }) => {
-      const holding = holderViewOf(context);
-      if (!holding) return;
-      const ordered = orderedFlashAt(holding, event.at);
-      if (ordered) {
-        const { flash, nextMs } = ordered;
+    sendLampSequence: enqueueActions(({ context, event, enqueue }) => {
+      const view = holderViewOf(context);
+      if (!view) return;
+      const override = computeFlashOverride(view, event.at);
+      if (override) {
+        const { flash, nextMs } = override;
         if (nextMs !== undefined)
-          enqueue.emit({ type: 'clock.wake', id: WAKE_AGAIN, atMs: nextMs });
+          enqueue.emit({ type: 'clock.wake', id: RETRY_TIMER, atMs: nextMs });
         if (isSameFlash(context.flash, flash)) return;
         const ticket = context.ticket + 1;
-        enqueue.assign({ flash, ticket, shown: null, followed: null });
+        enqueue.assign({ flash, ticket, sentTimelines: null, acceptedTimelines: null });
         const { lampBoundMs: boundMs } = context;
         const show = { notAfterMs: flash.untilMs, timelines: {}, flash };
         enqueue.emit({ type: 'lamps.show', ticket, boundMs, ...show });
         return;
       }
       if (context.flash) enqueue.assign({ flash: null });
-      const { shown, followed: told, litUntilMs: litMs } = context;
-      const sequence = grantedSequence(holding, event.at, { told, litMs });
-      if (!sequence || (shown && isSameSequence(shown, sequence.timelines))) return;
+      const { sentTimelines, acceptedTimelines: accepted, litUntilMs: litMs } = context;
+      const sequence = buildGrantedSequence(view, event.at, { accepted, litMs });
+      if (!sequence || (sentTimelines && isSameSequence(sentTimelines, sequence.timelines))) return;
       const ticket = context.ticket + 1;
-      const litUntilMs = Math.max(litMs, litUntilOf(sequence.timelines));
-      enqueue.assign({ shown: sequence.timelines, ticket, litUntilMs });
+      const litUntilMs = Math.max(litMs, computeLitUntilMs(sequence.timelines));
+      enqueue.assign({ sentTimelines: sequence.timelines, ticket, litUntilMs });
       const { lampBoundMs: boundMs } = context;
       enqueue.emit({ type: 'lamps.show', ticket, boundMs, ...sequence });
-      if (context.given.length > 0) {
+      if (context.pendingReleases.length > 0) {
         enqueue.emit({
           type: 'clock.wake',
-          id: WAKE_AGAIN,
+          id: RETRY_TIMER,
           atMs: event.at + context.timing.retryMs,
         });
       }
@@ -227,12 +227,12 @@ export const holderMachine = setup({
       assertEvent(event, 'lamps.accepted');
       const { id: node, incarnation, intersection, ticket, flash, state, timing } = context;
       if (event.ticket !== ticket) return;
-      if (!intersection || !flash || isReadyToRest(state, intersection.id, node)) return;
-      const word = { intersection: intersection.id, node, incarnation };
-      const command = { kind: 'order.ready' as const, ...word };
-      enqueue.emit({ type: 'replica.request', owner: 'holder', ticket: READY, command });
+      if (!intersection || !flash || isReadyToFlash(state, intersection.id, node)) return;
+      const confirmation = { intersection: intersection.id, node, incarnation };
+      const command = { kind: 'order.ready' as const, ...confirmation };
+      enqueue.emit({ type: 'replica.request', owner: 'holder', ticket: READY_TICKET, command });
       const atMs = event.at + timing.retryMs;
-      enqueue.emit({ type: 'clock.wake', id: WAKE_AGAIN, atMs });
+      enqueue.emit({ type: 'clock.wake', id: RETRY_TIMER, atMs });
     }),
     /**
      * Proposes the pending releases. The lamp driver has accepted a sequence without these greens,
@@ -240,76 +240,76 @@ export const holderMachine = setup({
      */
     requestReleases: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.accepted');
-      const { id: node, incarnation, ticket, shown } = context;
-      const holding = holderViewOf(context);
-      if (event.ticket !== ticket || !holding || !shown) return;
-      const place = { kind: 'right.release' as const, intersection: holding.intersection.id };
-      for (const gave of releasesInTime(holding, shown)) {
-        const command = { ...place, node, incarnation, ...gave };
-        enqueue.emit({ type: 'replica.request', owner: 'holder', ticket: RELEASE, command });
+      const { id: node, incarnation, ticket, sentTimelines } = context;
+      const view = holderViewOf(context);
+      if (event.ticket !== ticket || !view || !sentTimelines) return;
+      const base = { kind: 'right.release' as const, intersection: view.intersection.id };
+      for (const release of computeActualReleases(view, sentTimelines)) {
+        const command = { ...base, node, incarnation, ...release };
+        enqueue.emit({ type: 'replica.request', owner: 'holder', ticket: RELEASE_TICKET, command });
       }
     }),
-    takeBound: assign(({ event }) => {
+    recordLampClockBound: assign(({ event }) => {
       assertEvent(event, 'lamps.ready');
       return { lampBoundMs: event.boundMs ?? 0 };
     }),
-    forgetShown: assign({ shown: null, flash: null }),
-    noteAccepted: assign(({ context, event }) => {
+    clearSentSequence: assign({ sentTimelines: null, flash: null }),
+    recordAcceptedSequence: assign(({ context, event }) => {
       assertEvent(event, 'lamps.accepted');
-      return event.ticket === context.ticket && context.shown ? { followed: context.shown } : {};
+      return event.ticket === context.ticket && context.sentTimelines ? { acceptedTimelines: context.sentTimelines } : {};
     }),
     /**
      * Assumes that the lamp driver follows the last sequence sent, and forces the next sequence to
      * be sent.
      */
-    keepShown: assign(({ context: { shown, followed } }) => ({
-      shown: null,
+    assumeSentAccepted: assign(({ context: { sentTimelines, acceptedTimelines } }) => ({
+      sentTimelines: null,
       flash: null,
-      followed: shown ?? followed,
+      acceptedTimelines: sentTimelines ?? acceptedTimelines,
     })),
-    wakeToSettle: emit(({ context, event }) => ({
+    startSettlingTimer: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
-      id: WAKE_SETTLED,
-      atMs: event.at + Math.max(settlingMs(context.timing), settlingMs(context.filed)),
+      id: SETTLING_TIMER,
+      atMs: event.at + Math.max(computeSettlingTimeMs(context.timing), computeSettlingTimeMs(context.filed)),
     })),
-    wakeAgain: emit(({ context, event }) => ({
+    startRetryTimer: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
-      id: WAKE_AGAIN,
+      id: RETRY_TIMER,
       atMs: event.at + context.timing.retryMs,
     })),
-    writeSettled: emit(({ context }) => ({
+    persistSettled: emit(({ context }) => ({
       type: 'storage.write' as const,
       owner: 'holder',
-      ticket: SETTLED,
-      puts: [{ key: 'settled', value: { group: context.group } }],
+      ticket: SETTLED_TICKET,
+      puts: [{ key: 'settled', value: { group: context.cluster } }],
       removes: [],
     })),
     reportSettled: emit({ type: 'holder.settled' as const }),
-    requestEntry: emit(({ context: { id, incarnation } }) => ({
+    requestRegistration: emit(({ context: { id, incarnation } }) => ({
       type: 'replica.request' as const,
       owner: 'holder',
-      ticket: ENTER,
+      ticket: REGISTER_TICKET,
       command: { kind: 'right.enter' as const, node: id, incarnation },
     })),
     reportMode: emit((_, { mode }: { mode: string }) => ({
       type: 'holder.changed' as const,
       mode,
     })),
-    leaveLamps: emit({ type: 'lamps.leave' as const }),
+    leaveLampDriver: emit({ type: 'lamps.leave' as const }),
   },
 }).createMachine({
   id: 'holder',
   context: ({ input }) => ({
     ...input,
-    group: '',
+    cluster: '',
     state: initialState([]),
     estimates: [],
     lampBoundMs: 0,
-    given: [],
+    pendingReleases: [],
     ticket: 0,
-    heard: {},
-    shown: null,
-    followed: null,
+    preemptionsReceivedAt: {},
+    sentTimelines: null,
+    acceptedTimelines: null,
     flash: null,
     litUntilMs: 0,
   }),
@@ -324,9 +324,9 @@ export const holderMachine = setup({
       states: {
         knowledge: {
           on: {
-            'replica.committed': { actions: 'followLog' },
-            'replica.restored': { actions: 'followLog' },
-            'timekeeper.synced': { actions: 'takeTime' },
+            'replica.committed': { actions: 'applyEntry' },
+            'replica.restored': { actions: 'applyEntry' },
+            'timekeeper.synced': { actions: 'recordClockEstimate' },
             'timekeeper.voided': { actions: assign({ estimates: [] }) },
           },
         },
@@ -337,30 +337,30 @@ export const holderMachine = setup({
               on: {
                 'genesis.formed': {
                   target: 'joining',
-                  actions: [assign({ group: ({ event }) => event.group }), 'wakeToSettle'],
+                  actions: [assign({ cluster: ({ event }) => event.group }), 'startSettlingTimer'],
                 },
               },
             },
             joining: {
-              always: [{ guard: 'hasSettledHere', target: 'settled' }, { target: 'settling' }],
+              always: [{ guard: 'hasSettledInCluster', target: 'settled' }, { target: 'settling' }],
             },
             settling: {
               entry: { type: 'reportMode', params: { mode: 'settling' } },
-              on: { 'clock.due': { guard: 'isSettled', target: 'writing' } },
+              on: { 'clock.due': { guard: 'isSettlingTimer', target: 'writing' } },
             },
             writing: {
-              entry: 'writeSettled',
-              on: { 'storage.written': { guard: 'isWritten', target: 'settled' } },
+              entry: 'persistSettled',
+              on: { 'storage.written': { guard: 'isSettledPersisted', target: 'settled' } },
             },
             settled: { entry: 'reportSettled', always: 'entering' },
             entering: {
-              entry: ['requestEntry', { type: 'reportMode', params: { mode: 'entering' } }],
-              always: { guard: 'hasEntered', target: 'following' },
+              entry: ['requestRegistration', { type: 'reportMode', params: { mode: 'entering' } }],
+              always: { guard: 'isRegistered', target: 'following' },
               after: { retry: { target: 'entering', reenter: true } },
             },
             following: {
               entry: { type: 'reportMode', params: { mode: 'following' } },
-              always: [{ guard: not('hasEntered'), target: 'entering' }],
+              always: [{ guard: not('isRegistered'), target: 'entering' }],
             },
           },
         },
@@ -369,7 +369,7 @@ export const holderMachine = setup({
           states: {
             absent: {
               on: {
-                'lamps.ready': { target: 'present', actions: 'takeBound' },
+                'lamps.ready': { target: 'present', actions: 'recordLampClockBound' },
               },
             },
             present: {
@@ -377,8 +377,8 @@ export const holderMachine = setup({
                 'lamps.lost': 'absent',
                 // The error bound of the driver's clock has changed, so the sequence must be
                 // resent.
-                'lamps.ready': { actions: ['takeBound', 'forgetShown'] },
-                'lamps.refused': { actions: ['forgetShown', 'wakeAgain'] },
+                'lamps.ready': { actions: ['recordLampClockBound', 'clearSentSequence'] },
+                'lamps.refused': { actions: ['clearSentSequence', 'startRetryTimer'] },
               },
             },
           },
@@ -386,23 +386,23 @@ export const holderMachine = setup({
         /** Sends a new sequence to the lamp driver whenever the usable rights change. */
         lamps: {
           initial: 'silent',
-          on: { 'node.stopping': { target: '.left', actions: 'leaveLamps' } },
+          on: { 'node.stopping': { target: '.left', actions: 'leaveLampDriver' } },
           states: {
             silent: { always: { guard: 'mayCommandLamps', target: 'speaking' } },
             speaking: {
-              entry: ['giveUpForCall', 'showGranted'],
-              exit: 'keepShown',
+              entry: ['releaseForPreemption', 'sendLampSequence'],
+              exit: 'assumeSentAccepted',
               always: { guard: not('mayCommandLamps'), target: 'silent' },
               on: {
-                'replica.committed': { actions: ['giveUpForCall', 'showGranted'] },
-                'replica.restored': { actions: ['giveUpForCall', 'showGranted'] },
-                'timekeeper.synced': { actions: 'showGranted' },
-                'timekeeper.voided': { actions: 'showGranted' },
-                'lamps.ready': { actions: 'showGranted' },
-                'lamps.accepted': { actions: ['noteAccepted', 'requestReleases', 'reportReady'] },
+                'replica.committed': { actions: ['releaseForPreemption', 'sendLampSequence'] },
+                'replica.restored': { actions: ['releaseForPreemption', 'sendLampSequence'] },
+                'timekeeper.synced': { actions: 'sendLampSequence' },
+                'timekeeper.voided': { actions: 'sendLampSequence' },
+                'lamps.ready': { actions: 'sendLampSequence' },
+                'lamps.accepted': { actions: ['recordAcceptedSequence', 'requestReleases', 'reportReady'] },
                 'clock.due': [
-                  { guard: 'isRetry', actions: ['forgetShown', 'showGranted'] },
-                  { guard: 'isCall', actions: ['giveUpForCall', 'showGranted'] },
+                  { guard: 'isRetryTimer', actions: ['clearSentSequence', 'sendLampSequence'] },
+                  { guard: 'isPreemptionTimer', actions: ['releaseForPreemption', 'sendLampSequence'] },
                 ],
               },
             },

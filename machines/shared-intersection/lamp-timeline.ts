@@ -4,20 +4,20 @@
  * `granted-greens.ts`.
  */
 
-import type { Show } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { tailMs } from './grant.ts';
 
-type Step = Show['timelines'][string][number];
+type Step = ShowLampsRequest['timelines'][string][number];
 
 /**
  * A green that starts within this time is treated as the current green, because the difference is
  * only clock estimation error.
  */
-const BEGUN_MS = 500;
+const START_TOLERANCE_MS = 500;
 
 /** An interval in which a signal group may be lit, on the node's clock. */
-export interface Span {
+export interface LitSpan {
   readonly permissive: boolean;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -29,17 +29,17 @@ export interface Span {
  */
 interface TimelineInput {
   readonly group: Group;
-  readonly spans: readonly Span[];
-  readonly told: readonly Step[] | undefined;
+  readonly spans: readonly LitSpan[];
+  readonly previousSteps: readonly Step[] | undefined;
   readonly nowMs: number;
 }
 
 interface Continuation {
   /** The steps that finish the current green or amber. */
   readonly ending: readonly Step[];
-  readonly spans: readonly Span[];
+  readonly spans: readonly LitSpan[];
   /** The earliest time at which a new green may start. */
-  readonly freeMs: number;
+  readonly earliestStartMs: number;
 }
 
 /**
@@ -48,35 +48,35 @@ interface Continuation {
  * immediate red and continue the old sequence. A green that has started is not restarted when a
  * clock estimate shifts.
  */
-const continueFrom = ({ group, spans, told = [], nowMs }: TimelineInput): Continuation => {
-  const at = told.findIndex(({ untilMs }) => untilMs > nowMs);
-  const running = told[at];
-  if (!running || running.lamp === 'red') return { ending: [], spans, freeMs: 0 };
+const continueFrom = ({ group, spans, previousSteps = [], nowMs }: TimelineInput): Continuation => {
+  const index = previousSteps.findIndex(({ untilMs }) => untilMs > nowMs);
+  const current = previousSteps[index];
+  if (!current || current.lamp === 'red') return { ending: [], spans, earliestStartMs: 0 };
   const clearMs = group.redClearanceS * 1000;
-  if (running.lamp === 'amber') {
-    return { ending: [running], spans, freeMs: running.untilMs + clearMs };
+  if (current.lamp === 'amber') {
+    return { ending: [current], spans, earliestStartMs: current.untilMs + clearMs };
   }
   const [first] = spans;
-  const isStill = first && first.untilMs - tailMs(group) > nowMs;
-  if (isStill && first.fromMs <= nowMs + BEGUN_MS) {
-    const begun = { ...first, fromMs: Math.min(first.fromMs, told[at - 1]?.untilMs ?? nowMs) };
-    return { ending: [], spans: [begun, ...spans.slice(1)], freeMs: 0 };
+  const isStillGreen = first && first.untilMs - tailMs(group) > nowMs;
+  if (isStillGreen && first.fromMs <= nowMs + START_TOLERANCE_MS) {
+    const continued = { ...first, fromMs: Math.min(first.fromMs, previousSteps[index - 1]?.untilMs ?? nowMs) };
+    return { ending: [], spans: [continued, ...spans.slice(1)], earliestStartMs: 0 };
   }
-  const ending = endingOf(group, told.slice(Math.max(0, at - 1)), nowMs);
-  return { ending, spans, freeMs: (ending.at(-1)?.untilMs ?? nowMs) + clearMs };
+  const ending = buildEarliestEnding(group, previousSteps.slice(Math.max(0, index - 1)), nowMs);
+  return { ending, spans, earliestStartMs: (ending.at(-1)?.untilMs ?? nowMs) + clearMs };
 };
 
 /**
  * Returns the steps that end a green as early as possible. The green is either active or already
  * announced by red-amber.
  */
-const endingOf = ({ minGreenS, amberS }: Group, told: readonly Step[], nowMs: number): Step[] => {
-  const at = told.findIndex(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
-  const green = told[at];
+const buildEarliestEnding = ({ minGreenS, amberS }: Group, previousSteps: readonly Step[], nowMs: number): Step[] => {
+  const index = previousSteps.findIndex(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
+  const green = previousSteps[index];
   if (!green) return [];
-  const before = told.slice(0, at).filter(({ untilMs }) => untilMs > nowMs);
-  const leastMs = (told[at - 1]?.untilMs ?? nowMs) + minGreenS * 1000;
-  const untilMs = Math.min(green.untilMs, Math.max(nowMs, leastMs));
+  const before = previousSteps.slice(0, index).filter(({ untilMs }) => untilMs > nowMs);
+  const minEndMs = (previousSteps[index - 1]?.untilMs ?? nowMs) + minGreenS * 1000;
+  const untilMs = Math.min(green.untilMs, Math.max(nowMs, minEndMs));
   return [
     ...before,
     { lamp: green.lamp, untilMs },
@@ -85,14 +85,14 @@ const endingOf = ({ minGreenS, amberS }: Group, told: readonly Step[], nowMs: nu
 };
 
 /** Builds a signal group's lamp steps from now on, without the final red. */
-export const timelineOf = (course: TimelineInput): Step[] =>
-  stepsOf(course.group, continueFrom(course));
+export const buildGroupTimeline = (input: TimelineInput): Step[] =>
+  buildSteps(input.group, continueFrom(input));
 
-const stepsOf = (group: Group, { ending, spans, freeMs }: Continuation): Step[] => {
+const buildSteps = (group: Group, { ending, spans, earliestStartMs }: Continuation): Step[] => {
   const { redAmberS = 0, amberS, minGreenS } = group;
   const steps = [...ending];
   for (const { permissive, untilMs, ...span } of spans) {
-    const fromMs = Math.max(span.fromMs, freeMs, steps.at(-1)?.untilMs ?? freeMs);
+    const fromMs = Math.max(span.fromMs, earliestStartMs, steps.at(-1)?.untilMs ?? earliestStartMs);
     const greenMs = fromMs + redAmberS * 1000;
     const amberMs = untilMs - tailMs(group);
     if (amberMs - greenMs < minGreenS * 1000) continue;

@@ -22,57 +22,57 @@ import type { RightOfWay } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { clearanceMs, TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
-import { clearOf, isCompatible, newestOf, rightOf } from '../replicated-state/right-of-way.ts';
+import { computeClearTimeMs, createOverlapCheck, newestTimescaleOf, rightOf } from '../replicated-state/right-of-way.ts';
 import { type ControllerState, findPlan } from '../signal-control/splits.ts';
-import { greenUntil, orderOf, withoutUncalled } from '../signal-control/stage-choice.ts';
+import { greenEndMs, stageOrderOf, withoutUncalled } from '../signal-control/stage-choice.ts';
 import {
-  AT_ONCE_MS,
-  COMMIT_MS,
-  clearMs,
-  endOf,
-  extendableInterval,
+  MIN_LEAD_TIME_MS,
+  COMMIT_ALLOWANCE_MS,
+  computeConflictClearMs,
+  computeGreenEndMs,
+  findExtendableInterval,
   type GrantInput,
-  type GrantRights,
-  grantCommand,
+  type GrantCommand,
+  createGrantCommand,
   grantStage,
-  isRelated,
-  type Light,
-  lightOf,
-  minAheadMs,
-  type Outlook,
-  stageFor,
+  isRelatedTimescale,
+  type GreenKind,
+  greenKindOf,
+  minLookaheadMs,
+  type ScheduleView,
+  findProtectedStage,
   tailMs,
-  usableGroups,
+  findUsableGroups,
 } from './grant.ts';
 import {
   admitPedestrians,
-  endWithPriority,
-  lastWithPriority,
+  adjustEndForPriority,
+  adjustLastStageForPriority,
   type TransitCall,
-  unservedCalls,
+  findUnservedCalls,
 } from './grant-priority.ts';
 
 /** A green can be extended only until this long before its end. */
-const GOING_ON_MS = 500;
+const EXTENSION_DEADLINE_MS = 500;
 /**
  * Lookahead for a preemption's green. It is short, so that the green ends soon after the preemption
  * does.
  */
-const HOLD_MS = 10_000;
+const PREEMPTION_HOLD_MS = 10_000;
 
 /** A preemption that requires a green at the intersection. */
-export interface Caller {
+export interface PreemptionRequest {
   readonly id: string;
   readonly group: string;
   /** The stage to serve, if an operator ordered a specific stage. */
   readonly stage?: string;
   /** True if the time allowed for nodes to release conflicting greens has elapsed. */
-  readonly isLate: boolean;
+  readonly isReleaseOverdue: boolean;
 }
 
 /** The pending preemption, transit call and pedestrian calls at one intersection. */
-export interface Requests {
-  readonly caller?: Caller | undefined;
+export interface GrantRequests {
+  readonly caller?: PreemptionRequest | undefined;
   readonly transit?: TransitCall | undefined;
   /** The signal groups with a pedestrian call. */
   readonly walks?: readonly string[];
@@ -82,56 +82,56 @@ export interface Requests {
  * Returns the next grant at `intersection`, or undefined if enough is already granted or no grant
  * is possible.
  */
-export const nextGrant = (
-  outlook: Outlook,
+export const computeNextGrant = (
+  view: ScheduleView,
   intersection: Intersection,
-  { caller, transit, walks = [] }: Requests = {},
-): GrantRights | undefined => {
-  const scale = newestOf(outlook.state);
-  if (!scale || outlook.nowMs < scale.startMs) return undefined;
-  const right = rightOf(outlook.state, intersection.id);
-  const limitMs = latestEndMs(outlook, intersection);
-  const place: GrantInput = { outlook, intersection, scale, right, limitMs };
-  const called = caller && grantPreemption(place, caller);
-  if (called !== 'unserved' && called !== undefined) return called ?? undefined;
-  const asked: Asked = {
-    situation: controllerStateOf(place, unservedCalls(place, walks)),
+  { caller: preemption, transit, walks = [] }: GrantRequests = {},
+): GrantCommand | undefined => {
+  const timescale = newestTimescaleOf(view.state);
+  if (!timescale || view.nowMs < timescale.startMs) return undefined;
+  const right = rightOf(view.state, intersection.id);
+  const limitMs = computeLatestEndMs(view, intersection);
+  const input: GrantInput = { view, intersection, timescale, right, limitMs };
+  const preemptionGrant = preemption && grantPreemption(input, preemption);
+  if (preemptionGrant !== 'unserved' && preemptionGrant !== undefined) return preemptionGrant ?? undefined;
+  const demand: StageDemand = {
+    controller: buildControllerState(input, findUnservedCalls(input, walks)),
     transit,
   };
-  if (!right || !isRunning(place, right)) return firstStage(place, asked);
-  const late = admitPedestrians(place, right.last, asked.situation.walks);
-  if (late) return late;
+  if (!right || !isStageRunning(input, right)) return grantFirstStage(input, demand);
+  const pedestrianGrant = admitPedestrians(input, right.last, demand.controller.walks);
+  if (pedestrianGrant) return pedestrianGrant;
   // Add a margin, because this check runs only periodically and a grant takes time to commit.
-  const laterMs = COMMIT_MS + outlook.timing.retryMs;
-  const enoughMs = outlook.nowMs + minAheadMs(intersection, outlook.timing) + laterMs;
-  if (right.last.greenUntilMs >= enoughMs) return undefined;
-  const last = lastWithPriority(asked.situation, right.last, transit);
-  const more = last.greenUntilMs < last.plannedMs ? continuingGroups(place, last) : [];
-  return more.length > 0
-    ? extendGrant(place, last, more)
-    : stageFrom(place, last.greenUntilMs, asked);
+  const marginMs = COMMIT_ALLOWANCE_MS + view.timing.retryMs;
+  const lookaheadEndMs = view.nowMs + minLookaheadMs(intersection, view.timing) + marginMs;
+  if (right.last.greenUntilMs >= lookaheadEndMs) return undefined;
+  const last = adjustLastStageForPriority(demand.controller, right.last, transit);
+  const continuing = last.greenUntilMs < last.plannedMs ? findContinuingGroups(input, last) : [];
+  return continuing.length > 0
+    ? extendGrant(input, last, continuing)
+    : grantNextStage(input, last.greenUntilMs, demand);
 };
 
 /**
  * Returns the latest time at which a right may end: one horizon after a majority of the
  * intersection's nodes was last known to be in this cluster.
  */
-const latestEndMs = ({ state, present }: Outlook, intersection: Intersection): number => {
-  const since = nodesOf(intersection).map((node) => {
-    const isEntered = state.entered?.some((entered) => entered.node === node);
-    return isEntered ? (present[node] ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
+const computeLatestEndMs = ({ state, present }: ScheduleView, intersection: Intersection): number => {
+  const presenceTimes = nodesOf(intersection).map((node) => {
+    const isRegistered = state.entered?.some((entered) => entered.node === node);
+    return isRegistered ? (present[node] ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
   });
-  const most = since.sort((a, b) => b - a)[Math.floor(since.length / 2)];
-  return (most ?? Number.NEGATIVE_INFINITY) + (newestOf(state)?.horizonMs ?? 0);
+  const majorityPresenceMs = presenceTimes.sort((a, b) => b - a)[Math.floor(presenceTimes.length / 2)];
+  return (majorityPresenceMs ?? Number.NEGATIVE_INFINITY) + (newestTimescaleOf(state)?.horizonMs ?? 0);
 };
 
 /**
  * True if the last granted stage has not ended and at least one of its rights has not been
  * released.
  */
-const isRunning = ({ outlook, scale }: GrantInput, { last, intervals }: RightOfWay): boolean =>
-  isRelated(scale, last.term) &&
-  last.greenUntilMs > outlook.nowMs + GOING_ON_MS &&
+const isStageRunning = ({ view, timescale }: GrantInput, { last, intervals }: RightOfWay): boolean =>
+  isRelatedTimescale(timescale, last.term) &&
+  last.greenUntilMs > view.nowMs + EXTENSION_DEADLINE_MS &&
   intervals.some(({ released, untilMs }) => !released && untilMs >= last.greenUntilMs);
 
 /**
@@ -139,54 +139,54 @@ const isRunning = ({ outlook, scale }: GrantInput, { last, intervals }: RightOfW
  * releases are outstanding or enough is already granted. Unresponsive nodes keep their rights, and
  * the grant starts after those rights end.
  */
-const grantPreemption = (place: GrantInput, caller: Caller): GrantRights | null | 'unserved' => {
-  const { outlook, intersection, right } = place;
+const grantPreemption = (input: GrantInput, preemption: PreemptionRequest): GrantCommand | null | 'unserved' => {
+  const { view, intersection, right } = input;
   const stage =
-    intersection.stages.find(({ id }) => id === caller.stage) ??
-    stageFor(intersection, caller.group);
-  const groups = stage ? usableGroups(place, stage) : [];
-  const isServed = caller.stage !== undefined || groups.some(({ id }) => id === caller.group);
+    intersection.stages.find(({ id }) => id === preemption.stage) ??
+    findProtectedStage(intersection, preemption.group);
+  const groups = stage ? findUsableGroups(input, stage) : [];
+  const isServed = preemption.stage !== undefined || groups.some(({ id }) => id === preemption.group);
   if (!stage || groups.length === 0 || !isServed) return 'unserved';
-  if (right && right.last.call === caller.id && isRunning(place, right)) {
+  if (right && right.last.call === preemption.id && isStageRunning(input, right)) {
     const { last } = right;
-    if (last.greenUntilMs >= outlook.nowMs + HOLD_MS / 2) return null;
-    const held = { ...last, plannedMs: outlook.nowMs + HOLD_MS };
-    const more = continuingGroups(place, held);
-    if (more.length > 0) return extendGrant(place, held, more) ?? null;
+    if (last.greenUntilMs >= view.nowMs + PREEMPTION_HOLD_MS / 2) return null;
+    const held = { ...last, plannedMs: view.nowMs + PREEMPTION_HOLD_MS };
+    const continuing = findContinuingGroups(input, held);
+    if (continuing.length > 0) return extendGrant(input, held, continuing) ?? null;
   }
-  if (!caller.isLate && isBlocked(place, caller)) return null;
-  const fromMs = outlook.nowMs;
-  const endMs = (startMs: number) => startMs + HOLD_MS;
+  if (!preemption.isReleaseOverdue && isAwaitingRelease(input, preemption)) return null;
+  const fromMs = view.nowMs;
+  const endMs = (startMs: number) => startMs + PREEMPTION_HOLD_MS;
   return (
-    grantStage(place, { stage, endMs, groups, fromMs, soonMs: AT_ONCE_MS, call: caller.id }) ?? null
+    grantStage(input, { stage, endMs, groups, fromMs, soonMs: MIN_LEAD_TIME_MS, call: preemption.id }) ?? null
   );
 };
 
-interface Continuing {
+interface ContinuingGroup {
   readonly group: Group;
-  readonly light: Light;
+  readonly light: GreenKind;
   readonly fromMs: number;
 }
 
 /** Returns the signal groups of the last granted stage whose green can be extended. */
-const continuingGroups = (place: GrantInput, last: RightOfWay['last']): Continuing[] => {
-  const { stages } = place.intersection;
+const findContinuingGroups = (input: GrantInput, last: RightOfWay['last']): ContinuingGroup[] => {
+  const { stages } = input.intersection;
   const stage =
-    stages.find(({ id }) => id === last.stage) ?? stageFor(place.intersection, last.stage);
+    stages.find(({ id }) => id === last.stage) ?? findProtectedStage(input.intersection, last.stage);
   if (!stage) return [];
-  return usableGroups(place, stage).flatMap((group) => {
-    const light = lightOf(stage, group);
-    const own = extendableInterval(place, light, group);
+  return findUsableGroups(input, stage).flatMap((group) => {
+    const light = greenKindOf(stage, group);
+    const own = findExtendableInterval(input, light, group);
     if (own) return [{ group, light, fromMs: own.fromMs }];
-    const isLit = place.right?.intervals.some(
-      (known) =>
-        known.group === group.id &&
-        !known.released &&
-        !known.byOrder &&
-        known.untilMs >= last.greenUntilMs,
+    const isLit = input.right?.intervals.some(
+      (interval) =>
+        interval.group === group.id &&
+        !interval.released &&
+        !interval.byOrder &&
+        interval.untilMs >= last.greenUntilMs,
     );
     // On a newer timescale, the extension is a separate right that overlaps the old right.
-    const fromMs = Math.max(last.fromMs, clearMs(place, light));
+    const fromMs = Math.max(last.fromMs, computeConflictClearMs(input, light));
     return isLit && fromMs < last.greenUntilMs ? [{ group, light, fromMs }] : [];
   });
 };
@@ -195,41 +195,41 @@ const continuingGroups = (place: GrantInput, last: RightOfWay['last']): Continui
  * Returns the grant that extends the current stage, or undefined if the stage cannot be extended.
  */
 const extendGrant = (
-  place: GrantInput,
+  input: GrantInput,
   last: RightOfWay['last'],
-  going: readonly Continuing[],
-): GrantRights | undefined => {
-  const groups = going.map(({ group }) => group);
-  const greenUntilMs = endOf(place, groups, { least: last.greenUntilMs, planned: last.plannedMs });
+  continuing: readonly ContinuingGroup[],
+): GrantCommand | undefined => {
+  const groups = continuing.map(({ group }) => group);
+  const greenUntilMs = computeGreenEndMs(input, groups, { least: last.greenUntilMs, planned: last.plannedMs });
   if (greenUntilMs <= last.greenUntilMs) return undefined;
   const { call } = last;
-  const grants = going.map(({ group, light, fromMs }) => ({
+  const grants = continuing.map(({ group, light, fromMs }) => ({
     ...light,
     fromMs,
     untilMs: greenUntilMs + tailMs(group),
     ...(call !== undefined && { call }),
   }));
-  return grantCommand(place, { ...last, greenUntilMs }, grants);
+  return createGrantCommand(input, { ...last, greenUntilMs }, grants);
 };
 
 /** True if an available node can show green for signal group `group`. */
-export const canServe = (outlook: Outlook, intersection: Intersection, group: string): boolean => {
-  const stage = stageFor(intersection, group);
-  return !!stage && usableGroups({ outlook, intersection }, stage).some(({ id }) => id === group);
+export const canServeGroup = (view: ScheduleView, intersection: Intersection, group: string): boolean => {
+  const stage = findProtectedStage(intersection, group);
+  return !!stage && findUsableGroups({ view, intersection }, stage).some(({ id }) => id === group);
 };
 
 /** True if a node still has to release a green for this preemption. */
-const isBlocked = (
-  { outlook, intersection, right, scale }: GrantInput,
-  { id, group }: Caller,
+const isAwaitingRelease = (
+  { view, intersection, right, timescale }: GrantInput,
+  { id, group }: PreemptionRequest,
 ): boolean => {
-  const isTogether = isCompatible(intersection);
-  const caller = { group, permissive: false };
+  const mayOverlap = createOverlapCheck(intersection);
+  const preemption = { group, permissive: false };
   return (right?.intervals ?? []).some((interval) => {
     if (interval.released || interval.call === id) return false;
-    if (clearOf(outlook.state, interval) <= outlook.nowMs) return false;
-    const hasBegun = interval.term !== scale.term || interval.fromMs <= outlook.nowMs;
-    return !hasBegun || !isTogether(interval, caller);
+    if (computeClearTimeMs(view.state, interval) <= view.nowMs) return false;
+    const hasBegun = interval.term !== timescale.term || interval.fromMs <= view.nowMs;
+    return !hasBegun || !mayOverlap(interval, preemption);
   });
 };
 
@@ -238,47 +238,47 @@ const isBlocked = (
  * because part of its green would otherwise not be shown. If that start is beyond the horizon, the
  * stage starts immediately instead of not being granted.
  */
-const firstStage = (place: GrantInput, asked: Asked): GrantRights | undefined => {
-  const { nowMs } = place.outlook;
-  return stageFrom(place, nowMs + startUpMs(place), asked) ?? stageFrom(place, nowMs, asked);
+const grantFirstStage = (input: GrantInput, demand: StageDemand): GrantCommand | undefined => {
+  const { nowMs } = input.view;
+  return grantNextStage(input, nowMs + computeStartUpMs(input), demand) ?? grantNextStage(input, nowMs, demand);
 };
 
 /**
  * Returns the time until the lamp drivers can show a green. A driver flashes when no right holds it
  * at steady red, and must then show the start-up red before it runs a new sequence.
  */
-const startUpMs = ({ outlook, intersection, scale, right }: GrantInput): number => {
+const computeStartUpMs = ({ view, intersection, timescale, right }: GrantInput): number => {
   const ends = (right?.intervals ?? [])
-    .filter(({ term, byOrder }) => isRelated(scale, term) && !byOrder)
+    .filter(({ term, byOrder }) => isRelatedTimescale(timescale, term) && !byOrder)
     .map(({ untilMs }) => untilMs + TAIL_RED_MS);
-  const toldMs = outlook.nowMs + COMMIT_MS;
-  return Math.max(...ends) > toldMs ? 0 : COMMIT_MS + clearanceMs(intersection);
+  const deliveryMs = view.nowMs + COMMIT_ALLOWANCE_MS;
+  return Math.max(...ends) > deliveryMs ? 0 : COMMIT_ALLOWANCE_MS + clearanceMs(intersection);
 };
 
 /**
  * Builds the controller state that is used to choose a stage. All times are on the newest
  * timescale.
  */
-const controllerStateOf = (
-  { outlook, intersection }: GrantInput,
+const buildControllerState = (
+  { view, intersection }: GrantInput,
   walks: readonly string[],
 ): ControllerState => {
-  const situation = {
+  const controller = {
     intersection,
-    plan: outlook.state.plan ?? null,
+    plan: view.state.plan ?? null,
     offsetMs: 0,
-    now: null,
+    current: null,
     calls: [],
     walks,
   };
   // If every stage is served on call and there are no calls, run all stages in turn instead of
   // resting in all red.
-  const isAnybody = intersection.stages.some((stage) => withoutUncalled(situation, stage));
-  return isAnybody ? situation : { ...situation, walks: intersection.groups.map(({ id }) => id) };
+  const hasServableStage = intersection.stages.some((stage) => withoutUncalled(controller, stage));
+  return hasServableStage ? controller : { ...controller, walks: intersection.groups.map(({ id }) => id) };
 };
 
-interface Asked {
-  readonly situation: ControllerState;
+interface StageDemand {
+  readonly controller: ControllerState;
   readonly transit: TransitCall | undefined;
 }
 
@@ -286,27 +286,27 @@ interface Asked {
  * Grants the next stage that an available node can show, starting as early as possible at or after
  * `fromMs`.
  */
-const stageFrom = (
-  place: GrantInput,
+const grantNextStage = (
+  input: GrantInput,
   fromMs: number,
-  { situation, transit }: Asked,
-): GrantRights | undefined => {
-  const { right } = place;
-  const order = orderOf(situation);
-  const plan = findPlan(situation) && situation.plan;
+  { controller, transit }: StageDemand,
+): GrantCommand | undefined => {
+  const { right } = input;
+  const order = stageOrderOf(controller);
+  const plan = findPlan(controller) && controller.plan;
   const last = order.findIndex(({ id }) => id === right?.last.stage);
   for (let k = 1; k <= order.length; k += 1) {
-    const whole = order[(last + k) % order.length];
-    const stage = whole && withoutUncalled(situation, whole);
-    const groups = stage ? usableGroups(place, stage) : [];
-    if (!whole || !stage || groups.length === 0) continue;
+    const fullStage = order[(last + k) % order.length];
+    const stage = fullStage && withoutUncalled(controller, fullStage);
+    const groups = stage ? findUsableGroups(input, stage) : [];
+    if (!fullStage || !stage || groups.length === 0) continue;
     const endMs = (startMs: number) => {
-      const untilMs = greenUntil(situation, whole, startMs);
-      return endWithPriority(situation, { stage, fromMs: startMs, untilMs }, transit);
+      const untilMs = greenEndMs(controller, fullStage, startMs);
+      return adjustEndForPriority(controller, { stage, fromMs: startMs, untilMs }, transit);
     };
-    const isFavoured = transit && groups.some(({ id }) => id === transit.group);
-    const by = { ...(plan && { plan: plan.id }), ...(isFavoured && { call: transit.id }) };
-    return grantStage(place, { stage, endMs, groups, fromMs, by });
+    const hasTransitPriority = transit && groups.some(({ id }) => id === transit.group);
+    const by = { ...(plan && { plan: plan.id }), ...(hasTransitPriority && { call: transit.id }) };
+    return grantStage(input, { stage, endMs, groups, fromMs, by });
   }
   return undefined;
 };

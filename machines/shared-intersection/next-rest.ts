@@ -7,41 +7,41 @@
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import { greensClearMs, isReadyToRest, presentRest } from '../replicated-state/rest.ts';
-import { newestOf } from '../replicated-state/right-of-way.ts';
-import { COMMIT_MS, minAheadMs, type Outlook, tailMs } from './grant.ts';
+import { computeGreensClearTimeMs, isReadyToFlash, findOpenFlashInterval } from '../replicated-state/rest.ts';
+import { newestTimescaleOf } from '../replicated-state/right-of-way.ts';
+import { COMMIT_ALLOWANCE_MS, minLookaheadMs, type ScheduleView, tailMs } from './grant.ts';
 
 /** Length of the increments in which a flash interval is granted. */
-const PIECE_MS = 10_000;
+const GRANT_INCREMENT_MS = 10_000;
 
 /**
  * Returns the command that starts or extends a flash interval. Returns undefined if enough is
  * already granted, or if any node is unavailable or has not left normal signal operation.
  */
-export const nextRest = (
-  { state, timing, nowMs, present, here }: Outlook,
+export const computeNextFlashInterval = (
+  { state, timing, nowMs, present, availableNodes }: ScheduleView,
   intersection: Intersection,
 ): Extract<Command, { kind: 'right.rest' }> | undefined => {
-  const scale = newestOf(state);
+  const timescale = newestTimescaleOf(state);
   const nodes = nodesOf(intersection);
   const areReady = nodes.every(
-    (node) => here.includes(node) && isReadyToRest(state, intersection.id, node),
+    (node) => availableNodes.includes(node) && isReadyToFlash(state, intersection.id, node),
   );
-  if (!scale || nowMs < scale.startMs || !areReady) return undefined;
-  const tail = Math.max(...intersection.groups.map(tailMs));
-  const leastMs = nowMs + minAheadMs(intersection, timing) + tail;
-  const own = presentRest(state, intersection.id, nowMs);
-  if (own && own.untilMs >= leastMs + timing.retryMs) return undefined;
+  if (!timescale || nowMs < timescale.startMs || !areReady) return undefined;
+  const maxTailMs = Math.max(...intersection.groups.map(tailMs));
+  const minEndMs = nowMs + minLookaheadMs(intersection, timing) + maxTailMs;
+  const openInterval = findOpenFlashInterval(state, intersection.id, nowMs);
+  if (openInterval && openInterval.untilMs >= minEndMs + timing.retryMs) return undefined;
   const sinceMs = Math.min(...nodes.map((node) => present[node] ?? Number.NEGATIVE_INFINITY));
-  const clearMs = greensClearMs(state, intersection.id);
-  const isExtended = own !== undefined && own.fromMs >= clearMs;
-  const fromMs = isExtended ? own.fromMs : Math.max(nowMs + COMMIT_MS, clearMs);
-  const untilMs = Math.min(Math.max(leastMs, fromMs + tail) + PIECE_MS, sinceMs + scale.horizonMs);
-  if (untilMs <= Math.max(fromMs + tail, isExtended ? own.untilMs : 0)) return undefined;
+  const clearMs = computeGreensClearTimeMs(state, intersection.id);
+  const isExtended = openInterval !== undefined && openInterval.fromMs >= clearMs;
+  const fromMs = isExtended ? openInterval.fromMs : Math.max(nowMs + COMMIT_ALLOWANCE_MS, clearMs);
+  const untilMs = Math.min(Math.max(minEndMs, fromMs + maxTailMs) + GRANT_INCREMENT_MS, sinceMs + timescale.horizonMs);
+  if (untilMs <= Math.max(fromMs + maxTailMs, isExtended ? openInterval.untilMs : 0)) return undefined;
   return {
     kind: 'right.rest',
     intersection: intersection.id,
-    term: scale.term,
+    term: timescale.term,
     nowMs,
     present: nodes.map((node) => ({ node, sinceMs: present[node] ?? nowMs })),
     fromMs,

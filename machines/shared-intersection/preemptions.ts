@@ -10,8 +10,8 @@
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lookUp } from '../collections/immutable-map.ts';
-import { inOrder, type StandingCall, spanOf } from '../intersection-model/standing-calls.ts';
-import { clearOf, isCompatible, rightOf } from '../replicated-state/right-of-way.ts';
+import { sortByServiceOrder, type TimedCall, preemptionPeriod } from '../intersection-model/standing-calls.ts';
+import { computeClearTimeMs, createOverlapCheck, rightOf } from '../replicated-state/right-of-way.ts';
 
 /**
  * Maps each preemption id to the time at which this node received the preemption, on the node's own
@@ -23,28 +23,28 @@ export type ReceivedTimes = Readonly<Record<string, number>>;
  * Returns the receipt times of the preemptions in `state`. A known preemption keeps its time unless
  * `command` renews it.
  */
-export const receivedTimes = (
+export const updateReceivedTimes = (
   { preemptions = [] }: State,
   before: ReceivedTimes,
   { now, command }: { readonly now: number; readonly command?: Command },
 ): ReceivedTimes => {
   if (preemptions.length === 0 && Object.keys(before).length === 0) return before;
-  const anew = command?.kind === 'preempt.call' ? command.id : null;
-  const heardMs = (id: string) => (id === anew ? now : (lookUp(before, id) ?? now));
-  return Object.fromEntries(preemptions.map(({ id }) => [id, heardMs(id)]));
+  const renewedId = command?.kind === 'preempt.call' ? command.id : null;
+  const receivedAtOf = (id: string) => (id === renewedId ? now : (lookUp(before, id) ?? now));
+  return Object.fromEntries(preemptions.map(({ id }) => [id, receivedAtOf(id)]));
 };
 
 /** Returns the preemption calls at `intersection`, in the order in which they are served. */
-export const callsAt = (
+export const listPreemptionCalls = (
   { preemptions = [] }: State,
-  heard: ReceivedTimes,
+  receivedAt: ReceivedTimes,
   { intersection, now }: { readonly intersection: string; readonly now: number },
-): StandingCall[] => {
-  const here = preemptions.filter((call) => call.intersection === intersection);
-  return inOrder(here, ({ isLocal = false }) => isLocal).map((call) => ({
+): TimedCall[] => {
+  const intersectionCalls = preemptions.filter((call) => call.intersection === intersection);
+  return sortByServiceOrder(intersectionCalls, ({ isLocal = false }) => isLocal).map((call) => ({
     id: call.id,
     group: call.group,
-    ...spanOf(call, lookUp(heard, call.id) ?? now),
+    ...preemptionPeriod(call, lookUp(receivedAt, call.id) ?? now),
   }));
 };
 
@@ -53,18 +53,18 @@ export const callsAt = (
  * sorted by id. The leader waits only a limited time for their releases, and then waits for their
  * rights to expire.
  */
-export const blockingNodes = (
+export const findBlockingNodes = (
   state: State,
   intersection: Intersection,
   { id, group, nowMs }: { readonly id: string; readonly group: string; readonly nowMs: number },
 ): string[] => {
-  const isTogether = isCompatible(intersection);
-  const kept = (rightOf(state, intersection.id)?.intervals ?? []).filter(
+  const mayOverlap = createOverlapCheck(intersection);
+  const blocking = (rightOf(state, intersection.id)?.intervals ?? []).filter(
     (interval) =>
       !interval.released &&
       interval.call !== id &&
-      clearOf(state, interval) > nowMs &&
-      !isTogether(interval, { group, permissive: false }),
+      computeClearTimeMs(state, interval) > nowMs &&
+      !mayOverlap(interval, { group, permissive: false }),
   );
-  return [...new Set(kept.map(({ node }) => node))].sort();
+  return [...new Set(blocking.map(({ node }) => node))].sort();
 };

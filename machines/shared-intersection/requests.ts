@@ -7,21 +7,21 @@
  * the next leader has them. Cabinet demand is sent only to the leader, which ignores stale reports.
  */
 
-import type { FactAs, HeardAs } from '../../protocol/cluster/event.ts';
+import type { FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../collections/immutable-map.ts';
-import { firstStanding, runOutAt } from '../intersection-model/standing-calls.ts';
+import { firstActiveCall, findExpiredCalls } from '../intersection-model/standing-calls.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';
-import type { Outlook } from './grant.ts';
+import type { ScheduleView } from './grant.ts';
 import type { TransitCall } from './grant-priority.ts';
-import { type Caller, canServe } from './next-grant.ts';
-import { callsAt, type ReceivedTimes } from './preemptions.ts';
+import { type PreemptionRequest, canServeGroup } from './next-grant.ts';
+import { listPreemptionCalls, type ReceivedTimes } from './preemptions.ts';
 
 /** Time allowed for nodes to release their greens for a preemption. */
-const GIVING_UP_MS = 2_000;
+const RELEASE_TIMEOUT_MS = 2_000;
 /** Maximum number of tracked transit vehicles. Beyond this limit, the oldest is dropped. */
 const TRANSITS_MAX = 64;
 /** An approaching transit vehicle. Its call expires at `untilMs` on the node's clock. */
@@ -31,56 +31,56 @@ export interface TransitVehicle extends TransitCall {
 }
 
 /** A node's latest report of its cabinet, and the time of that report. */
-interface Cabinet {
+interface CabinetReport {
   readonly intersection: string;
   readonly calls: readonly string[];
   readonly isDark: boolean;
   readonly atMs: number;
 }
 
-export type Cabinets = Readonly<Record<string, Cabinet>>;
+export type CabinetReports = Readonly<Record<string, CabinetReport>>;
 
-interface ScheduleKnowledge {
+interface RequestContext {
   readonly id: string;
   readonly state: State;
-  readonly heard: ReceivedTimes;
+  readonly preemptionsReceivedAt: ReceivedTimes;
   readonly timing: Timing;
   readonly transits: readonly TransitVehicle[];
-  readonly cabinets: Cabinets;
+  readonly cabinets: CabinetReports;
 }
 
 /**
  * Returns the cabinet reports that have not expired. A node repeats its report as long as it has
  * anything to report.
  */
-const cabinetsAt = ({ cabinets, timing }: ScheduleKnowledge, nowMs: number): Cabinets =>
+const filterRecentReports = ({ cabinets, timing }: RequestContext, nowMs: number): CabinetReports =>
   Object.fromEntries(
     Object.entries(cabinets).filter(([, { atMs }]) => nowMs - atMs <= timing.heartbeatTimeoutMs),
   );
 
 /** Updates the cabinet reports with a new report from this node or a peer. */
-export const cabinetsAfter = (
-  context: ScheduleKnowledge,
-  event: HeardAs<'demand.tell'> | FactAs<'demand.changed'>,
-): Cabinets => {
+export const updateCabinetReports = (
+  context: RequestContext,
+  event: InboundMessageOf<'demand.tell'> | FactOf<'demand.changed'>,
+): CabinetReports => {
   const { intersection, calls, isDark, at: atMs } = event;
   const node = event.type === 'demand.tell' ? event.from : context.id;
-  const others = withoutKey(cabinetsAt(context, atMs), node);
-  const isAnything = isDark || calls.length > 0;
-  return isAnything ? { ...others, [node]: { intersection, calls, isDark, atMs } } : others;
+  const others = withoutKey(filterRecentReports(context, atMs), node);
+  const hasDemand = isDark || calls.length > 0;
+  return hasDemand ? { ...others, [node]: { intersection, calls, isDark, atMs } } : others;
 };
 
 /** True if a node has recently reported that its lamps are unavailable. */
-export const hasDarkLamps = (context: ScheduleKnowledge, node: string, nowMs: number): boolean =>
-  lookUp(cabinetsAt(context, nowMs), node)?.isDark === true;
+export const hasUnavailableLamps = (context: RequestContext, node: string, nowMs: number): boolean =>
+  lookUp(filterRecentReports(context, nowMs), node)?.isDark === true;
 
 /** Returns the signal groups with a pedestrian call at any cabinet of the intersection. */
-export const pedestrianCallsAt = (
-  context: ScheduleKnowledge,
+export const listPedestrianCalls = (
+  context: RequestContext,
   { id }: Intersection,
   nowMs: number,
 ): string[] => {
-  const cabinets = cabinetsAt(context, nowMs);
+  const cabinets = filterRecentReports(context, nowMs);
   const calls = sortedKeys(cabinets).flatMap((node) => {
     const cabinet = lookUp(cabinets, node);
     return cabinet?.intersection === id ? cabinet.calls : [];
@@ -88,16 +88,16 @@ export const pedestrianCallsAt = (
   return [...new Set(calls)].sort();
 };
 
-export const transitAt = ({ transits }: ScheduleKnowledge, { id }: Intersection, nowMs: number) =>
+export const findTransitCall = ({ transits }: RequestContext, { id }: Intersection, nowMs: number) =>
   transits.find(({ intersection, untilMs }) => intersection === id && nowMs < untilMs);
 
 /**
  * Updates the transit vehicles for a committed command. A priority call adds a vehicle. A vehicle
  * that received its green extension is removed when the next stage is granted.
  */
-export const transitsAfter = (
-  { transits, state }: ScheduleKnowledge,
-  { command, at }: FactAs<'replica.committed'>,
+export const updateTransitVehicles = (
+  { transits, state }: RequestContext,
+  { command, at }: FactOf<'replica.committed'>,
 ): readonly TransitVehicle[] => {
   if (command.kind === 'priority.call') {
     const { id, intersection, group, forS } = command;
@@ -107,40 +107,40 @@ export const transitsAfter = (
     return [...others, { id, intersection, group, untilMs: at + forS * 1000 }].slice(-TRANSITS_MAX);
   }
   if (command.kind !== 'right.grant') return transits;
-  const before = rightOf(state, command.intersection)?.last.call;
-  const isOver = before !== undefined && command.last.call !== before;
-  return isOver ? transits.filter(({ id }) => id !== before) : transits;
+  const previousCall = rightOf(state, command.intersection)?.last.call;
+  const isServed = previousCall !== undefined && command.last.call !== previousCall;
+  return isServed ? transits.filter(({ id }) => id !== previousCall) : transits;
 };
 
-export const callerAt = (
-  { state, heard }: ScheduleKnowledge,
+export const findPreemptionRequest = (
+  { state, preemptionsReceivedAt }: RequestContext,
   { id }: Intersection,
   now: number,
-): Caller | undefined => {
-  const called = firstStanding(callsAt(state, heard, { intersection: id, now }), now);
-  if (!called) return undefined;
-  return { id: called.id, group: called.group, isLate: now - called.fromMs > GIVING_UP_MS };
+): PreemptionRequest | undefined => {
+  const activeCall = firstActiveCall(listPreemptionCalls(state, preemptionsReceivedAt, { intersection: id, now }), now);
+  if (!activeCall) return undefined;
+  return { id: activeCall.id, group: activeCall.group, isReleaseOverdue: now - activeCall.fromMs > RELEASE_TIMEOUT_MS };
 };
 
 /**
  * Returns an operator's stage order as a preemption request. The order is not urgent, so it waits
  * for granted greens to expire instead of requiring nodes to release them.
  */
-export const orderedStageAt = (
+export const findStageOrderRequest = (
   { orders = [] }: State,
   { id, stages }: Intersection,
-): Caller | undefined => {
+): PreemptionRequest | undefined => {
   const order = orders.find((one) => one.intersection === id && one.order === 'stage');
   const stage = stages.find((one) => one.id === order?.of);
-  const group = stage && litBy(stage)[0];
+  const group = stage && greenGroupsOf(stage)[0];
   if (!stage || group === undefined) return undefined;
-  return { id: `manual:${stage.id}`.slice(0, 64), group, stage: stage.id, isLate: true };
+  return { id: `manual:${stage.id}`.slice(0, 64), group, stage: stage.id, isReleaseOverdue: true };
 };
 
-interface Calling {
+interface ClearCallsInput {
   readonly intersection: Intersection;
-  readonly outlook: Outlook;
-  readonly caller: Caller | undefined;
+  readonly view: ScheduleView;
+  readonly preemption: PreemptionRequest | undefined;
   readonly nowMs: number;
 }
 
@@ -148,14 +148,14 @@ interface Calling {
  * Returns commands that clear expired preemptions, and the current preemption if no available node
  * can serve it.
  */
-export const callsToClear = (
-  { state, heard }: ScheduleKnowledge,
-  { intersection, outlook, caller, nowMs }: Calling,
+export const createClearCommands = (
+  { state, preemptionsReceivedAt }: RequestContext,
+  { intersection, view, preemption, nowMs }: ClearCallsInput,
 ): [string, Command][] => {
-  const calls = callsAt(state, heard, { intersection: intersection.id, now: nowMs });
-  const over = runOutAt(calls, nowMs).map(({ id }) => id);
-  const isVain = caller?.isLate && !canServe(outlook, intersection, caller.group);
-  return [...over, ...(caller && isVain ? [caller.id] : [])].map((id) => [
+  const calls = listPreemptionCalls(state, preemptionsReceivedAt, { intersection: intersection.id, now: nowMs });
+  const expired = findExpiredCalls(calls, nowMs).map(({ id }) => id);
+  const isUnservable = preemption?.isReleaseOverdue && !canServeGroup(view, intersection, preemption.group);
+  return [...expired, ...(preemption && isUnservable ? [preemption.id] : [])].map((id) => [
     `call ${id}`,
     { kind: 'preempt.clear', id },
   ]);

@@ -19,30 +19,30 @@
  *   configurations would evaluate the same right differently.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../collections/immutable-map.ts';
-import { initialState, intersectionsOf, stateAfter } from '../replicated-state/apply-command.ts';
-import { restOrderAt } from '../replicated-state/rest.ts';
-import { driftMs, newestOf } from '../replicated-state/right-of-way.ts';
-import type { Outlook } from './grant.ts';
-import { nextGrant } from './next-grant.ts';
-import { nextRest } from './next-rest.ts';
-import { type ReceivedTimes, receivedTimes } from './preemptions.ts';
+import { initialState, intersectionsOf, applyEventToState } from '../replicated-state/apply-command.ts';
+import { findFlashOrder } from '../replicated-state/rest.ts';
+import { maxDriftMs, newestTimescaleOf } from '../replicated-state/right-of-way.ts';
+import type { ScheduleView } from './grant.ts';
+import { computeNextGrant } from './next-grant.ts';
+import { computeNextFlashInterval } from './next-rest.ts';
+import { type ReceivedTimes, updateReceivedTimes } from './preemptions.ts';
 import {
-  type Cabinets,
-  cabinetsAfter,
-  callerAt,
-  callsToClear,
-  hasDarkLamps,
-  orderedStageAt,
-  pedestrianCallsAt,
+  type CabinetReports,
+  updateCabinetReports,
+  findPreemptionRequest,
+  createClearCommands,
+  hasUnavailableLamps,
+  findStageOrderRequest,
+  listPedestrianCalls,
   type TransitVehicle,
-  transitAt,
-  transitsAfter,
+  findTransitCall,
+  updateTransitVehicles,
 } from './requests.ts';
 
 export interface ScheduleInput {
@@ -51,17 +51,17 @@ export interface ScheduleInput {
 }
 
 /** The timescale that this node defines while it is the leader. */
-export interface Timescale {
+export interface LeaderTimescale {
   readonly term: number;
   readonly offsetMs: number;
-  readonly keptAt: number;
+  readonly startedAtMs: number;
   /** Bounds on the difference between this timescale and earlier timescales, most recent first. */
   readonly related: readonly { readonly term: number; readonly boundMs: number }[];
 }
 
 export interface Context extends ScheduleInput {
   readonly state: State;
-  readonly kept: Timescale | null;
+  readonly timescale: LeaderTimescale | null;
   /**
    * For each node, the last time on this term's timescale at which it is known to have been
    * present.
@@ -70,42 +70,42 @@ export interface Context extends ScheduleInput {
   /** The peers in the membership view, sorted by id. */
   readonly peers: readonly string[];
   /** True if this node has settled in this cluster. */
-  readonly settled: boolean;
-  readonly heard: ReceivedTimes;
+  readonly hasSettled: boolean;
+  readonly preemptionsReceivedAt: ReceivedTimes;
   /** The approaching transit vehicles that have requested priority. */
   readonly transits: readonly TransitVehicle[];
   /** The latest cabinet report from each node. */
-  readonly cabinets: Cabinets;
+  readonly cabinets: CabinetReports;
   readonly ticket: number;
   /**
    * The outstanding proposals, keyed by subject, each with its ticket and the time at which it was
    * sent.
    */
-  readonly asked: Readonly<Record<string, { readonly ticket: number; readonly atMs: number }>>;
+  readonly pendingProposals: Readonly<Record<string, { readonly ticket: number; readonly atMs: number }>>;
 }
 
 export type Events =
-  | HeardAs<'demand.tell'>
-  | FactAs<'demand.changed'>
-  | FactAs<'timekeeper.kept' | 'timekeeper.present' | 'holder.settled'>
-  | FactAs<'membership.joined' | 'membership.left'>
-  | FactAs<'election.elected' | 'election.lost' | 'clock.jumped' | 'clock.due'>
-  | FactAs<'replica.committed' | 'replica.restored' | 'replica.answered'>
-  | FactAs<'contract.changed'>;
+  | InboundMessageOf<'demand.tell'>
+  | FactOf<'demand.changed'>
+  | FactOf<'timekeeper.kept' | 'timekeeper.present' | 'holder.settled'>
+  | FactOf<'membership.joined' | 'membership.left'>
+  | FactOf<'election.elected' | 'election.lost' | 'clock.jumped' | 'clock.due'>
+  | FactOf<'replica.committed' | 'replica.restored' | 'replica.answered'>
+  | FactOf<'contract.changed'>;
 
-const WAKE = 'schedule:look';
+const PROPOSAL_TIMER = 'schedule:look';
 /**
  * The key in `pendingProposals` for the proposal that opens a timescale. It cannot clash with an
  * intersection id, because ids contain no spaces.
  */
-const OPENING = 'the timescale';
+const OPEN_TIMESCALE_KEY = 'the timescale';
 
-const sharedOf = (state: State): Intersection[] => intersectionsOf(state).filter(isShared);
+const sharedIntersectionsOf = (state: State): Intersection[] => intersectionsOf(state).filter(isShared);
 
-const openTimescale = ({ timing, state }: Context, kept: Timescale, nowMs: number): Command => {
-  const { term, offsetMs, keptAt, related } = kept;
+const createOpenTimescaleCommand = ({ timing, state }: Context, timescale: LeaderTimescale, nowMs: number): Command => {
+  const { term, offsetMs, startedAtMs, related } = timescale;
   const to = related.find((one) => state.timescales?.some((scale) => scale.term === one.term));
-  const grownMs = driftMs(nowMs - keptAt, timing.clockDriftPpmMax);
+  const accumulatedDriftMs = maxDriftMs(nowMs - startedAtMs, timing.clockDriftPpmMax);
   return {
     kind: 'timescale.open',
     term,
@@ -113,37 +113,37 @@ const openTimescale = ({ timing, state }: Context, kept: Timescale, nowMs: numbe
     clockBoundMs: timing.clockBoundMsMax,
     horizonMs: timing.rightHorizonMs,
     driftPpm: timing.clockDriftPpmMax,
-    ...(to && { to: { ...to, boundMs: to.boundMs + grownMs } }),
+    ...(to && { to: { ...to, boundMs: to.boundMs + accumulatedDriftMs } }),
   };
 };
 
 /** Returns the commands to propose now, each paired with its key in `pendingProposals`. */
-const proposals = (context: Context, nowMs: number): [string, Command][] => {
-  const { state, kept, timing, id, peers, settled } = context;
-  const shared = sharedOf(state);
-  if (!kept || shared.length === 0) return [];
-  if (newestOf(state)?.term !== kept.term) return [[OPENING, openTimescale(context, kept, nowMs)]];
-  const groupMs = nowMs + kept.offsetMs;
-  const present = settled ? { ...context.present, [id]: groupMs } : context.present;
-  const here = [...peers, id].filter((node) => !hasDarkLamps(context, node, nowMs));
-  const outlook: Outlook = { state, timing, nowMs: groupMs, present, here };
+const collectProposals = (context: Context, nowMs: number): [string, Command][] => {
+  const { state, timescale, timing, id, peers, hasSettled } = context;
+  const shared = sharedIntersectionsOf(state);
+  if (!timescale || shared.length === 0) return [];
+  if (newestTimescaleOf(state)?.term !== timescale.term) return [[OPEN_TIMESCALE_KEY, createOpenTimescaleCommand(context, timescale, nowMs)]];
+  const clusterTimeMs = nowMs + timescale.offsetMs;
+  const present = hasSettled ? { ...context.present, [id]: clusterTimeMs } : context.present;
+  const availableNodes = [...peers, id].filter((node) => !hasUnavailableLamps(context, node, nowMs));
+  const view: ScheduleView = { state, timing, nowMs: clusterTimeMs, present, availableNodes };
   return shared.flatMap((intersection): [string, Command][] => {
-    if (restOrderAt(state, intersection.id)) {
-      const rest = nextRest(outlook, intersection);
-      return rest ? [[intersection.id, rest]] : [];
+    if (findFlashOrder(state, intersection.id)) {
+      const flashInterval = computeNextFlashInterval(view, intersection);
+      return flashInterval ? [[intersection.id, flashInterval]] : [];
     }
-    const caller = callerAt(context, intersection, nowMs);
-    const transit = transitAt(context, intersection, nowMs);
-    const walks = pedestrianCallsAt(context, intersection, nowMs);
-    const first = caller ?? orderedStageAt(state, intersection);
-    const grant = nextGrant(outlook, intersection, { caller: first, transit, walks });
-    const over = callsToClear(context, { intersection, outlook, caller, nowMs });
-    return [...over, ...(grant ? [[intersection.id, grant] as [string, Command]] : [])];
+    const preemption = findPreemptionRequest(context, intersection, nowMs);
+    const transit = findTransitCall(context, intersection, nowMs);
+    const walks = listPedestrianCalls(context, intersection, nowMs);
+    const request = preemption ?? findStageOrderRequest(state, intersection);
+    const grant = computeNextGrant(view, intersection, { caller: request, transit, walks });
+    const clearCommands = createClearCommands(context, { intersection, view, preemption, nowMs });
+    return [...clearCommands, ...(grant ? [[intersection.id, grant] as [string, Command]] : [])];
   });
 };
 
-const isAsked = ({ asked, timing }: Context, what: string, nowMs: number): boolean =>
-  nowMs - (lookUp(asked, what)?.atMs ?? Number.NEGATIVE_INFINITY) < 2 * timing.retryMs;
+const isPending = ({ pendingProposals, timing }: Context, subject: string, nowMs: number): boolean =>
+  nowMs - (lookUp(pendingProposals, subject)?.atMs ?? Number.NEGATIVE_INFINITY) < 2 * timing.retryMs;
 
 /**
  * Schedules the shared intersections while this node is the leader. Opens the timescale of the
@@ -158,16 +158,16 @@ const isAsked = ({ asked, timing }: Context, what: string, nowMs: number): boole
 export const scheduleMachine = setup({
   types: {} as { input: ScheduleInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    isWake: ({ event }) => {
+    isProposalTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE;
+      return event.id === PROPOSAL_TIMER;
     },
     isOtherLeader: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader !== context.id;
     },
-    hasShared: ({ context }) => sharedOf(context.state).length > 0,
-    isOfSchedule: ({ event }) => {
+    hasSharedIntersections: ({ context }) => sharedIntersectionsOf(context.state).length > 0,
+    affectsSchedule: ({ event }) => {
       assertEvent(event, 'replica.committed');
       return ['right.', 'timescale.', 'preempt.', 'priority.', 'order.'].some((owner) =>
         event.command.kind.startsWith(owner),
@@ -179,24 +179,24 @@ export const scheduleMachine = setup({
     },
   },
   actions: {
-    followLog: assign(({ context, event }) => {
+    applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const state = stateAfter(context.state, event);
+      const state = applyEventToState(context.state, event);
       if (event.type === 'replica.restored') {
-        return { state, heard: receivedTimes(state, context.heard, { now: event.at }) };
+        return { state, preemptionsReceivedAt: updateReceivedTimes(state, context.preemptionsReceivedAt, { now: event.at }) };
       }
       const { command } = event;
-      const what =
+      const subject =
         command.kind === 'timescale.open'
-          ? OPENING
+          ? OPEN_TIMESCALE_KEY
           : command.kind === 'right.grant' || command.kind === 'right.rest'
             ? command.intersection
             : null;
-      const asked = what === null ? context.asked : withoutKey(context.asked, what);
-      const heard = receivedTimes(state, context.heard, { now: event.at, command });
-      return { state, asked, heard, transits: transitsAfter(context, event) };
+      const pendingProposals = subject === null ? context.pendingProposals : withoutKey(context.pendingProposals, subject);
+      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, { now: event.at, command });
+      return { state, pendingProposals, preemptionsReceivedAt, transits: updateTransitVehicles(context, event) };
     }),
-    notePeer: assign(({ context, event }) => {
+    updatePeers: assign(({ context, event }) => {
       assertEvent(event, ['membership.joined', 'membership.left']);
       if (event.type === 'membership.joined') {
         const others = context.peers.filter((peer) => peer !== event.peer);
@@ -206,39 +206,39 @@ export const scheduleMachine = setup({
     }),
     startTimescale: assign(({ event }) => {
       assertEvent(event, 'timekeeper.kept');
-      const { term, offsetMs, related, at: keptAt } = event;
-      return { kept: { term, offsetMs, keptAt, related }, present: {}, asked: {} };
+      const { term, offsetMs, related, at: startedAtMs } = event;
+      return { timescale: { term, offsetMs, startedAtMs, related }, present: {}, pendingProposals: {} };
     }),
-    notePresent: assign(({ context, event }) => {
+    recordPresence: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.present');
-      if (event.term !== context.kept?.term) return {};
+      if (event.term !== context.timescale?.term) return {};
       const { peer, sinceMs } = event;
       const before = lookUp(context.present, peer) ?? Number.NEGATIVE_INFINITY;
       return { present: { ...context.present, [peer]: Math.max(before, sinceMs) } };
     }),
-    noteCabinet: assign(({ context, event }) => {
+    recordCabinetReport: assign(({ context, event }) => {
       assertEvent(event, ['demand.tell', 'demand.changed']);
-      return { cabinets: cabinetsAfter(context, event) };
+      return { cabinets: updateCabinetReports(context, event) };
     }),
-    forgetAsked: assign(({ context, event }) => {
+    dropRejectedProposal: assign(({ context, event }) => {
       assertEvent(event, 'replica.answered');
       const { ticket } = event;
-      const still = Object.entries(context.asked).filter(([, ask]) => ask.ticket !== ticket);
-      return { asked: Object.fromEntries(still) };
+      const remaining = Object.entries(context.pendingProposals).filter(([, proposal]) => proposal.ticket !== ticket);
+      return { pendingProposals: Object.fromEntries(remaining) };
     }),
     propose: enqueueActions(({ context, event, enqueue }) => {
-      let { ticket, asked } = context;
-      for (const [what, command] of proposals(context, event.at)) {
-        if (isAsked(context, what, event.at)) continue;
+      let { ticket, pendingProposals } = context;
+      for (const [subject, command] of collectProposals(context, event.at)) {
+        if (isPending(context, subject, event.at)) continue;
         ticket += 1;
-        asked = { ...asked, [what]: { ticket, atMs: event.at } };
+        pendingProposals = { ...pendingProposals, [subject]: { ticket, atMs: event.at } };
         enqueue.emit({ type: 'replica.request', owner: 'schedule', ticket, command });
       }
-      enqueue.assign({ ticket, asked });
+      enqueue.assign({ ticket, pendingProposals });
     }),
-    wakeToPropose: emit(({ context, event }) => ({
+    startProposalTimer: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
-      id: WAKE,
+      id: PROPOSAL_TIMER,
       atMs: event.at + context.timing.retryMs,
     })),
   },
@@ -247,47 +247,47 @@ export const scheduleMachine = setup({
   context: ({ input }) => ({
     ...input,
     state: initialState([]),
-    kept: null,
+    timescale: null,
     present: {},
     peers: [],
-    settled: false,
-    heard: {},
+    hasSettled: false,
+    preemptionsReceivedAt: {},
     transits: [],
     cabinets: {},
     ticket: 0,
-    asked: {},
+    pendingProposals: {},
   }),
   initial: 'following',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'membership.joined': { actions: 'notePeer' },
-    'membership.left': { actions: 'notePeer' },
-    'replica.committed': { actions: 'followLog' },
-    'replica.restored': { actions: 'followLog' },
-    'demand.tell': { actions: 'noteCabinet' },
-    'demand.changed': { actions: 'noteCabinet' },
-    'holder.settled': { actions: assign({ settled: true }) },
+    'membership.joined': { actions: 'updatePeers' },
+    'membership.left': { actions: 'updatePeers' },
+    'replica.committed': { actions: 'applyEntry' },
+    'replica.restored': { actions: 'applyEntry' },
+    'demand.tell': { actions: 'recordCabinetReport' },
+    'demand.changed': { actions: 'recordCabinetReport' },
+    'holder.settled': { actions: assign({ hasSettled: true }) },
     'timekeeper.kept': { target: '.idle', actions: 'startTimescale' },
     'election.elected': { guard: 'isOtherLeader', target: '.following' },
     'election.lost': '.following',
     'clock.jumped': '.following',
   },
   states: {
-    following: { entry: assign({ kept: null }) },
+    following: { entry: assign({ timescale: null }) },
     /** This node is the leader, but the district has no shared intersections. */
     idle: {
-      always: { guard: 'hasShared', target: 'scheduling' },
-      on: { 'replica.committed': { actions: 'followLog' } },
+      always: { guard: 'hasSharedIntersections', target: 'scheduling' },
+      on: { 'replica.committed': { actions: 'applyEntry' } },
     },
     scheduling: {
-      entry: ['propose', 'wakeToPropose'],
+      entry: ['propose', 'startProposalTimer'],
       on: {
-        'clock.due': { guard: 'isWake', actions: ['propose', 'wakeToPropose'] },
-        'timekeeper.present': { actions: 'notePresent' },
-        'replica.answered': { guard: 'isRejection', actions: 'forgetAsked' },
+        'clock.due': { guard: 'isProposalTimer', actions: ['propose', 'startProposalTimer'] },
+        'timekeeper.present': { actions: 'recordPresence' },
+        'replica.answered': { guard: 'isRejection', actions: 'dropRejectedProposal' },
         'replica.committed': [
-          { guard: 'isOfSchedule', actions: ['followLog', 'propose'] },
-          { actions: 'followLog' },
+          { guard: 'affectsSchedule', actions: ['applyEntry', 'propose'] },
+          { actions: 'applyEntry' },
         ],
       },
     },

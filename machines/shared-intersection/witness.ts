@@ -16,7 +16,7 @@
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
@@ -25,7 +25,7 @@ import {
   type StatusMessage,
   type Subscriber,
   statusMessages,
-  subscriberOf,
+  createSubscriber,
   withSubscriber,
 } from '../signal-control/status-subscribers.ts';
 
@@ -33,10 +33,10 @@ import {
  * Maximum numbers of stages and timescales to retain: enough for the current and upcoming stages,
  * plus a margin.
  */
-const TURNS_MAX = 8;
+const TRACKED_STAGES_MAX = 8;
 const TIMESCALES_MAX = 4;
 /** Tolerance for a lamp that turns green before its stage starts, because of clock error. */
-const EARLY_MS = 100;
+const EARLY_TOLERANCE_MS = 100;
 
 export interface WitnessInput {
   readonly id: string;
@@ -44,18 +44,18 @@ export interface WitnessInput {
 }
 
 /** A granted stage, with the signal groups of this node that it includes. */
-interface Turn {
+interface GrantedStage {
   readonly term: number;
   /** The stage's start time on the timescale of `term`. */
   readonly fromMs: number;
   readonly groups: readonly string[];
-  readonly words: Pick<StatusMessage, 'stage' | 'plan' | 'call'>;
-  readonly isTold: boolean;
+  readonly status: Pick<StatusMessage, 'stage' | 'plan' | 'call'>;
+  readonly isReported: boolean;
 }
 
 export interface Context extends WitnessInput {
   readonly subscribers: readonly Subscriber[];
-  readonly turns: readonly Turn[];
+  readonly stages: readonly GrantedStage[];
   /** The offset of each timescale from the node's clock, with the newest last. */
   readonly offsets: readonly { readonly term: number; readonly offsetMs: number }[];
   /** The lamp state that the lamp driver last reported. */
@@ -63,62 +63,62 @@ export interface Context extends WitnessInput {
 }
 
 export type Events =
-  | HeardAs<'phases.ask'>
-  | FactAs<'replica.committed' | 'timekeeper.synced' | 'lamps.shown' | 'lamps.lost' | 'clock.due'>;
+  | InboundMessageOf<'phases.ask'>
+  | FactOf<'replica.committed' | 'timekeeper.synced' | 'lamps.shown' | 'lamps.lost' | 'clock.due'>;
 
-type GrantRights = Extract<Command, { kind: 'right.grant' }>;
+type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 
-const WAKE_TURN = 'witness:turn';
-const WAKE_OVER = 'witness:over';
+const STAGE_TIMER = 'witness:turn';
+const SUBSCRIPTION_TIMER = 'witness:over';
 
-const isOwn = ({ id, intersection }: Context, group: string): boolean =>
+const isOwnGroup = ({ id, intersection }: Context, group: string): boolean =>
   intersection?.nodes?.[group] === id;
 
 /** Updates the granted stages for a grant that starts or extends a stage. */
-const withGrant = (context: Context, { term, last, grants }: GrantRights): readonly Turn[] => {
+const applyGrant = (context: Context, { term, last, grants }: GrantCommand): readonly GrantedStage[] => {
   const { stage, plan, call, fromMs } = last;
-  const own = grants.map(({ group }) => group).filter((group) => isOwn(context, group));
-  if (own.length === 0) return context.turns;
-  const is = (turn: Turn) => turn.term === term && turn.fromMs === fromMs;
-  const before = context.turns.find(is);
-  const words = { stage, ...(plan !== undefined && { plan }), ...(call !== undefined && { call }) };
-  const isSaid = before?.isTold === true && before.words.call === call;
-  const groups = [...new Set([...(before?.groups ?? []), ...own])].sort();
-  const turn: Turn = { term, fromMs, groups, words, isTold: isSaid };
-  return [...context.turns.filter((one) => !is(one)), turn].slice(-TURNS_MAX);
+  const own = grants.map(({ group }) => group).filter((group) => isOwnGroup(context, group));
+  if (own.length === 0) return context.stages;
+  const isSameStage = (granted: GrantedStage) => granted.term === term && granted.fromMs === fromMs;
+  const existing = context.stages.find(isSameStage);
+  const status = { stage, ...(plan !== undefined && { plan }), ...(call !== undefined && { call }) };
+  const isReported = existing?.isReported === true && existing.status.call === call;
+  const groups = [...new Set([...(existing?.groups ?? []), ...own])].sort();
+  const granted: GrantedStage = { term, fromMs, groups, status, isReported };
+  return [...context.stages.filter((one) => !isSameStage(one)), granted].slice(-TRACKED_STAGES_MAX);
 };
 
 /**
  * Returns a stage's start time on the node's clock, or undefined if this node has no offset for its
  * timescale.
  */
-const startOf = ({ offsets }: Context, { term, fromMs }: Turn): number | undefined => {
-  const known = offsets.find((offset) => offset.term === term);
-  return known && fromMs - known.offsetMs;
+const localStartOf = ({ offsets }: Context, { term, fromMs }: GrantedStage): number | undefined => {
+  const entry = offsets.find((offset) => offset.term === term);
+  return entry && fromMs - entry.offsetMs;
 };
 
 /** Returns the granted stage that this node's lamps are currently showing, if any. */
-const litTurn = (context: Context, at: number): Turn | undefined => {
-  const begun = context.turns
-    .map((turn) => ({ turn, startMs: startOf(context, turn) ?? Number.POSITIVE_INFINITY }))
-    .filter(({ startMs }) => startMs <= at + EARLY_MS)
+const findLitStage = (context: Context, at: number): GrantedStage | undefined => {
+  const started = context.stages
+    .map((granted) => ({ turn: granted, startMs: localStartOf(context, granted) ?? Number.POSITIVE_INFINITY }))
+    .filter(({ startMs }) => startMs <= at + EARLY_TOLERANCE_MS)
     .sort((a, b) => a.startMs - b.startMs);
-  const last = begun.at(-1)?.turn;
+  const last = started.at(-1)?.turn;
   return last?.groups.some((group) => isGreen(context.shown?.[group])) ? last : undefined;
 };
 
-const markReported = (turns: readonly Turn[], told: Turn | undefined): readonly Turn[] =>
-  turns.map((turn): Turn => (turn === told ? { ...turn, isTold: true } : turn));
+const markReported = (stages: readonly GrantedStage[], reported: GrantedStage | undefined): readonly GrantedStage[] =>
+  stages.map((granted): GrantedStage => (granted === reported ? { ...granted, isReported: true } : granted));
 
-const reportsOf = (
+const createReports = (
   context: Context,
   at: number,
-  said: Omit<StatusMessage, 'type' | 'intersection' | 'mode'>,
+  fields: Omit<StatusMessage, 'type' | 'intersection' | 'mode'>,
 ) =>
   statusMessages(context.subscribers, at, {
     intersection: context.intersection?.id ?? '',
     mode: 'shared',
-    ...said,
+    ...fields,
   });
 
 /**
@@ -127,7 +127,7 @@ const reportsOf = (
  */
 const isServedNow = (context: Context, command: Command, call: string | undefined): boolean => {
   if (command.kind !== 'priority.call' && command.kind !== 'preempt.call') return false;
-  if (!isOwn(context, command.group) || !isGreen(context.shown?.[command.group])) return false;
+  if (!isOwnGroup(context, command.group) || !isGreen(context.shown?.[command.group])) return false;
   return command.kind === 'priority.call' || command.id === call;
 };
 
@@ -145,32 +145,32 @@ export const witnessMachine = setup({
   types: {} as { input: WitnessInput; context: Context; events: Events; emitted: Emitted },
   guards: {
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
-    isTurnDue: ({ event }) => {
+    isStageTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
-      return event.id === WAKE_TURN;
+      return event.id === STAGE_TIMER;
     },
-    isUnsubscribed: ({ context, event }) => {
+    haveSubscriptionsExpired: ({ context, event }) => {
       assertEvent(event, 'clock.due');
       return (
-        event.id === WAKE_OVER && context.subscribers.every(({ untilMs }) => untilMs <= event.at)
+        event.id === SUBSCRIPTION_TIMER && context.subscribers.every(({ untilMs }) => untilMs <= event.at)
       );
     },
   },
   actions: {
-    noteGrant: assign(({ context, event }) => {
+    recordGrant: assign(({ context, event }) => {
       assertEvent(event, 'replica.committed');
       const { command } = event;
-      const isHere =
+      const isOwnIntersection =
         command.kind === 'right.grant' && command.intersection === context.intersection?.id;
-      return isHere ? { turns: withGrant(context, command) } : {};
+      return isOwnIntersection ? { stages: applyGrant(context, command) } : {};
     }),
-    noteTime: assign(({ context, event }) => {
+    recordClockOffset: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.synced');
       const { term, offsetMs } = event;
-      const others = context.offsets.filter((known) => known.term !== term);
+      const others = context.offsets.filter((entry) => entry.term !== term);
       return { offsets: [...others, { term, offsetMs }].slice(-TIMESCALES_MAX) };
     }),
-    noteShown: assign(({ event }) => ({
+    recordLampState: assign(({ event }) => ({
       shown: event.type === 'lamps.shown' ? event.lamps : null,
     })),
     /**
@@ -180,35 +180,35 @@ export const witnessMachine = setup({
     addSubscriber: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'phases.ask');
       const { at } = event;
-      const subscriber = subscriberOf(event);
+      const subscriber = createSubscriber(event);
       const subscribers = withSubscriber(context.subscribers, subscriber, at);
-      const lit = litTurn(context, at);
-      const words = lit?.words ?? {};
+      const lit = findLitStage(context, at);
+      const status = lit?.status ?? {};
       // Send the report to existing subscribers before marking the stage as reported.
-      if (lit && !lit.isTold) {
-        for (const told of reportsOf(context, at, { moment: 'lit', ...words })) enqueue.emit(told);
+      if (lit && !lit.isReported) {
+        for (const report of createReports(context, at, { moment: 'lit', ...status })) enqueue.emit(report);
       }
-      enqueue.assign({ subscribers, turns: markReported(context.turns, lit) });
-      for (const told of reportsOf({ ...context, subscribers: [subscriber] }, at, {
+      enqueue.assign({ subscribers, stages: markReported(context.stages, lit) });
+      for (const report of createReports({ ...context, subscribers: [subscriber] }, at, {
         moment: 'asked',
-        ...words,
+        ...status,
       }))
-        enqueue.emit(told);
+        enqueue.emit(report);
       const atMs = Math.max(...subscribers.map(({ untilMs }) => untilMs));
-      enqueue.emit({ type: 'clock.wake', id: WAKE_OVER, atMs });
+      enqueue.emit({ type: 'clock.wake', id: SUBSCRIPTION_TIMER, atMs });
     }),
     acknowledge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'replica.committed');
       if (!context.intersection) return;
-      const words = acknowledgementOf(event, context.intersection);
-      if (!words) return;
-      const tell = (said: Parameters<typeof reportsOf>[2]) => {
-        for (const told of reportsOf(context, event.at, said)) enqueue.emit(told);
+      const status = acknowledgementOf(event, context.intersection);
+      if (!status) return;
+      const sendReports = (fields: Parameters<typeof createReports>[2]) => {
+        for (const report of createReports(context, event.at, fields)) enqueue.emit(report);
       };
-      tell({ moment: 'taken', ...words });
-      const lit = litTurn(context, event.at)?.words;
+      sendReports({ moment: 'taken', ...status });
+      const lit = findLitStage(context, event.at)?.status;
       if (!isServedNow(context, event.command, lit?.call)) return;
-      tell({ moment: 'lit', ...lit, ...words });
+      sendReports({ moment: 'lit', ...lit, ...status });
     }),
     /**
      * Reports a lit stage once. Also sets a timer for the next stage, because the lamps may stay
@@ -216,20 +216,20 @@ export const witnessMachine = setup({
      */
     reportLitStage: enqueueActions(({ context, event, enqueue }) => {
       const { at } = event;
-      const lit = litTurn(context, at);
-      if (lit && !lit.isTold) {
-        enqueue.assign({ turns: markReported(context.turns, lit) });
-        const said = { moment: 'lit' as const, ...lit.words };
-        for (const told of reportsOf(context, at, said)) enqueue.emit(told);
+      const lit = findLitStage(context, at);
+      if (lit && !lit.isReported) {
+        enqueue.assign({ stages: markReported(context.stages, lit) });
+        const fields = { moment: 'lit' as const, ...lit.status };
+        for (const report of createReports(context, at, fields)) enqueue.emit(report);
       }
-      const coming = context.turns.flatMap((turn) => startOf(context, turn) ?? []);
-      const atMs = Math.min(...coming.filter((startMs) => startMs > at));
-      if (Number.isFinite(atMs)) enqueue.emit({ type: 'clock.wake', id: WAKE_TURN, atMs });
+      const startTimes = context.stages.flatMap((granted) => localStartOf(context, granted) ?? []);
+      const atMs = Math.min(...startTimes.filter((startMs) => startMs > at));
+      if (Number.isFinite(atMs)) enqueue.emit({ type: 'clock.wake', id: STAGE_TIMER, atMs });
     }),
   },
 }).createMachine({
   id: 'witness',
-  context: ({ input }) => ({ ...input, subscribers: [], turns: [], offsets: [], shown: null }),
+  context: ({ input }) => ({ ...input, subscribers: [], stages: [], offsets: [], shown: null }),
   initial: 'absent',
   states: {
     /** The intersection is not shared, or this node serves no intersection. */
@@ -237,10 +237,10 @@ export const witnessMachine = setup({
     present: {
       initial: 'unwatched',
       on: {
-        'timekeeper.synced': { actions: 'noteTime' },
-        'lamps.shown': { actions: 'noteShown' },
-        'lamps.lost': { actions: 'noteShown' },
-        'replica.committed': { actions: 'noteGrant' },
+        'timekeeper.synced': { actions: 'recordClockOffset' },
+        'lamps.shown': { actions: 'recordLampState' },
+        'lamps.lost': { actions: 'recordLampState' },
+        'replica.committed': { actions: 'recordGrant' },
         'phases.ask': { target: '.watched', actions: 'addSubscriber' },
       },
       states: {
@@ -248,11 +248,11 @@ export const witnessMachine = setup({
         watched: {
           entry: 'reportLitStage',
           on: {
-            'lamps.shown': { actions: ['noteShown', 'reportLitStage'] },
-            'replica.committed': { actions: ['acknowledge', 'noteGrant', 'reportLitStage'] },
+            'lamps.shown': { actions: ['recordLampState', 'reportLitStage'] },
+            'replica.committed': { actions: ['acknowledge', 'recordGrant', 'reportLitStage'] },
             'clock.due': [
-              { guard: 'isTurnDue', actions: 'reportLitStage' },
-              { guard: 'isUnsubscribed', target: 'unwatched' },
+              { guard: 'isStageTimer', actions: 'reportLitStage' },
+              { guard: 'haveSubscriptionsExpired', target: 'unwatched' },
             ],
           },
         },

@@ -17,28 +17,28 @@
  * movement finds, which did not reduce delay.
  */
 import type { Stage } from '../../protocol/district/district.ts';
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
   buildStageTable,
   type QueueSnapshot,
   type StageTable,
   stageTableOf,
   type TrafficView,
-  takeSnapshot,
+  buildQueueSnapshot,
 } from './planner-input.ts';
 import { Discharge } from './queue-discharge.ts';
 
 /** Planning horizon in seconds. */
 const HORIZON_S = 60;
 /** Candidate end times of the current green, in seconds from now. */
-const ENDS_S = [0, 1, 2, 3, 4, 6, 8, 10, 12, 14, 16, 18, 20];
+const CANDIDATE_ENDS_S = [0, 1, 2, 3, 4, 6, 8, 10, 12, 14, 16, 18, 20];
 /** Maximum number of stages in one plan. */
 const STAGES_MAX = 12;
 /**
  * Lower bound on the stage duration used to compute discharge rates, so that a stage with a single
  * vehicle does not always win.
  */
-const STAGE_S_MIN = 3;
+const MIN_STAGE_S = 3;
 /**
  * Penalty, in vehicles, for each second until the last stage of a plan ends. It accounts for
  * undetected vehicles that will arrive while the intersection is busy. The current green continues
@@ -49,26 +49,26 @@ const BUSY_COST = 1;
 const EPSILON = 1e-9;
 
 /** Returns the stage to switch to now, or null to extend the current green. */
-export const planNextStage = (told: TrafficView): Stage | null => {
-  const view = looking(told);
-  const { crossroads, now } = placed(view);
-  const overdue = overdueStage(crossroads, view);
+export const planNextStage = (input: TrafficView): Stage | null => {
+  const view = applyForecasts(input);
+  const { table, currentIndex } = indexStages(view);
+  const overdue = findOverdueStage(table, view);
   if (overdue !== undefined) return overdue === view.stage ? null : overdue;
-  const next = bestPlan(crossroads, takeSnapshot(crossroads, view), now);
-  return next?.endS === 0 ? (crossroads.stages[next.stageIndex] as Stage) : null;
+  const candidate = findBestPlan(table, buildQueueSnapshot(table, view), currentIndex);
+  return candidate?.endS === 0 ? (table.stages[candidate.stageIndex] as Stage) : null;
 };
 
 /**
  * Returns the number of detected vehicles that the best plan does not discharge within a minute.
  */
-export const expectedToWait = (view: TrafficView): number => {
-  const { crossroads, now } = placed(view);
-  const board = takeSnapshot(crossroads, view);
-  const next = bestPlan(crossroads, board, now);
-  const course = next
-    ? played(crossroads, next, Number.POSITIVE_INFINITY)
-    : opening(board, now, HORIZON_S);
-  return course.waiting;
+export const predictResidualQueue = (view: TrafficView): number => {
+  const { table, currentIndex } = indexStages(view);
+  const snapshot = buildQueueSnapshot(table, view);
+  const candidate = findBestPlan(table, snapshot, currentIndex);
+  const rollout = candidate
+    ? simulatePlan(table, candidate, Number.POSITIVE_INFINITY)
+    : simulateCurrentGreen(snapshot, currentIndex, HORIZON_S);
+  return rollout.waiting;
 };
 
 /** One stage of a plan. Times are in seconds from now. */
@@ -82,14 +82,14 @@ export interface PlannedGreen {
  * Returns the stages of the best plan for the next minute, starting with the current stage. The
  * last stage is open-ended, because no detected vehicle needs another stage.
  */
-export const planAhead = (told: TrafficView): PlannedGreen[] => {
-  const view = looking(told);
-  const { crossroads, now } = placed(view);
-  const next = bestPlan(crossroads, takeSnapshot(crossroads, view), now);
-  const greens = [{ stage: view.stage, fromS: 0, untilS: next?.endS ?? HORIZON_S }];
-  if (next) {
-    played(crossroads, next, Number.POSITIVE_INFINITY, (stageIndex, fromS, untilS) => {
-      greens.push({ stage: crossroads.stages[stageIndex] as Stage, fromS, untilS });
+export const planAhead = (input: TrafficView): PlannedGreen[] => {
+  const view = applyForecasts(input);
+  const { table, currentIndex } = indexStages(view);
+  const candidate = findBestPlan(table, buildQueueSnapshot(table, view), currentIndex);
+  const greens = [{ stage: view.stage, fromS: 0, untilS: candidate?.endS ?? HORIZON_S }];
+  if (candidate) {
+    simulatePlan(table, candidate, Number.POSITIVE_INFINITY, (stageIndex, fromS, untilS) => {
+      greens.push({ stage: table.stages[stageIndex] as Stage, fromS, untilS });
     });
   }
   return greens;
@@ -99,49 +99,49 @@ export const planAhead = (told: TrafficView): PlannedGreen[] => {
  * Returns the first stage change of the best plan, or null if holding the current green for the
  * whole horizon is best.
  */
-const bestPlan = (crossroads: StageTable, board: QueueSnapshot, now: number): Next | null => {
+const findBestPlan = (table: StageTable, snapshot: QueueSnapshot, currentIndex: number): Candidate | null => {
   let bestCost = Number.POSITIVE_INFINITY;
-  let best: Next | null = null;
-  for (const endS of ENDS_S) {
-    const baseRollout = opening(board, now, endS);
-    for (const stageIndex of crossroads.choices) {
-      if (stageIndex === now) continue;
-      const next = { baseRollout, from: now, endS, stageIndex };
-      const cost = costOf(played(crossroads, next, bestCost), bestCost);
+  let best: Candidate | null = null;
+  for (const endS of CANDIDATE_ENDS_S) {
+    const baseRollout = simulateCurrentGreen(snapshot, currentIndex, endS);
+    for (const stageIndex of table.choices) {
+      if (stageIndex === currentIndex) continue;
+      const candidate = { baseRollout, from: currentIndex, endS, stageIndex };
+      const cost = computeCost(simulatePlan(table, candidate, bestCost), bestCost);
       if (cost >= bestCost - EPSILON) continue;
       bestCost = cost;
-      best = next;
+      best = candidate;
     }
   }
-  const held = opening(board, now, HORIZON_S).costAt(HORIZON_S);
-  return held < bestCost - EPSILON ? null : best;
+  const holdCost = simulateCurrentGreen(snapshot, currentIndex, HORIZON_S).costAt(HORIZON_S);
+  return holdCost < bestCost - EPSILON ? null : best;
 };
 
 /**
  * Uses the vehicles forecast by neighbours only while there is no detected traffic that they could
  * delay. Treating forecast vehicles like detected ones increased delay.
  */
-const looking = (view: TrafficView): TrafficView => {
+const applyForecasts = (view: TrafficView): TrafficView => {
   const { expected, walks } = view;
-  const isQuiet = expected.lanes.length === 0 && walks.length === 0;
-  if (!isQuiet || !expected.coming) return view;
+  const isEmpty = expected.lanes.length === 0 && walks.length === 0;
+  if (!isEmpty || !expected.coming) return view;
   return { ...view, expected: { ...expected, lanes: expected.coming } };
 };
 
 /** Returns the stage table and the index of the current stage in it. */
-const placed = ({ intersection, stage }: TrafficView): { crossroads: StageTable; now: number } => {
-  const crossroads = stageTableOf(intersection);
-  const now = crossroads.stages.indexOf(stage);
-  if (now >= 0) return { crossroads, now };
-  const stages = [...crossroads.stages.filter(({ id }) => id !== stage.id), stage];
-  return { crossroads: buildStageTable(intersection, stages), now: stages.length - 1 };
+const indexStages = ({ intersection, stage }: TrafficView): { table: StageTable; currentIndex: number } => {
+  const table = stageTableOf(intersection);
+  const currentIndex = table.stages.indexOf(stage);
+  if (currentIndex >= 0) return { table, currentIndex };
+  const stages = [...table.stages.filter(({ id }) => id !== stage.id), stage];
+  return { table: buildStageTable(intersection, stages), currentIndex: stages.length - 1 };
 };
 
 /**
  * Returns the stage that serves the most overdue signal group, preferring a protected green to a
  * permissive one.
  */
-const overdueStage = (
+const findOverdueStage = (
   { stages }: StageTable,
   { stage, expected }: TrafficView,
 ): Stage | undefined => {
@@ -150,17 +150,17 @@ const overdueStage = (
   if (stage.green.includes(group)) return stage;
   return (
     stages.find(({ green }) => green.includes(group)) ??
-    stages.find((one) => litBy(one).includes(group))
+    stages.find((candidate) => greenGroupsOf(candidate).includes(group))
   );
 };
 
-const opening = (board: QueueSnapshot, now: number, untilS: number): Discharge => {
-  const course = new Discharge(board);
-  course.green(now, { fromS: 0, untilS, kept: -1, keptS: 0 });
-  return course;
+const simulateCurrentGreen = (snapshot: QueueSnapshot, currentIndex: number, untilS: number): Discharge => {
+  const rollout = new Discharge(snapshot);
+  rollout.simulateGreen(currentIndex, { fromS: 0, untilS, previousStage: -1, previousEndS: 0 });
+  return rollout;
 };
 
-interface Next {
+interface Candidate {
   readonly baseRollout: Discharge;
   /** Index of the stage that ends at `endS`. The stage at `stageIndex` follows it. */
   readonly from: number;
@@ -172,41 +172,41 @@ interface Next {
  * Simulates a plan from its first stage change with a greedy rollout. Stops early once the delay
  * exceeds `costLimit`.
  */
-const played = (
-  crossroads: StageTable,
-  next: Next,
-  most: number,
+const simulatePlan = (
+  table: StageTable,
+  candidate: Candidate,
+  costLimit: number,
   visit?: (stageIndex: number, fromS: number, untilS: number) => void,
 ): Discharge => {
-  const { choices, changeS, minGreenS } = crossroads;
-  const course = next.baseRollout.fork();
-  let { from, endS, stageIndex } = next;
+  const { choices, changeS, minGreenS } = table;
+  const rollout = candidate.baseRollout.fork();
+  let { from, endS, stageIndex } = candidate;
   for (let k = 0; k < STAGES_MAX && endS < HORIZON_S && stageIndex >= 0; k += 1) {
     const fromS = endS + (changeS[from]?.[stageIndex] ?? 0);
-    const { untilS } = course.clearing(stageIndex, fromS);
+    const { untilS } = rollout.estimateDischarge(stageIndex, fromS);
     const end = Math.max(untilS, fromS + (minGreenS[stageIndex] ?? 0));
-    course.green(stageIndex, { fromS, untilS: end, kept: from, keptS: endS });
+    rollout.simulateGreen(stageIndex, { fromS, untilS: end, previousStage: from, previousEndS: endS });
     visit?.(stageIndex, fromS, end);
-    if (course.lost > most) return course;
+    if (rollout.delay > costLimit) return rollout;
     from = stageIndex;
     endS = end;
     stageIndex = -1;
     let bestRate = 0;
     for (const other of choices) {
       if (other === from) continue;
-      const { untilS: clearS, count } = course.clearing(
+      const { untilS: clearS, count } = rollout.estimateDischarge(
         other,
         endS + (changeS[from]?.[other] ?? 0),
       );
-      const rate = count / Math.max(STAGE_S_MIN, clearS - endS);
+      const rate = count / Math.max(MIN_STAGE_S, clearS - endS);
       if (rate <= bestRate) continue;
       bestRate = rate;
       stageIndex = other;
     }
   }
-  course.busyS = Math.min(endS, HORIZON_S);
-  return course;
+  rollout.busyS = Math.min(endS, HORIZON_S);
+  return rollout;
 };
 
-const costOf = (course: Discharge, most: number): number =>
-  course.lost > most ? course.lost : course.costAt(HORIZON_S) + BUSY_COST * course.busyS;
+const computeCost = (rollout: Discharge, costLimit: number): number =>
+  rollout.delay > costLimit ? rollout.delay : rollout.costAt(HORIZON_S) + BUSY_COST * rollout.busyS;

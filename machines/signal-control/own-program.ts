@@ -14,22 +14,22 @@
  */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Program, Stage, Timetable } from '../../protocol/district/district.ts';
-import { type Run, runsOf } from '../../protocol/district/timetable.ts';
+import { type GreenRun, computeGreenRuns } from '../../protocol/district/timetable.ts';
 import {
   changeMs,
   type Green,
   minGreenMs,
-  sequenceOf,
+  buildSequence,
 } from '../intersection-model/stage-sequence.ts';
 import {
   type GreenBounds,
   greenBounds,
-  LATE_MS,
-  lengthInStepMs,
+  TIMER_MARGIN_MS,
+  synchronisedLengthMs,
   mod,
   type OwnProgram,
   type Step,
-  slackOf,
+  sumSlack,
 } from './splits.ts';
 
 type Change = NonNullable<Green['change']>;
@@ -38,65 +38,65 @@ type Change = NonNullable<Green['change']>;
  * Minimum duration of a step. A shorter steady interval becomes part of the surrounding stage
  * change.
  */
-const STEP_MS_MIN = 3000;
+const MIN_STEP_MS = 3000;
 /**
  * Maximum duration of a step. A longer green is split, because a lamp sequence may only extend a
  * limited time ahead.
  */
-const STEP_MS_MAX = 120_000;
+const MAX_STEP_MS = 120_000;
 
 /**
  * Cache of compiled programs. Intersections are immutable, and the program is needed at every
  * green.
  */
-const programs = new WeakMap<Intersection, OwnProgram | null>();
+const programCache = new WeakMap<Intersection, OwnProgram | null>();
 
 /** Returns the program that the intersection can run exactly as timed, or null if it has none. */
-export const ownProgram = (intersection: Intersection): OwnProgram | null => {
-  const known = programs.get(intersection);
-  if (known !== undefined) return known;
+export const ownProgramOf = (intersection: Intersection): OwnProgram | null => {
+  const cached = programCache.get(intersection);
+  if (cached !== undefined) return cached;
   const [program] = intersection.programs ?? [];
-  const made = program?.timetable ? readProgram(intersection, program, program.timetable) : null;
-  programs.set(intersection, made);
-  return made;
+  const compiled = program?.timetable ? compileProgram(intersection, program, program.timetable) : null;
+  programCache.set(intersection, compiled);
+  return compiled;
 };
 
 /** A signal state, or `clearing` for red during the signal group's red clearance. */
-type Shown = Lamp | 'clearing';
+type SignalState = Lamp | 'clearing';
 
 /** The signal states of all groups during one interval of the cycle. */
-interface Span {
-  readonly lamps: Readonly<Record<string, Shown>>;
+interface Interval {
+  readonly lamps: Readonly<Record<string, SignalState>>;
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
-const isLit = (shown: Shown): boolean => shown === 'green' || shown === 'greenPermissive';
+const isLit = (shown: SignalState): boolean => shown === 'green' || shown === 'greenPermissive';
 
-const readProgram = (
+const compileProgram = (
   intersection: Intersection,
   program: Program,
   timetable: Timetable,
 ): OwnProgram | null => {
   const cycleMs = timetable.cycleS * 1000;
-  const runs = intersection.groups.flatMap((group) => runsOf(timetable, group));
-  const spans = spansOf(intersection, runs, cycleMs);
+  const runs = intersection.groups.flatMap((group) => computeGreenRuns(timetable, group));
+  const spans = buildIntervals(intersection, runs, cycleMs);
   const steady = spans.filter(({ lamps }) => {
     const shown = Object.values(lamps);
     return shown.some(isLit) && shown.every((lamp) => isLit(lamp) || lamp === 'red');
   });
-  const lengthMs = ({ fromMs, untilMs }: Span) => untilMs - fromMs;
-  const longestMs = Math.max(0, ...steady.map(lengthMs));
+  const durationMs = ({ fromMs, untilMs }: Interval) => untilMs - fromMs;
+  const longestMs = Math.max(0, ...steady.map(durationMs));
   const chosen = steady
-    .filter((span) => lengthMs(span) >= Math.min(STEP_MS_MIN, longestMs))
-    .flatMap(inParts);
+    .filter((span) => durationMs(span) >= Math.min(MIN_STEP_MS, longestMs))
+    .flatMap(splitLongInterval);
   if (chosen.length === 0) return null;
-  const stages = chosen.map((span) => stageOf(intersection, program, span));
+  const stages = chosen.map((span) => resolveStage(intersection, program, span));
   const steps = chosen.map((span, k): Step => {
-    const before = chosen.at(k - 1) as Span;
+    const before = chosen.at(k - 1) as Interval;
     const startMs = k === 0 ? before.untilMs - cycleMs : before.untilMs;
     const changeMs = span.fromMs - startMs;
-    const change = changeOf(spans, startMs, span.fromMs, cycleMs);
+    const change = extractChange(spans, startMs, span.fromMs, cycleMs);
     const [from, to] = [stages.at(k - 1) as Stage, stages[k] as Stage];
     return {
       stage: to,
@@ -104,7 +104,7 @@ const readProgram = (
       untilMs: span.untilMs,
       changeMs,
       minGreenDeficitMs: computeMinGreenDeficitMs(intersection, runs, { span, cycleMs }),
-      ...(!isUsual(intersection, [from, to], { changeMs, change }) && { change }),
+      ...(!isStandardChange(intersection, [from, to], { changeMs, change }) && { change }),
     };
   });
   return { cycleMs, offsetMs: program.offsetS * 1000, steps };
@@ -114,7 +114,7 @@ const readProgram = (
  * Divides a cycle into intervals of constant signal states, in time order. The last interval may
  * wrap into the next cycle.
  */
-const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number): Span[] => {
+const buildIntervals = ({ groups }: Intersection, runs: readonly GreenRun[], cycleMs: number): Interval[] => {
   const clearMs = new Map(groups.map(({ id, redClearanceS }) => [id, redClearanceS * 1000]));
   const changes = runs.flatMap((run) => {
     const parts = run.parts.map(({ permissive, fromS }) => ({
@@ -133,7 +133,7 @@ const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number
         return one.group === run.group ? [redMs + mod(startMs - redMs, cycleMs)] : [];
       }),
     );
-    const all: { lamp: Shown; atMs: number }[] = run.isEndless
+    const all: { lamp: SignalState; atMs: number }[] = run.isEndless
       ? parts
       : [
           { lamp: 'redAmber', atMs: fromMs },
@@ -150,41 +150,41 @@ const spansOf = ({ groups }: Intersection, runs: readonly Run[], cycleMs: number
   });
   // If a signal group has several changes at the same time, a green takes precedence. Otherwise the
   // last change wins.
-  const lamps: Record<string, Shown> = Object.fromEntries(groups.map(({ id }) => [id, 'red']));
+  const lamps: Record<string, SignalState> = Object.fromEntries(groups.map(({ id }) => [id, 'red']));
   const instants = [...new Set(changes.map(({ atMs }) => atMs))].sort((a, b) => a - b);
-  const pass = (atMs: number) => {
-    const now = changes.filter((change) => change.atMs === atMs);
-    const [greens, others] = [now.filter(({ lamp }) => isLit(lamp)), now];
+  const applyChangesAt = (atMs: number) => {
+    const simultaneous = changes.filter((change) => change.atMs === atMs);
+    const [greens, others] = [simultaneous.filter(({ lamp }) => isLit(lamp)), simultaneous];
     for (const { group, lamp } of [...others, ...greens]) lamps[group] = lamp;
   };
   // A first pass over the cycle establishes the signal states at the start of a cycle.
-  for (const atMs of instants) pass(atMs);
+  for (const atMs of instants) applyChangesAt(atMs);
   if (instants.length === 0) return [];
-  const spans = instants.map((atMs, k): Span => {
-    pass(atMs);
+  const spans = instants.map((atMs, k): Interval => {
+    applyChangesAt(atMs);
     const untilMs = instants[k + 1] ?? (instants[0] ?? 0) + cycleMs;
     return { lamps: { ...lamps }, fromMs: atMs, untilMs };
   });
-  return merged(spans);
+  return mergeIntervals(spans);
 };
 
-const isAlike = (a: Span, b: Span): boolean =>
+const hasSameLamps = (a: Interval, b: Interval): boolean =>
   Object.entries(a.lamps).every(([group, lamp]) => b.lamps[group] === lamp);
 
-const merged = (spans: readonly Span[]): Span[] => {
-  const found: Span[] = [];
+const mergeIntervals = (spans: readonly Interval[]): Interval[] => {
+  const found: Interval[] = [];
   for (const span of spans) {
     const last = found.at(-1);
-    if (last && isAlike(last, span)) found[found.length - 1] = { ...last, untilMs: span.untilMs };
+    if (last && hasSameLamps(last, span)) found[found.length - 1] = { ...last, untilMs: span.untilMs };
     else found.push(span);
   }
   const [first, last] = [found[0], found.at(-1)];
-  if (!first || !last || found.length < 2 || !isAlike(first, last)) return found;
+  if (!first || !last || found.length < 2 || !hasSameLamps(first, last)) return found;
   return [...found.slice(1, -1), { ...last, untilMs: last.untilMs + first.untilMs - first.fromMs }];
 };
 
-const inParts = (span: Span): Span[] => {
-  const count = Math.ceil((span.untilMs - span.fromMs) / STEP_MS_MAX);
+const splitLongInterval = (span: Interval): Interval[] => {
+  const count = Math.ceil((span.untilMs - span.fromMs) / MAX_STEP_MS);
   const partMs = (span.untilMs - span.fromMs) / count;
   return Array.from({ length: count }, (_, k) => ({
     ...span,
@@ -197,12 +197,12 @@ const inParts = (span: Span): Span[] => {
  * Returns the configured stage with the same signal states, or an ad hoc stage named after the
  * program step.
  */
-const stageOf = ({ stages }: Intersection, { steps }: Program, { lamps, fromMs }: Span): Stage => {
-  const lit = (wanted: Shown) => Object.keys(lamps).filter((group) => lamps[group] === wanted);
+const resolveStage = ({ stages }: Intersection, { steps }: Program, { lamps, fromMs }: Interval): Stage => {
+  const lit = (state: SignalState) => Object.keys(lamps).filter((group) => lamps[group] === state);
   const [green, permissive] = [lit('green'), lit('greenPermissive')];
   const shown: Stage = { id: '', green, ...(permissive.length > 0 && { permissive }) };
-  const known = stages.find((stage) => isSame(stage, shown));
-  if (known) return known;
+  const configured = stages.find((stage) => isSameStage(stage, shown));
+  if (configured) return configured;
   let endMs = 0;
   const step = steps.find(({ greenS, splitS = greenS }) => {
     endMs += splitS * 1000;
@@ -212,15 +212,15 @@ const stageOf = ({ stages }: Intersection, { steps }: Program, { lamps, fromMs }
 };
 
 /** True if two stages have the same protected and permissive signal groups. */
-export const isSame = (a: Stage, b: Stage): boolean => {
-  const alike = (mine: readonly string[] = [], others: readonly string[] = []) =>
-    mine.length === others.length && mine.every((id) => others.includes(id));
-  return alike(a.green, b.green) && alike(a.permissive, b.permissive);
+export const isSameStage = (a: Stage, b: Stage): boolean => {
+  const isSameSet = (ids: readonly string[] = [], others: readonly string[] = []) =>
+    ids.length === others.length && ids.every((id) => others.includes(id));
+  return isSameSet(a.green, b.green) && isSameSet(a.permissive, b.permissive);
 };
 
 /** Returns the signal timelines between two times in the cycle, relative to `fromMs`. */
-const changeOf = (
-  spans: readonly Span[],
+const extractChange = (
+  spans: readonly Interval[],
   fromMs: number,
   untilMs: number,
   cycleMs: number,
@@ -250,64 +250,64 @@ const changeOf = (
  * True if `change` equals the standard stage change that the controller would generate between the
  * two stages.
  */
-const isUsual = (
+const isStandardChange = (
   intersection: Intersection,
   [from, to]: readonly [Stage, Stage],
   { changeMs, change }: { readonly changeMs: number; readonly change: Change },
 ): boolean => {
-  const now: Green = { stage: from, fromMs: 0, untilMs: 1 };
+  const current: Green = { stage: from, fromMs: 0, untilMs: 1 };
   const next: Green = { stage: to, fromMs: 1 + changeMs, untilMs: 2 + changeMs };
-  const shown = (green: Green) => {
-    const { timelines } = sequenceOf(intersection, { now, next: green });
+  const serialiseSequence = (green: Green) => {
+    const { timelines } = buildSequence(intersection, { current, next: green });
     return JSON.stringify(
       Object.entries(timelines).map(([id, steps]) => [id, withoutEmpty(steps)]),
     );
   };
-  return shown(next) === shown({ ...next, change });
+  return serialiseSequence(next) === serialiseSequence({ ...next, change });
 };
 
 type Steps = Change[string];
 
 const withoutEmpty = (steps: Steps): Steps => {
-  const left: Steps = [];
+  const compacted: Steps = [];
   for (const step of steps) {
-    const last = left.at(-1);
+    const last = compacted.at(-1);
     if (step.untilMs <= (last?.untilMs ?? 0)) continue;
-    if (last?.lamp === step.lamp) left.pop();
-    left.push(step);
+    if (last?.lamp === step.lamp) compacted.pop();
+    compacted.push(step);
   }
-  return left;
+  return compacted;
 };
 
 const computeMinGreenDeficitMs = (
   { groups }: Intersection,
-  runs: readonly Run[],
-  { span, cycleMs }: { readonly span: Span; readonly cycleMs: number },
+  runs: readonly GreenRun[],
+  { span, cycleMs }: { readonly span: Interval; readonly cycleMs: number },
 ): number => {
-  const leastMs = new Map(groups.map(({ id, minGreenS }) => [id, minGreenS * 1000]));
+  const minMs = new Map(groups.map(({ id, minGreenS }) => [id, minGreenS * 1000]));
   return Math.max(
     0,
     ...runs.map(({ group, fromS, untilS, isEndless }) => {
       const litMs = mod(span.untilMs - fromS * 1000, cycleMs);
       const isLit = !isEndless && litMs <= (untilS - fromS) * 1000;
-      return isLit && litMs > 0 ? (leastMs.get(group) ?? 0) - litMs : 0;
+      return isLit && litMs > 0 ? (minMs.get(group) ?? 0) - litMs : 0;
     }),
   );
 };
 
 /** Returns the index of the program step that matches a green. */
-const placeOf = ({ steps }: OwnProgram, { stage, step = -1 }: Green): number => {
-  const places = steps.map((_, k) => (Math.max(step, 0) + k) % steps.length);
-  return places.find((k) => isSame((steps[k] as Step).stage, stage)) ?? step;
+const findStepIndex = ({ steps }: OwnProgram, { stage, step = -1 }: Green): number => {
+  const indices = steps.map((_, k) => (Math.max(step, 0) + k) % steps.length);
+  return indices.find((k) => isSameStage((steps[k] as Step).stage, stage)) ?? step;
 };
 
 /** The state needed to continue a program. */
-export interface Running {
+export interface ProgramRun {
   readonly intersection: Intersection;
-  readonly own: OwnProgram;
+  readonly program: OwnProgram;
   readonly offsetMs: number | null;
   /** The current green, or null if the next green starts from all-red at `fromMs`. */
-  readonly now: Green | null;
+  readonly current: Green | null;
   readonly fromMs: number;
 }
 
@@ -316,27 +316,27 @@ export interface Running {
  * time, jumps to the program's current position in the cycle. Otherwise the steps run in order, so
  * that no signal group is skipped.
  */
-export const followingStep = (running: Running): Green => {
-  const { own, offsetMs, now } = running;
-  const { steps } = own;
-  if (offsetMs !== null && (!now || now.isUnsynchronised)) return soonestInStep(running, offsetMs);
-  const last = now ? placeOf(own, now) : -1;
+export const nextProgramGreen = (run: ProgramRun): Green => {
+  const { program, offsetMs, current } = run;
+  const { steps } = program;
+  if (offsetMs !== null && (!current || current.isUnsynchronised)) return findEarliestSynchronisedGreen(run, offsetMs);
+  const last = current ? findStepIndex(program, current) : -1;
   const index = (last + 1) % steps.length;
   const step = steps[index] as Step;
-  const isByProgram = now !== null && last >= 0 && isSame((steps[last] as Step).stage, now.stage);
-  const adrift = offsetMs === null && ({ isUnsynchronised: true } as const);
-  if (!isByProgram) {
-    const fromMs = startOf(running, step);
-    const untilMs = fromMs + lengthMs(running, { index, fromMs, startsAllGreens: true });
-    return { stage: step.stage, fromMs, untilMs, step: index, ...adrift };
+  const followsProgram = current !== null && last >= 0 && isSameStage((steps[last] as Step).stage, current.stage);
+  const syncFlag = offsetMs === null && ({ isUnsynchronised: true } as const);
+  if (!followsProgram) {
+    const fromMs = stepStartMs(run, step);
+    const untilMs = fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: true });
+    return { stage: step.stage, fromMs, untilMs, step: index, ...syncFlag };
   }
-  const fromMs = now.untilMs + step.changeMs;
+  const fromMs = current.untilMs + step.changeMs;
   return {
     stage: step.stage,
     fromMs,
     step: index,
-    ...adrift,
-    untilMs: fromMs + lengthMs(running, { index, fromMs, startsAllGreens: false }),
+    ...syncFlag,
+    untilMs: fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: false }),
     ...(step.change && { change: step.change }),
     ...(step.minGreenDeficitMs > 0 && { minGreenDeficitMs: step.minGreenDeficitMs }),
   };
@@ -346,26 +346,26 @@ export const followingStep = (running: Running): Green => {
  * Extends the current green to satisfy its minimum greens if the program is about to jump because
  * cluster time has become known. Otherwise returns the green unchanged.
  */
-export const beforeLeap = (now: Green, offsetMs: number | null): Green => {
-  const { minGreenDeficitMs = 0, ...rest } = now;
-  const isLeap = now.isUnsynchronised && offsetMs !== null && minGreenDeficitMs > 0;
-  return isLeap ? { ...rest, untilMs: now.untilMs + minGreenDeficitMs } : now;
+export const extendBeforeJump = (current: Green, offsetMs: number | null): Green => {
+  const { minGreenDeficitMs = 0, ...rest } = current;
+  const isJump = current.isUnsynchronised && offsetMs !== null && minGreenDeficitMs > 0;
+  return isJump ? { ...rest, untilMs: current.untilMs + minGreenDeficitMs } : current;
 };
 
 /** Returns the start time of a step after a standard stage change. */
-const startOf = ({ intersection, now, fromMs }: Running, { stage }: Step): number =>
-  now ? now.untilMs + changeMs(intersection, now.stage, stage) : fromMs;
+const stepStartMs = ({ intersection, current, fromMs }: ProgramRun, { stage }: Step): number =>
+  current ? current.untilMs + changeMs(intersection, current.stage, stage) : fromMs;
 
 /**
  * Returns the step with the earliest scheduled end that still leaves time for its minimum green.
  */
-const soonestInStep = (running: Running, offsetMs: number): Green => {
-  const { intersection, own } = running;
-  const greens = own.steps.map((step, index): Green => {
-    const fromMs = startOf(running, step);
-    const leastMs = minGreenMs(intersection, step.stage) + LATE_MS;
-    const leftMs = mod(own.offsetMs + step.untilMs - offsetMs - fromMs - leastMs, own.cycleMs);
-    return { stage: step.stage, fromMs, untilMs: fromMs + leastMs + leftMs, step: index };
+const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green => {
+  const { intersection, program } = run;
+  const greens = program.steps.map((step, index): Green => {
+    const fromMs = stepStartMs(run, step);
+    const minMs = minGreenMs(intersection, step.stage) + TIMER_MARGIN_MS;
+    const remainingMs = mod(program.offsetMs + step.untilMs - offsetMs - fromMs - minMs, program.cycleMs);
+    return { stage: step.stage, fromMs, untilMs: fromMs + minMs + remainingMs, step: index };
   });
   return greens.reduce((best, green) => (green.untilMs < best.untilMs ? green : best));
 };
@@ -379,9 +379,9 @@ const DRIFT_MS = 10;
  * Amount by which the first step of a cycle may be shortened, so that a program without slack can
  * also synchronise.
  */
-const NUDGE_MS = 30;
+const FIRST_STEP_SLACK_MS = 30;
 
-interface Begun {
+interface StepStart {
   readonly index: number;
   readonly fromMs: number;
   /**
@@ -395,35 +395,35 @@ interface Begun {
 export const stepBounds = (
   intersection: Intersection,
   { steps }: OwnProgram,
-  { index, startsAllGreens }: Pick<Begun, 'index' | 'startsAllGreens'>,
+  { index, startsAllGreens }: Pick<StepStart, 'index' | 'startsAllGreens'>,
 ): GreenBounds => {
   const { stage, fromMs, untilMs } = steps[index] as Step;
-  const minMs = minGreenMs(intersection, stage) + LATE_MS;
+  const minMs = minGreenMs(intersection, stage) + TIMER_MARGIN_MS;
   const plannedMs = untilMs - fromMs;
-  const min = startsAllGreens ? minMs : Math.min(plannedMs, minMs) - (index === 0 ? NUDGE_MS : 0);
+  const min = startsAllGreens ? minMs : Math.min(plannedMs, minMs) - (index === 0 ? FIRST_STEP_SLACK_MS : 0);
   return greenBounds(intersection, stage, { min, planned: Math.max(plannedMs, min) });
 };
 
 /** Returns the total time by which the steps of one cycle can be shortened and lengthened. */
-export const programSlack = (intersection: Intersection, own: OwnProgram) =>
-  slackOf(
-    own.steps.map((_, index) => stepBounds(intersection, own, { index, startsAllGreens: false })),
+export const programSlack = (intersection: Intersection, program: OwnProgram) =>
+  sumSlack(
+    program.steps.map((_, index) => stepBounds(intersection, program, { index, startsAllGreens: false })),
   );
 
 /**
  * Returns the duration that ends a step at its scheduled time, or as close to that time as its
  * bounds allow.
  */
-const lengthMs = (
-  { intersection, own, offsetMs }: Running,
-  { index, fromMs, startsAllGreens }: Begun,
+const stepLengthMs = (
+  { intersection, program, offsetMs }: ProgramRun,
+  { index, fromMs, startsAllGreens }: StepStart,
 ): number => {
-  const bounds = stepBounds(intersection, own, { index, startsAllGreens });
+  const bounds = stepBounds(intersection, program, { index, startsAllGreens });
   const { min, planned } = bounds;
   if (offsetMs === null) return planned;
-  const { cycleMs } = own;
-  const endMs = own.offsetMs + (own.steps[index] as Step).untilMs - offsetMs;
-  const soonMs = min - (startsAllGreens ? 0 : DRIFT_MS);
-  const waitMs = mod(endMs - fromMs - soonMs, cycleMs) + soonMs - min;
-  return lengthInStepMs(bounds, { waitMs, cycleMs }, programSlack(intersection, own));
+  const { cycleMs } = program;
+  const endMs = program.offsetMs + (program.steps[index] as Step).untilMs - offsetMs;
+  const shortestMs = min - (startsAllGreens ? 0 : DRIFT_MS);
+  const waitMs = mod(endMs - fromMs - shortestMs, cycleMs) + shortestMs - min;
+  return synchronisedLengthMs(bounds, { waitMs, cycleMs }, programSlack(intersection, program));
 };

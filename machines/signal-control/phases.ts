@@ -39,47 +39,47 @@
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Emitted, FactAs, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { isShared, litBy } from '../../protocol/district/queries.ts';
+import { isShared, greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import {
   amberMs,
   clearanceMs,
-  extendedSequence,
+  buildExtendedSequence,
   type Green,
-  sequenceOf,
+  buildSequence,
 } from '../intersection-model/stage-sequence.ts';
-import { isStanding, nextBoundaryMs, runOutAt } from '../intersection-model/standing-calls.ts';
+import { isCallActive, nextBoundaryMs, findExpiredCalls } from '../intersection-model/standing-calls.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import {
   checkForecast,
   type ForecastCheck,
   initialForecastCheck,
-  isInDoubt,
+  isInFallback,
 } from './forecast-check.ts';
-import { ownProgram } from './own-program.ts';
+import { ownProgramOf } from './own-program.ts';
 import {
   type Call,
   type CallEvent,
-  callsAfter,
-  standingPreemption,
-  standingPriority,
+  applyCallEvent,
+  activePreemption,
+  activePriority,
 } from './preemption-calls.ts';
-import { adaptGreen, delayForInside, sensorControl } from './sensor-control.ts';
+import { adaptGreen, delayForClearance, sensorControlMode } from './sensor-control.ts';
 import {
   type ControllerState,
   findPlan,
   followsPlan,
-  LATE_MS,
-  ownPlan,
+  TIMER_MARGIN_MS,
+  planFromProgram,
   plannedMinGreenMs,
 } from './splits.ts';
 import {
-  AT_ONCE_MS,
+  COMMAND_LEAD_MS,
   applyPriority,
   decideNext,
   firstGreen,
@@ -91,7 +91,7 @@ import {
   type StatusMessage,
   type Subscriber,
   statusMessages,
-  subscriberOf,
+  createSubscriber,
   withSubscriber,
 } from './status-subscribers.ts';
 
@@ -101,9 +101,9 @@ const HOLD_LEADS = 3;
  * Validity of one flash command: the lamp driver continues ordered flashing for this long if the
  * node crashes.
  */
-const FLASH_MS = 240_000;
+const FLASH_VALIDITY_MS = 240_000;
 /** Interval at which the flash command is renewed. */
-const FLASH_AGAIN_MS = 30_000;
+const FLASH_RENEWAL_INTERVAL_MS = 30_000;
 
 export interface PhasesInput {
   readonly id: string;
@@ -118,7 +118,7 @@ export interface Context extends PhasesInput {
   /** Cluster time minus the node's clock, or null while cluster time is unknown. */
   readonly offsetMs: number | null;
   /** The current green, or the most recent one during a stage change. */
-  readonly now: Green | null;
+  readonly current: Green | null;
   /** The next green, once it has been sent to the lamp driver. */
   readonly next: Green | null;
   /** The signal states last reported by the lamp driver. */
@@ -146,14 +146,14 @@ export interface Context extends PhasesInput {
 
 export type Events =
   | CallEvent
-  | HeardAs<'phases.ask'>
-  | FactAs<'arrivals.expected' | 'arrivals.lost'>
-  | FactAs<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'clock.due'>
-  | FactAs<'timekeeper.synced' | 'node.stopping' | 'contract.changed'>;
+  | InboundMessageOf<'phases.ask'>
+  | FactOf<'arrivals.expected' | 'arrivals.lost'>
+  | FactOf<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'clock.due'>
+  | FactOf<'timekeeper.synced' | 'node.stopping' | 'contract.changed'>;
 
 /** True if the lamp driver reports that all signal groups of the stage are lit. */
-const isShown = ({ shown }: Context, { stage }: Green): boolean =>
-  litBy(stage).every((group) => isLit(shown?.[group] ?? 'red'));
+const isConfirmedLit = ({ shown }: Context, { stage }: Green): boolean =>
+  greenGroupsOf(stage).every((group) => isLit(shown?.[group] ?? 'red'));
 
 /**
  * Returns the current green, with its start moved to `at` if the lamp driver has not yet confirmed
@@ -162,57 +162,57 @@ const isShown = ({ shown }: Context, { stage }: Green): boolean =>
  * the lamp on.
  */
 const confirmedGreen = (context: Context, at: number): Green | null => {
-  const { now } = context;
-  if (!now || isShown(context, now)) return now;
-  return { ...now, fromMs: Math.max(now.fromMs, at) };
+  const { current } = context;
+  if (!current || isConfirmedLit(context, current)) return current;
+  return { ...current, fromMs: Math.max(current.fromMs, at) };
 };
 
 export const controllerStateOf = (context: Context, at: number): ControllerState | null => {
   const { intersection, plan, forecasts, orders } = context;
   if (!intersection) return null;
-  const situation = {
+  const state = {
     ...context,
     intersection,
-    plan: followsPlan(intersection) ? plan : ownPlan(intersection),
-    now: confirmedGreen(context, at),
+    plan: followsPlan(intersection) ? plan : planFromProgram(intersection),
+    current: confirmedGreen(context, at),
   };
   const isFixed = orders.some(({ order }) => order === 'fixed');
-  const isUnplanned = isFixed && !findPlan(situation);
-  const runsOwn = intersection.control === 'fixed' || isInDoubt(forecasts, at) || isUnplanned;
-  const own = runsOwn ? ownProgram(intersection) : null;
-  return { ...situation, own, ...(isFixed && { expected: null }) };
+  const isUnplanned = isFixed && !findPlan(state);
+  const runsOwnProgram = intersection.control === 'fixed' || isInFallback(forecasts, at) || isUnplanned;
+  const program = runsOwnProgram ? ownProgramOf(intersection) : null;
+  return { ...state, program, ...(isFixed && { expected: null }) };
 };
 
 /** True if the current stage serves the call. */
-const isServing = ({ now }: Context, call: Call | null | undefined): boolean =>
-  !!call && now !== null && isServedBy(now.stage, call);
+const isServing = ({ current }: Context, call: Call | null | undefined): boolean =>
+  !!call && current !== null && isServedBy(current.stage, call);
 
 /** True if the last sequence can still be replaced, because its next amber has not started. */
-const isReplaceable = ({ now }: Context, at: number): boolean =>
-  at + AT_ONCE_MS <= (now?.untilMs ?? 0);
+const isReplaceable = ({ current }: Context, at: number): boolean =>
+  at + COMMAND_LEAD_MS <= (current?.untilMs ?? 0);
 
 /**
  * Selects the calls to serve during a green. Preemption takes precedence over transit priority. A
  * transit call adjusts each green at most once.
  */
-const callsToServe = (calls: readonly Call[], now: Green | null, at: number) => {
-  const preemption = standingPreemption(calls, at) ?? null;
-  const transit = standingPriority(calls, at);
-  const isDue = !preemption && now !== null && transit?.adjustedGreenStartMs !== now.fromMs;
+const callsToServe = (calls: readonly Call[], current: Green | null, at: number) => {
+  const preemption = activePreemption(calls, at) ?? null;
+  const transit = activePriority(calls, at);
+  const isDue = !preemption && current !== null && transit?.adjustedGreenStartMs !== current.fromMs;
   return { preemption, priority: (isDue && transit) || null };
 };
 
 /** Returns the control mode that is reported to operators. */
-const modeOf = (context: Context, at: number): string => {
+const controlMode = (context: Context, at: number): string => {
   const lamps = orderedLamps(context.orders);
   if (lamps) return lamps === 'amber' ? 'flash' : 'dark';
-  const situation = controllerStateOf(context, at);
-  const called = standingPreemption(context.calls, at);
-  if (isServing(context, called)) return called?.kind === 'manual' ? 'manual' : 'preempted';
-  const sensing = situation && sensorControl(situation);
+  const state = controllerStateOf(context, at);
+  const preemption = activePreemption(context.calls, at);
+  if (isServing(context, preemption)) return preemption?.kind === 'manual' ? 'manual' : 'preempted';
+  const sensing = state && sensorControlMode(state);
   if (sensing) return sensing;
-  if (!situation || (!situation.own && !findPlan(situation))) return 'free';
-  if (situation.own || !followsPlan(situation.intersection)) return 'fixed';
+  if (!state || (!state.program && !findPlan(state))) return 'free';
+  if (state.program || !followsPlan(state.intersection)) return 'fixed';
   return context.offsetMs === null ? 'fixed' : 'coordinated';
 };
 
@@ -220,18 +220,18 @@ const modeOf = (context: Context, at: number): string => {
  * Builds the status messages for all subscribers. Returns none for a shared intersection, whose
  * witnesses report its status.
  */
-const reportsOf = (context: Context, at: number, said: Partial<StatusMessage>): Emitted[] => {
+const buildStatusMessages = (context: Context, at: number, status: Partial<StatusMessage>): Emitted[] => {
   const { intersection, subscribers } = context;
   // Return early without subscribers: computing the control mode would dominate the cost of every
   // commit.
   if (subscribers.length === 0) return [];
   if (!intersection || isShared(intersection)) return [];
-  const mode = modeOf(context, at);
+  const mode = controlMode(context, at);
   return statusMessages(subscribers, at, {
     intersection: intersection.id,
     moment: 'asked',
     mode,
-    ...said,
+    ...status,
   });
 };
 
@@ -262,30 +262,30 @@ export const phasesMachine = setup({
     isAllRed: ({ context: { shown } }) =>
       shown !== null &&
       !Object.values(shown).some((lamp) => isLit(lamp) && lamp !== 'flashingAmber'),
-    isStart: ({ event }) => {
+    isStartTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'phases:start';
     },
-    isDecision: ({ event }) => {
+    isDecisionTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'phases:decide';
     },
-    isChange: ({ event }) => {
+    isChangeTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'phases:change';
     },
-    isCall: ({ event }) => {
+    isCallTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'phases:call';
     },
-    isFlash: ({ event }) => {
+    isFlashTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'phases:flash';
     },
     hasOrderedLamps: ({ context, event }) =>
       orderedLamps(event.type === 'orders.changed' ? event.orders : context.orders) !== undefined,
-    isCalledHere: ({ context }) => isServing(context, context.preemption),
-    isCalledElsewhere: ({ context }) =>
+    isPreemptionServed: ({ context }) => isServing(context, context.preemption),
+    needsPreemptionStage: ({ context }) =>
       context.preemption !== null && !isServing(context, context.preemption),
     canStillHold: ({ context, event }) =>
       isServing(context, context.preemption) && isReplaceable(context, event.at),
@@ -296,30 +296,30 @@ export const phasesMachine = setup({
     },
     hasPriority: ({ context }) => context.priority !== null,
     /** True if sensor control applies. Preemption and transit priority take precedence over it. */
-    isSensing: ({ context, event }) => {
+    isSensorControlled: ({ context, event }) => {
       assertEvent(event, 'arrivals.expected');
-      const situation = controllerStateOf({ ...context, expected: event }, event.at);
-      if (!situation || standingPreemption(context.calls, event.at)) return false;
-      return sensorControl(situation) !== null && !standingPriority(context.calls, event.at);
+      const state = controllerStateOf({ ...context, expected: event }, event.at);
+      if (!state || activePreemption(context.calls, event.at)) return false;
+      return sensorControlMode(state) !== null && !activePriority(context.calls, event.at);
     },
     hasNext: ({ context }) => context.next !== null,
   },
   actions: {
-    takePlan: assign(({ context, event }) => {
+    storePlan: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       if (event.type === 'replica.restored') return { plan: event.state.plan ?? context.plan };
       if (event.command.kind !== 'plan.adopt') return {};
       return { plan: event.command.plan };
     }),
-    takeExpected: assign(({ event }) => {
+    storeEstimate: assign(({ event }) => {
       assertEvent(event, ['arrivals.expected', 'arrivals.lost']);
       return { expected: event.type === 'arrivals.expected' ? event : null };
     }),
-    takeTime: assign(({ event }) => {
+    storeClockOffset: assign(({ event }) => {
       assertEvent(event, 'timekeeper.synced');
       return { offsetMs: event.offsetMs };
     }),
-    takeOrders: assign(({ event }) => {
+    storeOrders: assign(({ event }) => {
       assertEvent(event, 'orders.changed');
       return { orders: event.orders };
     }),
@@ -330,38 +330,38 @@ export const phasesMachine = setup({
     flashLamps: enqueueActions(({ context, event, enqueue }) => {
       const lamps = orderedLamps(context.orders);
       if (!lamps) return;
-      enqueue.assign({ now: null, next: null });
-      const flash = { lamps, untilMs: event.at + FLASH_MS };
+      enqueue.assign({ current: null, next: null });
+      const flash = { lamps, untilMs: event.at + FLASH_VALIDITY_MS };
       enqueue.emit({ type: 'lamps.show', notAfterMs: flash.untilMs, timelines: {}, flash });
-      enqueue.emit({ type: 'clock.wake', id: 'phases:flash', atMs: event.at + FLASH_AGAIN_MS });
+      enqueue.emit({ type: 'clock.wake', id: 'phases:flash', atMs: event.at + FLASH_RENEWAL_INTERVAL_MS });
     }),
     /** Updates the list of calls and schedules the timer that selects the calls to serve. */
-    takeCall: enqueueActions(({ context, event, enqueue }) => {
+    updateCalls: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, calls } = context;
       if (!intersection || isShared(intersection)) return;
-      const after = callsAfter(calls, event as CallEvent, intersection);
-      if (after === calls) return;
-      enqueue.assign({ calls: after });
+      const updated = applyCallEvent(calls, event as CallEvent, intersection);
+      if (updated === calls) return;
+      enqueue.assign({ calls: updated });
       enqueue.emit({ type: 'clock.wake', id: 'phases:call', atMs: event.at });
     }),
-    takeWalk: enqueueActions(({ context, event, enqueue }) => {
+    storePedestrianCall: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.input');
       if (event.input !== 'call' || !event.active) return;
       const { intersection, walks, shown } = context;
-      const isOurs = intersection?.groups.some(({ id }) => id === event.group);
+      const isLocalGroup = intersection?.groups.some(({ id }) => id === event.group);
       const isWalking = shown?.[event.group] === 'green';
-      if (!isOurs || isWalking || walks.includes(event.group)) return;
+      if (!isLocalGroup || isWalking || walks.includes(event.group)) return;
       enqueue.assign({ walks: [...walks, event.group].sort() });
     }),
     /**
      * Removes expired calls, selects the calls to serve, and schedules a timer for the next call
      * that starts or expires.
      */
-    chooseCalls: enqueueActions(({ context, event, enqueue }) => {
-      const over = runOutAt(context.calls, event.at);
-      const calls = context.calls.filter((call) => !over.includes(call));
-      enqueue.assign({ calls, ...callsToServe(calls, context.now, event.at) });
-      for (const { id, kind } of over) {
+    selectCalls: enqueueActions(({ context, event, enqueue }) => {
+      const expired = findExpiredCalls(context.calls, event.at);
+      const calls = context.calls.filter((call) => !expired.includes(call));
+      enqueue.assign({ calls, ...callsToServe(calls, context.current, event.at) });
+      for (const { id, kind } of expired) {
         // Clear the expired preemption from the replicated state, because the caller may never
         // cancel it.
         if (kind !== 'district') continue;
@@ -374,36 +374,36 @@ export const phasesMachine = setup({
     addSubscriber: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'phases.ask');
       const { at } = event;
-      const subscriber = subscriberOf(event);
+      const subscriber = createSubscriber(event);
       enqueue.assign({ subscribers: withSubscriber(context.subscribers, subscriber, at) });
-      const words = {
+      const fields = {
         ...(context.plan && { plan: context.plan.id }),
-        ...(context.now && { stage: context.now.stage.id }),
+        ...(context.current && { stage: context.current.stage.id }),
       };
-      for (const said of reportsOf({ ...context, subscribers: [subscriber] }, at, words))
-        enqueue.emit(said);
+      for (const message of buildStatusMessages({ ...context, subscribers: [subscriber] }, at, fields))
+        enqueue.emit(message);
     }),
     acknowledge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'replica.committed');
       if (!context.intersection) return;
-      const words = acknowledgementOf(event, context.intersection);
-      if (!words) return;
-      const said = { moment: 'taken' as const, ...words };
-      for (const told of reportsOf(context, event.at, said)) enqueue.emit(told);
+      const fields = acknowledgementOf(event, context.intersection);
+      if (!fields) return;
+      const status = { moment: 'taken' as const, ...fields };
+      for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
     }),
     /**
      * Stores the reported signal states. If the lamp driver started the green late, the green is
      * timed from its actual start.
      */
-    takeShown: assign(({ context, event }) => {
+    storeLampStates: assign(({ context, event }) => {
       assertEvent(event, 'lamps.shown');
-      const { now, next } = context;
+      const { current, next } = context;
       const shown = event.lamps;
-      const isLate = now !== null && next === null && event.at > now.fromMs + LATE_MS;
-      const isNew = isLate && !isShown(context, now) && isShown({ ...context, shown }, now);
-      return isNew ? { shown, now: { ...now, fromMs: event.at } } : { shown };
+      const isLate = current !== null && next === null && event.at > current.fromMs + TIMER_MARGIN_MS;
+      const isNew = isLate && !isConfirmedLit(context, current) && isConfirmedLit({ ...context, shown }, current);
+      return isNew ? { shown, current: { ...current, fromMs: event.at } } : { shown };
     }),
-    wakeToStart: emit(({ context, event }) => ({
+    scheduleStart: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
       id: 'phases:start',
       atMs: event.at + context.timing.retryMs,
@@ -411,15 +411,15 @@ export const phasesMachine = setup({
     /** Sends a sequence of all-red followed by the first stage. */
     sendFirstStage: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, timing } = context;
-      const situation = controllerStateOf(context, event.at);
-      if (!intersection || !situation) return;
+      const state = controllerStateOf(context, event.at);
+      if (!intersection || !state) return;
       // The start-up red must clear traffic from any earlier green. The lamp driver verifies this
       // independently.
-      const redMs = Math.max(timing.startUpRedMs, clearanceMs(intersection)) + LATE_MS;
+      const redMs = Math.max(timing.startUpRedMs, clearanceMs(intersection)) + TIMER_MARGIN_MS;
       const fromMs = event.at + redMs;
-      const next = firstGreen(situation, fromMs);
-      enqueue.assign({ now: null, next });
-      enqueue.emit({ type: 'lamps.show', ...sequenceOf(intersection, { now: null, next }) });
+      const next = firstGreen(state, fromMs);
+      enqueue.assign({ current: null, next });
+      enqueue.emit({ type: 'lamps.show', ...buildSequence(intersection, { current: null, next }) });
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: fromMs });
     }),
     /**
@@ -427,15 +427,15 @@ export const phasesMachine = setup({
      * green.
      */
     sendNextStage: enqueueActions(({ context, event, enqueue }) => {
-      const situation = controllerStateOf(context, event.at);
-      if (!situation?.now) return;
-      const { now, next } = decideNext(situation, context.preemption, event.at);
-      enqueue.assign({ now, next });
+      const state = controllerStateOf(context, event.at);
+      if (!state?.current) return;
+      const { current, next } = decideNext(state, context.preemption, event.at);
+      enqueue.assign({ current, next });
       enqueue.emit({
         type: 'lamps.show',
-        ...sequenceOf(situation.intersection, { now, next }),
+        ...buildSequence(state.intersection, { current, next }),
       });
-      enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: now.untilMs });
+      enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: current.untilMs });
     }),
     /**
      * Extends the green for a preemption, by at least its minimum green if it is not lit yet.
@@ -444,15 +444,15 @@ export const phasesMachine = setup({
      */
     holdGreen: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, timing, preemption: call } = context;
-      const now = confirmedGreen(context, event.at);
-      if (!intersection || !now || !call) return;
-      const least = isShown(context, now) ? 0 : plannedMinGreenMs(intersection, now.stage);
-      const holdMs = isStanding(call, event.at) ? timing.sequenceLeadMs * HOLD_LEADS : 0;
-      const putOffMs = Math.max(holdMs, least);
-      const untilMs = Math.max(now.untilMs, event.at + putOffMs);
-      const held = { ...now, untilMs, call: call.id };
-      enqueue.assign({ now: held, next: null });
-      enqueue.emit({ type: 'lamps.show', ...extendedSequence(intersection, held, now.untilMs) });
+      const current = confirmedGreen(context, event.at);
+      if (!intersection || !current || !call) return;
+      const minMs = isConfirmedLit(context, current) ? 0 : plannedMinGreenMs(intersection, current.stage);
+      const holdMs = isCallActive(call, event.at) ? timing.sequenceLeadMs * HOLD_LEADS : 0;
+      const extensionMs = Math.max(holdMs, minMs);
+      const untilMs = Math.max(current.untilMs, event.at + extensionMs);
+      const held = { ...current, untilMs, call: call.id };
+      enqueue.assign({ current: held, next: null });
+      enqueue.emit({ type: 'lamps.show', ...buildExtendedSequence(intersection, held, current.untilMs) });
       const atMs = untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
@@ -461,51 +461,51 @@ export const phasesMachine = setup({
      * its own to fall back on.
      */
     checkForecast: enqueueActions(({ context, event, enqueue }) => {
-      const { intersection, now, expected, walks } = context;
-      const situation = controllerStateOf(context, event.at);
-      if (!situation || sensorControl(situation) !== 'adaptive') return;
-      if (!intersection || !now || !expected || !ownProgram(intersection)) return;
-      const view = { intersection, stage: now.stage, expected, walks };
+      const { intersection, current, expected, walks } = context;
+      const state = controllerStateOf(context, event.at);
+      if (!state || sensorControlMode(state) !== 'adaptive') return;
+      if (!intersection || !current || !expected || !ownProgramOf(intersection)) return;
+      const view = { intersection, stage: current.stage, expected, walks };
       const forecasts = checkForecast(context.forecasts, view, event.at);
       if (forecasts === context.forecasts) return;
       enqueue.assign({ forecasts });
-      const { doubtUntilMs } = forecasts;
-      if (doubtUntilMs === null || !isInDoubt(forecasts, event.at)) return;
-      const forS = (doubtUntilMs - event.at) / 1000;
+      const { fallbackUntilMs } = forecasts;
+      if (fallbackUntilMs === null || !isInFallback(forecasts, event.at)) return;
+      const forS = (fallbackUntilMs - event.at) / 1000;
       enqueue.emit({ type: 'phases.doubted', forS });
     }),
     /** Extends the green or sends the next stage, as decided by sensor control. */
     adaptGreen: enqueueActions(({ context, event, enqueue }) => {
       const { timing } = context;
-      const situation = controllerStateOf(context, event.at);
-      if (!situation || sensorControl(situation) === null) return;
-      const adapted = adaptGreen(situation, event.at, timing.sequenceLeadMs);
+      const state = controllerStateOf(context, event.at);
+      if (!state || sensorControlMode(state) === null) return;
+      const adapted = adaptGreen(state, event.at, timing.sequenceLeadMs);
       if (!adapted) return;
-      const { intersection } = situation;
-      const { now, next, beforeMs } = adapted;
-      enqueue.assign({ now, next });
+      const { intersection } = state;
+      const { current, next, beforeMs } = adapted;
+      enqueue.assign({ current, next });
       const sequence = next
-        ? sequenceOf(intersection, { now, next })
-        : extendedSequence(intersection, now, beforeMs);
+        ? buildSequence(intersection, { current, next })
+        : buildExtendedSequence(intersection, current, beforeMs);
       enqueue.emit({ type: 'lamps.show', ...sequence, notAfterMs: beforeMs });
       const id = next ? 'phases:change' : 'phases:decide';
-      const atMs = next ? now.untilMs : now.untilMs - timing.sequenceLeadMs;
+      const atMs = next ? current.untilMs : current.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id, atMs });
     }),
     /** Delays the next green while a vehicle is still inside the intersection. */
     delayGreen: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'arrivals.expected');
-      const { intersection, now, next } = context;
-      if (!intersection || !now || !next) return;
+      const { intersection, current, next } = context;
+      if (!intersection || !current || !next) return;
       // A program that runs exactly as timed keeps the clearance times that its engineers
       // specified.
       if (next.step !== undefined && next.call === undefined) return;
-      const waited = delayForInside(context, event, event.at);
-      if (!waited) return;
-      enqueue.assign({ next: waited });
+      const delayedGreen = delayForClearance(context, event, event.at);
+      if (!delayedGreen) return;
+      enqueue.assign({ next: delayedGreen });
       enqueue.emit({
         type: 'lamps.show',
-        ...sequenceOf(intersection, { now, next: waited }),
+        ...buildSequence(intersection, { current, next: delayedGreen }),
         notAfterMs: next.fromMs,
       });
     }),
@@ -513,33 +513,33 @@ export const phasesMachine = setup({
      * Notifies subscribers that a call is served by a green that started before the call arrived.
      */
     reportHeld: enqueueActions(({ context, event, enqueue }) => {
-      const { now, preemption: call } = context;
-      if (!now || !call || now.call === call.id) return;
-      const said = { moment: 'lit' as const, ...greenFields({ ...now, call: call.id }) };
-      for (const told of reportsOf(context, event.at, said)) enqueue.emit(told);
+      const { current, preemption: call } = context;
+      if (!current || !call || current.call === call.id) return;
+      const status = { moment: 'lit' as const, ...greenFields({ ...current, call: call.id }) };
+      for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
     }),
     /** Extends or shortens the current green once for a transit call. */
     applyPriority: enqueueActions(({ context, event, enqueue }) => {
-      const { now, priority: call, timing } = context;
-      const situation = controllerStateOf(context, event.at);
-      if (!situation || !now || !call) return;
-      const { intersection } = situation;
-      const favoured = applyPriority(situation, { now: situation.now ?? now, call }, event.at);
-      const isServed = litBy(now.stage).includes(call.group);
-      const others = context.calls.filter((one) => one !== call);
+      const { current, priority: call, timing } = context;
+      const state = controllerStateOf(context, event.at);
+      if (!state || !current || !call) return;
+      const { intersection } = state;
+      const adjusted = applyPriority(state, { current: state.current ?? current, call }, event.at);
+      const isServed = greenGroupsOf(current.stage).includes(call.group);
+      const others = context.calls.filter((other) => other !== call);
       const calls = isServed
         ? others
-        : context.calls.map((one) =>
-            one === call ? { ...call, adjustedGreenStartMs: favoured.fromMs } : one,
+        : context.calls.map((other) =>
+            other === call ? { ...call, adjustedGreenStartMs: adjusted.fromMs } : other,
           );
-      enqueue.assign({ now: favoured, calls, ...callsToServe(calls, favoured, event.at) });
-      const said = { moment: 'lit' as const, ...greenFields({ ...now, call: call.id }) };
-      if (isServed) for (const told of reportsOf(context, event.at, said)) enqueue.emit(told);
+      enqueue.assign({ current: adjusted, calls, ...callsToServe(calls, adjusted, event.at) });
+      const status = { moment: 'lit' as const, ...greenFields({ ...current, call: call.id }) };
+      if (isServed) for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
       enqueue.emit({
         type: 'lamps.show',
-        ...extendedSequence(intersection, favoured, now.untilMs),
+        ...buildExtendedSequence(intersection, adjusted, current.untilMs),
       });
-      const atMs = favoured.untilMs - timing.sequenceLeadMs;
+      const atMs = adjusted.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
     /**
@@ -548,56 +548,56 @@ export const phasesMachine = setup({
      */
     redirectChange: enqueueActions(({ context, event, enqueue }) => {
       const { next: sent, preemption: call } = context;
-      const situation = controllerStateOf(context, event.at);
-      const turned =
-        situation && sent && call && redirectChange(situation, { next: sent, call }, event.at);
-      if (!turned) return;
-      const { now, next, beforeMs } = turned;
-      enqueue.assign({ now, next });
+      const state = controllerStateOf(context, event.at);
+      const redirected =
+        state && sent && call && redirectChange(state, { next: sent, call }, event.at);
+      if (!redirected) return;
+      const { current, next, beforeMs } = redirected;
+      enqueue.assign({ current, next });
       enqueue.emit({
         type: 'lamps.show',
-        ...sequenceOf(situation.intersection, { now, next }),
+        ...buildSequence(state.intersection, { current, next }),
         notAfterMs: beforeMs,
       });
     }),
-    wakeForChange: enqueueActions(({ context, enqueue }) => {
-      const { intersection, now, next } = context;
-      if (!intersection || !now || !next) return;
-      const { ended = [] } = now;
-      const change = { from: now.stage, to: next.stage, ended };
-      const atMs = Math.min(now.untilMs + amberMs(intersection, change), next.fromMs);
+    scheduleAmberEnd: enqueueActions(({ context, enqueue }) => {
+      const { intersection, current, next } = context;
+      if (!intersection || !current || !next) return;
+      const { ended = [] } = current;
+      const change = { from: current.stage, to: next.stage, ended };
+      const atMs = Math.min(current.untilMs + amberMs(intersection, change), next.fromMs);
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs });
     }),
-    wakeForGreen: enqueueActions(({ context, enqueue }) => {
+    scheduleGreenStart: enqueueActions(({ context, enqueue }) => {
       if (!context.next) return;
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: context.next.fromMs });
     }),
     beginGreen: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, next, timing, walks, calls } = context;
       if (!intersection || !next) return;
-      const lit = new Set(litBy(next.stage));
+      const lit = new Set(greenGroupsOf(next.stage));
       const isServed = ({ kind, group }: Call) => kind === 'transit' && lit.has(group);
-      const left = calls.filter((call) => !isServed(call));
+      const remaining = calls.filter((call) => !isServed(call));
       enqueue.assign({
-        now: next,
+        current: next,
         next: null,
         walks: walks.filter((group) => !lit.has(group)),
-        calls: left,
-        ...callsToServe(left, next, event.at),
+        calls: remaining,
+        ...callsToServe(remaining, next, event.at),
       });
       const greenS = Math.round(next.untilMs - next.fromMs) / 1000;
       const call = next.call ?? calls.find(isServed)?.id;
-      const words = { ...greenFields(next), ...(call !== undefined && { call }) };
-      const mode = modeOf({ ...context, now: next }, event.at);
+      const fields = { ...greenFields(next), ...(call !== undefined && { call }) };
+      const mode = controlMode({ ...context, current: next }, event.at);
       const ended = next.endedBy !== undefined && { endedBy: next.endedBy };
-      enqueue.emit({ type: 'phases.changed', mode, greenS, ...words, ...ended });
-      for (const told of reportsOf(context, event.at, { moment: 'lit', ...words, mode })) {
-        enqueue.emit(told);
+      enqueue.emit({ type: 'phases.changed', mode, greenS, ...fields, ...ended });
+      for (const message of buildStatusMessages(context, event.at, { moment: 'lit', ...fields, mode })) {
+        enqueue.emit(message);
       }
       const atMs = next.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
-    leaveLamps: emit({ type: 'lamps.leave' as const }),
+    releaseLamps: emit({ type: 'lamps.leave' as const }),
   },
 }).createMachine({
   id: 'phases',
@@ -605,7 +605,7 @@ export const phasesMachine = setup({
     ...input,
     plan: input.plan ?? null,
     offsetMs: null,
-    now: null,
+    current: null,
     next: null,
     shown: null,
     calls: [],
@@ -620,22 +620,22 @@ export const phasesMachine = setup({
   initial: 'dark',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'replica.committed': { actions: ['takePlan', 'takeCall', 'acknowledge'] },
-    'replica.restored': { actions: ['takePlan', 'takeCall'] },
-    'timekeeper.synced': { actions: 'takeTime' },
-    'arrivals.expected': { actions: 'takeExpected' },
-    'arrivals.lost': { actions: 'takeExpected' },
-    'lamps.shown': { actions: 'takeShown' },
-    'lamps.input': { actions: ['takeCall', 'takeWalk'] },
-    'lamps.lost': { target: '.dark', actions: 'takeCall' },
+    'replica.committed': { actions: ['storePlan', 'updateCalls', 'acknowledge'] },
+    'replica.restored': { actions: ['storePlan', 'updateCalls'] },
+    'timekeeper.synced': { actions: 'storeClockOffset' },
+    'arrivals.expected': { actions: 'storeEstimate' },
+    'arrivals.lost': { actions: 'storeEstimate' },
+    'lamps.shown': { actions: 'storeLampStates' },
+    'lamps.input': { actions: ['updateCalls', 'storePedestrianCall'] },
+    'lamps.lost': { target: '.dark', actions: 'updateCalls' },
     'lamps.refused': '.startUp',
     'orders.changed': [
-      { guard: 'hasOrderedLamps', target: '.ordered', actions: ['takeOrders', 'takeCall'] },
-      { actions: ['takeOrders', 'takeCall'] },
+      { guard: 'hasOrderedLamps', target: '.ordered', actions: ['storeOrders', 'updateCalls'] },
+      { actions: ['storeOrders', 'updateCalls'] },
     ],
-    'clock.due': { guard: 'isCall', actions: 'chooseCalls' },
+    'clock.due': { guard: 'isCallTimer', actions: 'selectCalls' },
     'phases.ask': { actions: 'addSubscriber' },
-    'node.stopping': { target: '.stopped', actions: 'leaveLamps' },
+    'node.stopping': { target: '.stopped', actions: 'releaseLamps' },
   },
   states: {
     /** No lamp driver is connected, so this node controls no lamps. */
@@ -649,7 +649,7 @@ export const phasesMachine = setup({
         // The lamp driver rejected the node, for example because of a description mismatch. There
         // is no driver connection to restart with.
         'lamps.refused': {},
-        'orders.changed': { actions: ['takeOrders', 'takeCall'] },
+        'orders.changed': { actions: ['storeOrders', 'updateCalls'] },
       },
     },
     /**
@@ -659,12 +659,12 @@ export const phasesMachine = setup({
     awaitingRightOfWay: { on: { 'lamps.refused': {}, 'orders.changed': {} } },
     startUp: {
       initial: 'waiting',
-      on: { 'orders.changed': { actions: ['takeOrders', 'takeCall'] } },
+      on: { 'orders.changed': { actions: ['storeOrders', 'updateCalls'] } },
       states: {
         /** Waits for `retryMs`, so that a rejected sequence is not retried immediately. */
         waiting: {
-          entry: 'wakeToStart',
-          on: { 'clock.due': { guard: 'isStart', target: 'clearing' } },
+          entry: 'scheduleStart',
+          on: { 'clock.due': { guard: 'isStartTimer', target: 'clearing' } },
         },
         /**
          * Waits for all-red, because traffic may still be moving on a green from an earlier
@@ -683,23 +683,23 @@ export const phasesMachine = setup({
       entry: 'flashLamps',
       on: {
         'clock.due': [
-          { guard: 'isFlash', target: 'ordered', reenter: true },
-          { guard: 'isCall', actions: 'chooseCalls' },
+          { guard: 'isFlashTimer', target: 'ordered', reenter: true },
+          { guard: 'isCallTimer', actions: 'selectCalls' },
         ],
         'orders.changed': [
           {
             guard: 'hasOrderedLamps',
             target: 'ordered',
             reenter: true,
-            actions: ['takeOrders', 'takeCall'],
+            actions: ['storeOrders', 'updateCalls'],
           },
-          { target: 'startUp', actions: ['takeOrders', 'takeCall'] },
+          { target: 'startUp', actions: ['storeOrders', 'updateCalls'] },
         ],
       },
     },
     allRed: {
       entry: 'sendFirstStage',
-      on: { 'clock.due': { guard: 'isChange', target: 'green' } },
+      on: { 'clock.due': { guard: 'isChangeTimer', target: 'green' } },
     },
     green: {
       entry: 'beginGreen',
@@ -707,15 +707,15 @@ export const phasesMachine = setup({
       states: {
         undecided: {
           always: [
-            { guard: 'isCalledHere', target: 'held' },
-            { guard: 'isCalledElsewhere', target: 'decided' },
+            { guard: 'isPreemptionServed', target: 'held' },
+            { guard: 'needsPreemptionStage', target: 'decided' },
             { guard: 'hasPriority', target: 'undecided', reenter: true, actions: 'applyPriority' },
           ],
           on: {
-            'clock.due': { guard: 'isDecision', target: 'decided' },
+            'clock.due': { guard: 'isDecisionTimer', target: 'decided' },
             'arrivals.expected': [
-              { guard: 'isSensing', target: 'sensing', actions: 'takeExpected' },
-              { actions: 'takeExpected' },
+              { guard: 'isSensorControlled', target: 'sensing', actions: 'storeEstimate' },
+              { actions: 'storeEstimate' },
             ],
           },
         },
@@ -723,19 +723,19 @@ export const phasesMachine = setup({
         sensing: {
           entry: ['checkForecast', 'adaptGreen'],
           always: [
-            { guard: 'isCalledHere', target: 'held' },
-            { guard: 'isCalledElsewhere', target: 'decided' },
+            { guard: 'isPreemptionServed', target: 'held' },
+            { guard: 'needsPreemptionStage', target: 'decided' },
             { guard: 'hasPriority', target: 'undecided' },
             { guard: 'hasNext', target: 'switching' },
           ],
           on: {
             'arrivals.expected': [
-              { guard: 'isSensing', target: 'sensing', reenter: true, actions: 'takeExpected' },
-              { target: 'undecided', actions: 'takeExpected' },
+              { guard: 'isSensorControlled', target: 'sensing', reenter: true, actions: 'storeEstimate' },
+              { target: 'undecided', actions: 'storeEstimate' },
             ],
-            'arrivals.lost': { target: 'undecided', actions: 'takeExpected' },
+            'arrivals.lost': { target: 'undecided', actions: 'storeEstimate' },
             // The decision timer fires only if no sensor readings arrived in time.
-            'clock.due': { guard: 'isDecision', target: 'decided' },
+            'clock.due': { guard: 'isDecisionTimer', target: 'decided' },
           },
         },
         /** Sensor control has chosen the next stage and sent it to the lamp driver. */
@@ -744,16 +744,16 @@ export const phasesMachine = setup({
             { guard: 'canStillHold', target: 'held' },
             { guard: 'canStillSwitch', target: 'decided' },
           ],
-          on: { 'clock.due': { guard: 'isChange', target: '#phases.amber' } },
+          on: { 'clock.due': { guard: 'isChangeTimer', target: '#phases.amber' } },
         },
         /** The current green is held for a preemption. */
         held: {
           entry: ['reportHeld', 'holdGreen'],
-          always: { guard: 'isCalledElsewhere', target: 'decided' },
+          always: { guard: 'needsPreemptionStage', target: 'decided' },
           on: {
             'clock.due': [
-              { guard: and(['isDecision', 'isCalledHere']), target: 'held', reenter: true },
-              { guard: 'isDecision', target: 'decided' },
+              { guard: and(['isDecisionTimer', 'isPreemptionServed']), target: 'held', reenter: true },
+              { guard: 'isDecisionTimer', target: 'decided' },
             ],
           },
         },
@@ -763,28 +763,28 @@ export const phasesMachine = setup({
             { guard: 'canStillHold', target: 'held' },
             { guard: 'canStillSwitch', target: 'decided', reenter: true },
           ],
-          on: { 'clock.due': { guard: 'isChange', target: '#phases.amber' } },
+          on: { 'clock.due': { guard: 'isChangeTimer', target: '#phases.amber' } },
         },
       },
     },
     amber: {
-      entry: ['redirectChange', 'wakeForChange'],
+      entry: ['redirectChange', 'scheduleAmberEnd'],
       on: {
         'clock.due': [
-          { guard: 'isChange', target: 'redClearance' },
-          { guard: 'isCall', target: 'amber', reenter: true, actions: 'chooseCalls' },
+          { guard: 'isChangeTimer', target: 'redClearance' },
+          { guard: 'isCallTimer', target: 'amber', reenter: true, actions: 'selectCalls' },
         ],
-        'arrivals.expected': { actions: ['takeExpected', 'delayGreen'] },
+        'arrivals.expected': { actions: ['storeEstimate', 'delayGreen'] },
       },
     },
     redClearance: {
-      entry: ['redirectChange', 'wakeForGreen'],
+      entry: ['redirectChange', 'scheduleGreenStart'],
       on: {
         'clock.due': [
-          { guard: 'isChange', target: 'green' },
-          { guard: 'isCall', target: 'redClearance', reenter: true, actions: 'chooseCalls' },
+          { guard: 'isChangeTimer', target: 'green' },
+          { guard: 'isCallTimer', target: 'redClearance', reenter: true, actions: 'selectCalls' },
         ],
-        'arrivals.expected': { actions: ['takeExpected', 'delayGreen', 'wakeForGreen'] },
+        'arrivals.expected': { actions: ['storeEstimate', 'delayGreen', 'scheduleGreenStart'] },
       },
     },
     stopped: {

@@ -5,7 +5,7 @@
  */
 
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
-import { litBy, losingProtection } from '../../protocol/district/queries.ts';
+import { greenGroupsOf, findGroupsLosingProtection } from '../../protocol/district/queries.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { changeMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
@@ -24,11 +24,11 @@ export interface TrafficView {
  * waits and higher delay in saturated traffic: with 0.02, the mean delay in SUMO's pasubio scenario
  * was 85 s instead of 72 s.
  */
-const WAIT_WEIGHT = 0.05;
+const WAIT_WEIGHT_PER_S = 0.05;
 
 /** Service levels of a signal group in a stage: not served, permissive green, protected green. */
-export const NONE = 0;
-export const YIELDING = 1;
+export const NOT_SERVED = 0;
+export const PERMISSIVE = 1;
 export const PROTECTED = 2;
 
 /**
@@ -56,14 +56,14 @@ export interface StageTable {
   readonly choices: readonly number[];
 }
 
-const known = new WeakMap<Intersection, StageTable>();
+const stageTableCache = new WeakMap<Intersection, StageTable>();
 
 /** Returns the stage table of an intersection. The result is cached per intersection. */
 export const stageTableOf = (intersection: Intersection): StageTable => {
   const { stages, adaptiveStages = [] } = intersection;
   const found =
-    known.get(intersection) ?? buildStageTable(intersection, [...stages, ...adaptiveStages]);
-  known.set(intersection, found);
+    stageTableCache.get(intersection) ?? buildStageTable(intersection, [...stages, ...adaptiveStages]);
+  stageTableCache.set(intersection, found);
   return found;
 };
 
@@ -77,7 +77,7 @@ export const buildStageTable = (
   const groups = new Map(intersection.groups.map(({ id }, k) => [id, k]));
   const serves = stages.map(({ green, permissive = [] }) => {
     const row = new Uint8Array(groups.size);
-    for (const id of permissive) row[groups.get(id) ?? 0] = YIELDING;
+    for (const id of permissive) row[groups.get(id) ?? 0] = PERMISSIVE;
     for (const id of green) row[groups.get(id) ?? 0] = PROTECTED;
     return row;
   });
@@ -87,10 +87,10 @@ export const buildStageTable = (
     serves,
     changeS: stages.map((from) => stages.map((to) => changeMs(intersection, from, to) / 1000)),
     cuts: stages.map((from) =>
-      stages.map((to) => losingProtection(intersection, from, to).length > 0),
+      stages.map((to) => findGroupsLosingProtection(intersection, from, to).length > 0),
     ),
     minGreenS: stages.map((stage) => minGreenMs(intersection, stage) / 1000),
-    choices: choicesAmong(
+    choices: findNonDominatedStages(
       serves,
       stages.map((stage) => [
         minGreenMs(intersection, stage),
@@ -102,7 +102,7 @@ export const buildStageTable = (
 
 /** Returns the duration of the longest stage change that can follow a stage. */
 const longestChangeMs = ({ groups }: Intersection, stage: Stage): number => {
-  const lit = new Set(litBy(stage));
+  const lit = new Set(greenGroupsOf(stage));
   const ending = groups.filter(({ id }) => lit.has(id));
   return Math.max(0, ...ending.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
 };
@@ -111,19 +111,19 @@ const longestChangeMs = ({ groups }: Intersection, stage: Stage): number => {
  * Returns the indices of the stages that no other stage dominates. Of two equivalent stages, the
  * first is kept.
  */
-const choicesAmong = (
+const findNonDominatedStages = (
   serves: readonly Uint8Array[],
   times: readonly (readonly number[])[],
 ): number[] => {
-  const replaces = (one: number, other: number) =>
-    (serves[one] ?? []).every((how, group) => how >= (serves[other]?.[group] ?? NONE)) &&
+  const dominates = (one: number, other: number) =>
+    (serves[one] ?? []).every((level, group) => level >= (serves[other]?.[group] ?? NOT_SERVED)) &&
     (times[one] ?? []).every((ms, k) => ms <= (times[other]?.[k] ?? 0));
-  const places = serves.map((_, place) => place);
-  return places.filter(
-    (place) =>
-      !places.some(
+  const indices = serves.map((_, index) => index);
+  return indices.filter(
+    (index) =>
+      !indices.some(
         (other) =>
-          other !== place && replaces(other, place) && (other < place || !replaces(place, other)),
+          other !== index && dominates(other, index) && (other < index || !dominates(index, other)),
       ),
   );
 };
@@ -132,22 +132,22 @@ const choicesAmong = (
  * Returns the service levels of each stage, excluding signal groups whose vehicles do not move at
  * green (`stuck`) or at permissive green (`barred`).
  */
-const reliable = (
+const excludeBlockedGroups = (
   { serves, groups }: StageTable,
   { stuck, barred }: TrafficEstimate,
 ): readonly Uint8Array[] => {
   if (stuck.length + barred.length === 0) return serves;
   return serves.map((row) => {
-    const left = row.slice();
+    const filtered = row.slice();
     for (const id of barred) {
       const group = groups.get(id);
-      if (group !== undefined && left[group] === YIELDING) left[group] = NONE;
+      if (group !== undefined && filtered[group] === PERMISSIVE) filtered[group] = NOT_SERVED;
     }
     for (const id of stuck) {
       const group = groups.get(id);
-      if (group !== undefined) left[group] = NONE;
+      if (group !== undefined) filtered[group] = NOT_SERVED;
     }
-    return left;
+    return filtered;
   });
 };
 
@@ -155,14 +155,14 @@ const reliable = (
  * Returns the service levels of each stage, with one column per signal group followed by one column
  * per set of alternative groups.
  */
-const servesOf = (crossroads: StageTable, expected: TrafficEstimate, sets: readonly number[][]) => {
-  const rows = reliable(crossroads, expected);
+const buildServiceLevels = (table: StageTable, expected: TrafficEstimate, sets: readonly number[][]) => {
+  const rows = excludeBlockedGroups(table, expected);
   if (sets.length === 0) return rows;
   return rows.map((row) => {
     const wide = new Uint8Array(row.length + sets.length);
     wide.set(row);
     sets.forEach((set, k) => {
-      wide[row.length + k] = Math.max(NONE, ...set.map((group) => row[group] as number));
+      wide[row.length + k] = Math.max(NOT_SERVED, ...set.map((group) => row[group] as number));
     });
     return wide;
   });
@@ -184,11 +184,11 @@ class Queues {
 
   constructor({ groups }: StageTable, { intersection, expected, walks }: TrafficView) {
     const rates = new Map(intersection.lanes?.map(({ id, saturationVph }) => [id, saturationVph]));
-    const walkers = walks.map((group) => ({
+    const pedestrianRows = walks.map((group) => ({
       lane: '',
       vehicles: [{ groups: [group], etaS: 0, waitedS: 0 }],
     }));
-    const rows = [...expected.lanes, ...walkers];
+    const rows = [...expected.lanes, ...pedestrianRows];
     this.lanes = rows.length;
     this.starts = new Int32Array(rows.length + 1);
     this.headwayS = new Float64Array(rows.length);
@@ -205,8 +205,8 @@ class Queues {
     const columnOf = (ids: readonly string[]): number => {
       if (ids.length === 1) return groups.get(ids[0] as string) ?? 0;
       const key = ids.join(' ');
-      const known = columns.get(key);
-      if (known !== undefined) return known;
+      const cached = columns.get(key);
+      if (cached !== undefined) return cached;
       const column = groups.size + this.sets.length;
       columns.set(key, column);
       this.sets.push(ids.flatMap((id) => groups.get(id) ?? []));
@@ -216,7 +216,7 @@ class Queues {
       .flatMap(({ vehicles }) => vehicles)
       .forEach(({ etaS, waitedS, groups: ids }, k) => {
         this.etaS[k] = etaS;
-        this.weight[k] = 1 + WAIT_WEIGHT * waitedS;
+        this.weight[k] = 1 + WAIT_WEIGHT_PER_S * waitedS;
         this.group[k] = columnOf(ids);
       });
   }
@@ -229,8 +229,8 @@ export interface QueueSnapshot extends Pick<StageTable, 'cuts'> {
 }
 
 /** Builds the queue arrays for one planner run. */
-export const takeSnapshot = (crossroads: StageTable, view: TrafficView): QueueSnapshot => {
-  const queues = new Queues(crossroads, view);
-  const serves = servesOf(crossroads, view.expected, queues.sets);
-  return { queues, serves, cuts: crossroads.cuts };
+export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueSnapshot => {
+  const queues = new Queues(table, view);
+  const serves = buildServiceLevels(table, view.expected, queues.sets);
+  return { queues, serves, cuts: table.cuts };
 };

@@ -9,15 +9,15 @@
  * once and does not preempt.
  */
 
-import type { FactAs } from '../../protocol/cluster/event.ts';
+import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Command, Preemption } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { firstStanding, type StandingCall, spanOf } from '../intersection-model/standing-calls.ts';
+import { firstActiveCall, type TimedCall, preemptionPeriod } from '../intersection-model/standing-calls.ts';
 
 /** Maximum number of district and transit calls. Beyond this limit, the oldest call is dropped. */
 const CALLS_MAX = 64;
 
-export interface Call extends StandingCall {
+export interface Call extends TimedCall {
   /**
    * Source of the call. `manual` is a stage ordered by an operator, which has lower priority than
    * any preemption.
@@ -29,51 +29,51 @@ export interface Call extends StandingCall {
   readonly adjustedGreenStartMs: number | null;
 }
 
-export type CallEvent = FactAs<
+export type CallEvent = FactOf<
   'lamps.input' | 'lamps.lost' | 'replica.committed' | 'replica.restored' | 'orders.changed'
 >;
 
 /** Applies an event to the calls. Returns the same array if the event changes nothing. */
-export const callsAfter = (
+export const applyCallEvent = (
   calls: readonly Call[],
   event: CallEvent,
   intersection: Intersection,
 ): readonly Call[] => {
   switch (event.type) {
     case 'lamps.input':
-      return event.input === 'preempt' ? withInput(calls, event, intersection) : calls;
+      return event.input === 'preempt' ? applyInput(calls, event, intersection) : calls;
     case 'lamps.lost':
       return without(calls, ({ kind }) => kind === 'local');
     case 'orders.changed':
-      return afterOrders(calls, event, intersection);
+      return applyOrders(calls, event, intersection);
     case 'replica.restored':
-      return afterSnapshot(calls, event.state.preemptions ?? [], { intersection, at: event.at });
+      return applySnapshot(calls, event.state.preemptions ?? [], { intersection, at: event.at });
     case 'replica.committed':
-      return afterCommand(calls, event.command, { intersection, at: event.at });
+      return applyCommand(calls, event.command, { intersection, at: event.at });
   }
 };
 
-interface Here {
+interface CallScope {
   readonly intersection: Intersection;
   readonly at: number;
 }
 
-const without = (calls: readonly Call[], is: (call: Call) => boolean): readonly Call[] =>
-  calls.some(is) ? calls.filter((call) => !is(call)) : calls;
+const without = (calls: readonly Call[], matches: (call: Call) => boolean): readonly Call[] =>
+  calls.some(matches) ? calls.filter((call) => !matches(call)) : calls;
 
-const isHere = (
+const isAtIntersection = (
   { intersection, group }: { readonly intersection: string; readonly group: string },
-  here: Intersection,
-): boolean => intersection === here.id && here.groups.some(({ id }) => id === group);
+  local: Intersection,
+): boolean => intersection === local.id && local.groups.some(({ id }) => id === group);
 
-const withInput = (
+const applyInput = (
   calls: readonly Call[],
-  { group, active, at }: FactAs<'lamps.input'>,
+  { group, active, at }: FactOf<'lamps.input'>,
   intersection: Intersection,
 ): readonly Call[] => {
   const id = `local:${group}`;
-  const isStanding = calls.some((call) => call.id === id && call.kind === 'local');
-  if (isStanding === active || !isHere({ intersection: intersection.id, group }, intersection)) {
+  const isActive = calls.some((call) => call.id === id && call.kind === 'local');
+  if (isActive === active || !isAtIntersection({ intersection: intersection.id, group }, intersection)) {
     return calls;
   }
   if (!active) return without(calls, (call) => call.id === id && call.kind === 'local');
@@ -85,24 +85,24 @@ const withInput = (
     untilMs: null,
     adjustedGreenStartMs: null,
   };
-  return inServiceOrder([...calls, call]);
+  return sortAndLimit([...calls, call]);
 };
 
-const afterCommand = (calls: readonly Call[], command: Command, here: Here): readonly Call[] => {
+const applyCommand = (calls: readonly Call[], command: Command, scope: CallScope): readonly Call[] => {
   switch (command.kind) {
     case 'preempt.call': {
-      if (!isHere(command, here.intersection)) return calls;
+      if (!isAtIntersection(command, scope.intersection)) return calls;
       const others = without(calls, isDistrictCall(command.id));
-      return inServiceOrder([...others, districtCall(command, here.at)]);
+      return sortAndLimit([...others, createDistrictCall(command, scope.at)]);
     }
     case 'preempt.clear':
       return without(calls, isDistrictCall(command.id));
     case 'priority.call': {
-      if (!isHere(command, here.intersection)) return calls;
+      if (!isAtIntersection(command, scope.intersection)) return calls;
       const { id, group, forS } = command;
       const others = without(calls, (call) => call.kind === 'transit' && call.group === group);
-      const [fromMs, untilMs] = [here.at, here.at + forS * 1000];
-      return inServiceOrder([
+      const [fromMs, untilMs] = [scope.at, scope.at + forS * 1000];
+      return sortAndLimit([
         ...others,
         { id, kind: 'transit', group, fromMs, untilMs, adjustedGreenStartMs: null },
       ]);
@@ -116,9 +116,9 @@ const afterCommand = (calls: readonly Call[], command: Command, here: Here): rea
  * Replaces the call for the previously ordered stage with a call for the new one. `orders.ts`
  * handles the expiry of the order.
  */
-const afterOrders = (
+const applyOrders = (
   calls: readonly Call[],
-  { orders, at }: FactAs<'orders.changed'>,
+  { orders, at }: FactOf<'orders.changed'>,
   { stages }: Intersection,
 ): readonly Call[] => {
   const { of } = orders.find(({ order }) => order === 'stage') ?? {};
@@ -129,7 +129,7 @@ const afterOrders = (
   const id = `manual:${stage.id}`;
   const group = stage.green[0] ?? stage.permissive?.[0] ?? '';
   const times = { fromMs: at, untilMs: null, adjustedGreenStartMs: null };
-  return inServiceOrder([...others, { id, kind: 'manual', group, stage: stage.id, ...times }]);
+  return sortAndLimit([...others, { id, kind: 'manual', group, stage: stage.id, ...times }]);
 };
 
 const isDistrictCall =
@@ -137,9 +137,9 @@ const isDistrictCall =
   (call: Call): boolean =>
     call.kind === 'district' && call.id === id;
 
-const districtCall = (preemption: Preemption, at: number): Call => {
+const createDistrictCall = (preemption: Preemption, at: number): Call => {
   const { id, group } = preemption;
-  return { id, kind: 'district', group, ...spanOf(preemption, at), adjustedGreenStartMs: null };
+  return { id, kind: 'district', group, ...preemptionPeriod(preemption, at), adjustedGreenStartMs: null };
 };
 
 /**
@@ -147,18 +147,18 @@ const districtCall = (preemption: Preemption, at: number): Call => {
  * snapshot may restore a call that has already expired on this node, and the node then clears that
  * call again.
  */
-const afterSnapshot = (
+const applySnapshot = (
   calls: readonly Call[],
   preemptions: readonly Preemption[],
-  { intersection, at }: Here,
+  { intersection, at }: CallScope,
 ): readonly Call[] => {
-  const standing = preemptions.filter((call) => isHere(call, intersection));
-  const known = (id: string) => calls.find(isDistrictCall(id));
+  const relevant = preemptions.filter((call) => isAtIntersection(call, intersection));
+  const findExisting = (id: string) => calls.find(isDistrictCall(id));
   const others = without(calls, ({ kind }) => kind === 'district');
-  if (standing.length === 0) return others;
-  return inServiceOrder([
+  if (relevant.length === 0) return others;
+  return sortAndLimit([
     ...others,
-    ...standing.map((call) => known(call.id) ?? districtCall(call, at)),
+    ...relevant.map((call) => findExisting(call.id) ?? createDistrictCall(call, at)),
   ]);
 };
 
@@ -166,22 +166,22 @@ const afterSnapshot = (
  * Sorts calls into service order and keeps at most `CALLS_MAX`, not counting cabinet inputs and an
  * ordered stage.
  */
-const inServiceOrder = (calls: readonly Call[]): Call[] => {
-  const of = (kind: Call['kind']) => calls.filter((call) => call.kind === kind);
+const sortAndLimit = (calls: readonly Call[]): Call[] => {
+  const ofKind = (kind: Call['kind']) => calls.filter((call) => call.kind === kind);
   const others = calls.filter(({ kind }) => kind === 'district' || kind === 'transit');
-  return [...of('local'), ...others.slice(-CALLS_MAX), ...of('manual')];
+  return [...ofKind('local'), ...others.slice(-CALLS_MAX), ...ofKind('manual')];
 };
 
 /** Returns the active preemption with the highest priority. */
-export const standingPreemption = (calls: readonly Call[], at: number): Call | undefined =>
-  firstStanding(
+export const activePreemption = (calls: readonly Call[], at: number): Call | undefined =>
+  firstActiveCall(
     calls.filter(({ kind }) => kind !== 'transit'),
     at,
   );
 
 /** Returns the first active transit priority call. */
-export const standingPriority = (calls: readonly Call[], at: number): Call | undefined =>
-  firstStanding(
+export const activePriority = (calls: readonly Call[], at: number): Call | undefined =>
+  firstActiveCall(
     calls.filter(({ kind }) => kind === 'transit'),
     at,
   );

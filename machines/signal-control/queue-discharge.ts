@@ -4,76 +4,76 @@
  * helper class for `adaptive-planner.ts`.
  */
 import { START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
-import { NONE, PROTECTED, type QueueSnapshot, YIELDING } from './planner-input.ts';
+import { NOT_SERVED, PROTECTED, type QueueSnapshot, PERMISSIVE } from './planner-input.ts';
 
 /** Discharge headway during a permissive green, in seconds. */
-const YIELDING_HEADWAY_S = 2.5;
+const PERMISSIVE_HEADWAY_S = 2.5;
 /** Part of the amber interval in which vehicles still cross the stop line, in seconds. */
 const AMBER_USED_S = 1;
 /** Gap between vehicles that marks the end of a queue, in seconds. */
 const GAP_S = 3;
 /** Additional wait assumed for a vehicle that is still queued at the end of a plan, in seconds. */
-const LEFT_OVER_S = 30;
+const RESIDUAL_WAIT_S = 30;
 /** Maximum time for which a rollout lets one stage discharge its queues, in seconds. */
-const CLEAR_S_MAX = 40;
+const MAX_DISCHARGE_S = 40;
 
 /** The state of one queue discharge simulation. */
 export class Discharge {
-  readonly #board: QueueSnapshot;
+  readonly #snapshot: QueueSnapshot;
   /** Per lane, the index of the first queued vehicle and the time of the last departure. */
   readonly #first: Int32Array;
-  readonly #left: Float64Array;
+  readonly #lastDepartureS: Float64Array;
   /** Total delay of all departed vehicles, in weighted vehicle-seconds. */
-  lost = 0;
+  delay = 0;
   /** End time of the last stage of the simulated plan, in seconds from now. */
   busyS = 0;
 
-  constructor(board: QueueSnapshot, from?: Discharge) {
-    this.#board = board;
-    const { lanes, starts } = board.queues;
+  constructor(snapshot: QueueSnapshot, from?: Discharge) {
+    this.#snapshot = snapshot;
+    const { lanes, starts } = snapshot.queues;
     this.#first = from ? from.#first.slice() : starts.slice(0, lanes);
-    this.#left = from ? from.#left.slice() : new Float64Array(lanes).fill(-1e9);
-    if (from) this.lost = from.lost;
+    this.#lastDepartureS = from ? from.#lastDepartureS.slice() : new Float64Array(lanes).fill(-1e9);
+    if (from) this.delay = from.delay;
   }
 
   /** Returns an independent copy of the simulation. */
   fork(): Discharge {
-    return new Discharge(this.#board, this);
+    return new Discharge(this.#snapshot, this);
   }
 
   /**
    * Simulates a green of `stage` that starts at `fromS`. Signal groups that continue from
    * `previousStage` are treated as green from `previousEndS`.
    */
-  green(stage: number, span: { fromS: number; untilS: number; kept: number; keptS: number }): void {
-    const { fromS, untilS, kept, keptS } = span;
-    const { queues, serves, cuts } = this.#board;
+  simulateGreen(stage: number, span: { fromS: number; untilS: number; previousStage: number; previousEndS: number }): void {
+    const { fromS, untilS, previousStage, previousEndS } = span;
+    const { queues, serves, cuts } = this.#snapshot;
     const { etaS, weight, group, starts, headwayS } = queues;
     const row = serves[stage] as Uint8Array;
-    const isCut = cuts[kept]?.[stage] === true;
-    const before = kept < 0 ? undefined : serves[kept];
+    const isInterrupted = cuts[previousStage]?.[stage] === true;
+    const previousRow = previousStage < 0 ? undefined : serves[previousStage];
     for (let lane = 0; lane < queues.lanes; lane += 1) {
       const end = starts[lane + 1] as number;
       const headway = headwayS[lane] as number;
       let k = this.#first[lane] as number;
-      let left = this.#left[lane] as number;
+      let lastDepartureS = this.#lastDepartureS[lane] as number;
       for (; k < end; k += 1) {
         const served = row[group[k] as number] as number;
-        if (served === NONE) break;
-        const had = before?.[group[k] as number] ?? NONE;
-        const goesOn = had !== NONE && !(isCut && had === PROTECTED && served === YIELDING);
-        const sinceS = goesOn ? keptS : fromS;
+        if (served === NOT_SERVED) break;
+        const previousLevel = previousRow?.[group[k] as number] ?? NOT_SERVED;
+        const staysGreen = previousLevel !== NOT_SERVED && !(isInterrupted && previousLevel === PROTECTED && served === PERMISSIVE);
+        const sinceS = staysGreen ? previousEndS : fromS;
         const eta = etaS[k] as number;
-        const gap = served === YIELDING ? Math.max(headway, YIELDING_HEADWAY_S) : headway;
+        const gap = served === PERMISSIVE ? Math.max(headway, PERMISSIVE_HEADWAY_S) : headway;
         const startS =
-          !goesOn && sinceS > 0 && eta <= sinceS + 0.5 ? sinceS + START_UP_LOSS_S : sinceS;
-        const goS = Math.max(eta, left + gap, startS);
-        if (goS > untilS + AMBER_USED_S) break;
-        this.lost += (goS - eta) * (weight[k] as number);
-        left = goS;
+          !staysGreen && sinceS > 0 && eta <= sinceS + 0.5 ? sinceS + START_UP_LOSS_S : sinceS;
+        const departureS = Math.max(eta, lastDepartureS + gap, startS);
+        if (departureS > untilS + AMBER_USED_S) break;
+        this.delay += (departureS - eta) * (weight[k] as number);
+        lastDepartureS = departureS;
       }
       this.#first[lane] = k;
-      this.#left[lane] = left;
+      this.#lastDepartureS[lane] = lastDepartureS;
     }
   }
 
@@ -81,39 +81,39 @@ export class Discharge {
    * Returns the time at which a green of `stage` starting at `fromS` would clear its queues, and
    * the weighted number of vehicles that it would discharge.
    */
-  clearing(stage: number, fromS: number): { untilS: number; count: number } {
-    const { queues, serves } = this.#board;
+  estimateDischarge(stage: number, fromS: number): { untilS: number; count: number } {
+    const { queues, serves } = this.#snapshot;
     const { etaS, weight, group, starts, headwayS } = queues;
     const row = serves[stage] as Uint8Array;
     let untilS = fromS;
     for (let lane = 0; lane < queues.lanes; lane += 1) {
-      let left = this.#left[lane] as number;
+      let lastDepartureS = this.#lastDepartureS[lane] as number;
       const end = starts[lane + 1] as number;
       for (let k = this.#first[lane] as number; k < end; k += 1) {
-        if (row[group[k] as number] === NONE) break;
-        const goS = Math.max(
+        if (row[group[k] as number] === NOT_SERVED) break;
+        const departureS = Math.max(
           etaS[k] as number,
-          left + (headwayS[lane] as number),
+          lastDepartureS + (headwayS[lane] as number),
           fromS + START_UP_LOSS_S,
         );
-        if (goS > untilS + GAP_S || goS > fromS + CLEAR_S_MAX) break;
-        left = goS;
-        if (goS > untilS) untilS = goS;
+        if (departureS > untilS + GAP_S || departureS > fromS + MAX_DISCHARGE_S) break;
+        lastDepartureS = departureS;
+        if (departureS > untilS) untilS = departureS;
       }
     }
     let count = 0;
     for (let lane = 0; lane < queues.lanes; lane += 1) {
-      let left = this.#left[lane] as number;
+      let lastDepartureS = this.#lastDepartureS[lane] as number;
       const end = starts[lane + 1] as number;
       for (let k = this.#first[lane] as number; k < end; k += 1) {
-        if (row[group[k] as number] === NONE) break;
-        const goS = Math.max(
+        if (row[group[k] as number] === NOT_SERVED) break;
+        const departureS = Math.max(
           etaS[k] as number,
-          left + (headwayS[lane] as number),
+          lastDepartureS + (headwayS[lane] as number),
           fromS + START_UP_LOSS_S,
         );
-        if (goS > untilS) break;
-        left = goS;
+        if (departureS > untilS) break;
+        lastDepartureS = departureS;
         count += weight[k] as number;
       }
     }
@@ -122,7 +122,7 @@ export class Discharge {
 
   /** Number of vehicles that have not departed. */
   get waiting(): number {
-    const { lanes, starts } = this.#board.queues;
+    const { lanes, starts } = this.#snapshot.queues;
     let count = 0;
     for (let lane = 0; lane < lanes; lane += 1) {
       count += (starts[lane + 1] as number) - (this.#first[lane] as number);
@@ -132,13 +132,13 @@ export class Discharge {
 
   /** Returns the total delay of all vehicles, including those still queued at `horizonS`. */
   costAt(horizonS: number): number {
-    const { lanes, starts, etaS, weight } = this.#board.queues;
-    let cost = this.lost;
+    const { lanes, starts, etaS, weight } = this.#snapshot.queues;
+    let cost = this.delay;
     for (let lane = 0; lane < lanes; lane += 1) {
       const end = starts[lane + 1] as number;
       for (let k = this.#first[lane] as number; k < end; k += 1) {
         const waitedS = horizonS - (etaS[k] as number);
-        if (waitedS > 0) cost += (waitedS + LEFT_OVER_S) * (weight[k] as number);
+        if (waitedS > 0) cost += (waitedS + RESIDUAL_WAIT_S) * (weight[k] as number);
       }
     }
     return cost;

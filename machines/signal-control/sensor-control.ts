@@ -24,46 +24,46 @@ import {
   minGreenMs,
 } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
-import { actuate, endedBy } from './actuation.ts';
+import { chooseActuatedStage, classifyTermination } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
-import { type ControllerState, findPlan, LATE_MS, plannedMinGreenMs } from './splits.ts';
-import { AT_ONCE_MS, redAmberMs, withoutUncalled } from './stage-choice.ts';
+import { type ControllerState, findPlan, TIMER_MARGIN_MS, plannedMinGreenMs } from './splits.ts';
+import { COMMAND_LEAD_MS, redAmberMs, withoutUncalled } from './stage-choice.ts';
 
 /** Length of each green extension, in multiples of `sequenceLeadMs`. */
-const HOLD_LEADS = 5;
+const EXTENSION_LEADS = 5;
 /** A green is extended once its remaining time drops to this multiple of `sequenceLeadMs`. */
-const HOLD_WITHIN_LEADS = 3;
+const EXTEND_WITHIN_LEADS = 3;
 /** Timer delay that is tolerated without shortening a minimum green. */
-export const SLACK_MS = 20;
+export const TIMER_SLACK_MS = 20;
 /**
  * Maximum time for which a green waits for a vehicle inside the intersection. The alternative, a
  * red clearance sized for the slowest vehicle, would lose time at every stage change.
  */
-const INSIDE_MS_MAX = 6000;
+const MAX_CLEARANCE_WAIT_MS = 6000;
 /**
  * Maximum delay of a green for a vehicle inside the intersection, including the allowance for late
  * timers.
  */
-export const GREEN_DELAY_MS_MAX = INSIDE_MS_MAX + LATE_MS;
+export const GREEN_DELAY_MS_MAX = MAX_CLEARANCE_WAIT_MS + TIMER_MARGIN_MS;
 /**
  * A sequence that delays a green must reach the lamp driver at least this long before the green
  * starts.
  */
-const IN_TIME_MS = 100;
+const DELAY_NOTICE_MS = 100;
 
-const ceilingOf = ({ control = 'adaptive' }: Intersection): Control => control;
+const highestControlOf = ({ control = 'adaptive' }: Intersection): Control => control;
 
 /**
  * Returns the sensor control mode to use now, or null if sensor control is unavailable or
  * coordination takes precedence.
  */
-export const sensorControl = (situation: ControllerState): 'adaptive' | 'actuated' | null => {
-  const { expected, intersection, offsetMs, own } = situation;
-  const ceiling = ceilingOf(intersection);
-  if (!expected || ceiling === 'fixed' || own) return null;
-  if (ceiling === 'adaptive') return 'adaptive';
-  const isCoordinated = findPlan(situation) !== undefined && offsetMs !== null;
-  return ceiling === 'coordinated' && isCoordinated ? null : 'actuated';
+export const sensorControlMode = (state: ControllerState): 'adaptive' | 'actuated' | null => {
+  const { expected, intersection, offsetMs, program } = state;
+  const highestControl = highestControlOf(intersection);
+  if (!expected || highestControl === 'fixed' || program) return null;
+  if (highestControl === 'adaptive') return 'adaptive';
+  const isCoordinated = findPlan(state) !== undefined && offsetMs !== null;
+  return highestControl === 'coordinated' && isCoordinated ? null : 'actuated';
 };
 
 /**
@@ -71,7 +71,7 @@ export const sensorControl = (situation: ControllerState): 'adaptive' | 'actuate
  * `beforeMs`.
  */
 export interface SensorDecision {
-  readonly now: Green;
+  readonly current: Green;
   /** The next green, or null if the current green is extended. */
   readonly next: Green | null;
   readonly beforeMs: number;
@@ -82,44 +82,44 @@ export interface SensorDecision {
  * yet.
  */
 export const adaptGreen = (
-  situation: ControllerState,
+  state: ControllerState,
   at: number,
   leadMs: number,
 ): SensorDecision | null => {
-  const { intersection, now, expected, walks } = situation;
-  if (!now || !expected) return null;
+  const { intersection, current, expected, walks } = state;
+  if (!current || !expected) return null;
   const endMs = Math.max(
-    now.fromMs + minGreenMs(intersection, now.stage) + SLACK_MS,
-    at + AT_ONCE_MS,
-    now.extendedUntilMs ?? 0,
+    current.fromMs + minGreenMs(intersection, current.stage) + TIMER_SLACK_MS,
+    at + COMMAND_LEAD_MS,
+    current.extendedUntilMs ?? 0,
   );
-  const isRipe = endMs <= at + AT_ONCE_MS + SLACK_MS;
-  const stage = isRipe ? chosen(situation, { now, expected, walks }, at) : null;
+  const canEnd = endMs <= at + COMMAND_LEAD_MS + TIMER_SLACK_MS;
+  const stage = canEnd ? chooseStage(state, { current, expected, walks }, at) : null;
   if (!stage) {
-    if (now.untilMs > at + HOLD_WITHIN_LEADS * leadMs) return null;
-    const { plan: _, ...free } = now;
-    const untilMs = Math.max(now.untilMs, endMs, at + HOLD_LEADS * leadMs);
-    return { now: { ...free, untilMs }, next: null, beforeMs: now.untilMs };
+    if (current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs) return null;
+    const { plan: _, ...unplanned } = current;
+    const untilMs = Math.max(current.untilMs, endMs, at + EXTENSION_LEADS * leadMs);
+    return { current: { ...unplanned, untilMs }, next: null, beforeMs: current.untilMs };
   }
-  const fromMs = endMs + changeMs(intersection, now.stage, stage);
-  const untilMs = fromMs + Math.max(plannedMinGreenMs(intersection, stage), HOLD_LEADS * leadMs);
-  const end = endedBy({ intersection, stage: now.stage, expected, walks }, at - now.fromMs);
+  const fromMs = endMs + changeMs(intersection, current.stage, stage);
+  const untilMs = fromMs + Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
+  const termination = classifyTermination({ intersection, stage: current.stage, expected, walks }, at - current.fromMs);
   return {
-    now: { ...now, untilMs: endMs },
-    next: { stage, fromMs, untilMs, ...(end !== undefined && { endedBy: end }) },
-    beforeMs: Math.min(now.untilMs, endMs),
+    current: { ...current, untilMs: endMs },
+    next: { stage, fromMs, untilMs, ...(termination !== undefined && { endedBy: termination }) },
+    beforeMs: Math.min(current.untilMs, endMs),
   };
 };
 
-const chosen = (
-  situation: ControllerState,
-  { now, expected, walks }: { now: Green; expected: TrafficEstimate; walks: readonly string[] },
+const chooseStage = (
+  state: ControllerState,
+  { current, expected, walks }: { current: Green; expected: TrafficEstimate; walks: readonly string[] },
   at: number,
 ) => {
-  const view = { intersection: situation.intersection, stage: now.stage, expected, walks };
-  const isAdaptive = sensorControl(situation) === 'adaptive';
-  const stage = isAdaptive ? planNextStage(view) : actuate(view, at - now.fromMs);
-  return stage && withoutUncalled(situation, stage);
+  const view = { intersection: state.intersection, stage: current.stage, expected, walks };
+  const isAdaptive = sensorControlMode(state) === 'adaptive';
+  const stage = isAdaptive ? planNextStage(view) : chooseActuatedStage(view, at - current.fromMs);
+  return stage && withoutUncalled(state, stage);
 };
 
 /**
@@ -127,23 +127,23 @@ const chosen = (
  * Returns null if no delay is needed, if it is too late to delay the green, or if the maximum delay
  * has been reached.
  */
-export const delayForInside = (
+export const delayForClearance = (
   {
     intersection,
-    now,
+    current,
     next,
-  }: { intersection: Intersection | null; now: Green | null; next: Green | null },
+  }: { intersection: Intersection | null; current: Green | null; next: Green | null },
   { inside, stepS }: Pick<TrafficEstimate, 'inside' | 'stepS'>,
   at: number,
 ): Green | null => {
-  if (!intersection || !now || !next || inside === 0) return null;
-  const { ended = [] } = now;
+  if (!intersection || !current || !next || inside === 0) return null;
+  const { ended = [] } = current;
   const redMs = redAmberMs(intersection, next.stage);
-  const stepMs = stepS * 1000 + AT_ONCE_MS;
+  const stepMs = stepS * 1000 + COMMAND_LEAD_MS;
   const dueMs =
-    now.untilMs + changeDurationMs(intersection, { from: now.stage, to: next.stage, ended });
+    current.untilMs + changeDurationMs(intersection, { from: current.stage, to: next.stage, ended });
   const isSoon = next.fromMs - redMs < at + stepMs;
-  const isInTime = at + IN_TIME_MS <= next.fromMs - redMs;
+  const isInTime = at + DELAY_NOTICE_MS <= next.fromMs - redMs;
   const fromMs = at + stepMs + redMs;
   if (!isSoon || !isInTime || fromMs - dueMs > GREEN_DELAY_MS_MAX) return null;
   return { ...next, fromMs, untilMs: next.untilMs + fromMs - next.fromMs };

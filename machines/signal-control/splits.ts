@@ -19,9 +19,9 @@ import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import type { Call } from './preemption-calls.ts';
 
 /** Maximum ratio of actual to planned green time during synchronisation. */
-const STRETCH = 1.5;
+const MAX_STRETCH_FACTOR = 1.5;
 /** Margin added to every minimum green, because a late timer shortens the displayed green. */
-export const LATE_MS = 200;
+export const TIMER_MARGIN_MS = 200;
 
 /** An interval of the cycle in which no signal changes. */
 export interface Step {
@@ -54,14 +54,14 @@ export interface ControllerState {
   /** Cluster time minus the node's clock, or null while cluster time is unknown. */
   readonly offsetMs: number | null;
   /** The current green, or the most recent one during a stage change. */
-  readonly now: Green | null;
+  readonly current: Green | null;
   readonly calls: readonly Call[];
   /** On-call signal groups with a pedestrian call. */
   readonly walks: readonly string[];
   /** The latest traffic estimate, or null without sensors. */
   readonly expected?: TrafficEstimate | null;
   /** The intersection's own program, if it is run exactly as timed instead of a plan. */
-  readonly own?: OwnProgram | null;
+  readonly program?: OwnProgram | null;
 }
 
 export interface Split {
@@ -83,14 +83,14 @@ export const followsPlan = ({ control = 'adaptive' }: Pick<Intersection, 'contro
  * Converts the first program of a fixed-time intersection into a plan. Returns null if its splits
  * are unknown or a stage occurs more than once.
  */
-export const ownPlan = ({ id, control, programs = [] }: Intersection): Plan | null => {
+export const planFromProgram = ({ id, control, programs = [] }: Intersection): Plan | null => {
   const [program] = programs;
   if (control !== 'fixed' || !program) return null;
   const splits = program.steps.flatMap(({ stage, splitS }) =>
     splitS === undefined ? [] : [{ stage, splitS }],
   );
-  const isWhole = splits.length === program.steps.length;
-  if (!isWhole || new Set(splits.map(({ stage }) => stage)).size < splits.length) return null;
+  const hasAllSplits = splits.length === program.steps.length;
+  if (!hasAllSplits || new Set(splits.map(({ stage }) => stage)).size < splits.length) return null;
   const cycleS = splits.reduce((sum, { splitS }) => sum + splitS, 0);
   const offsetS = mod(program.offsetS, cycleS);
   return { id: program.id, cycleS, intersections: [{ id, offsetS, splits }] };
@@ -100,20 +100,20 @@ export const findPlan = ({ plan, intersection }: Pick<ControllerState, 'plan' | 
   plan?.intersections.find(({ id }) => id === intersection.id);
 
 /** Returns the stages in order, with their splits if the plan covers this intersection. */
-export const splitsOf = (situation: ControllerState): Split[] => {
-  const { stages } = situation.intersection;
-  const splits = (findPlan(situation)?.splits ?? []).flatMap(({ stage, splitS }) => {
+export const splitsOf = (state: ControllerState): Split[] => {
+  const { stages } = state.intersection;
+  const splits = (findPlan(state)?.splits ?? []).flatMap(({ stage, splitS }) => {
     const found = stages.find(({ id }) => id === stage);
     return found ? [{ stage: found, splitMs: splitS * 1000 }] : [];
   });
-  return splits.length > 0 ? splits : unplanned(situation.intersection);
+  return splits.length > 0 ? splits : defaultSplits(state.intersection);
 };
 
 /**
  * Returns all stages without splits. Under fixed-time control, the green times come from the
  * intersection's program.
  */
-const unplanned = ({ stages, programs = [], control }: Intersection): Split[] =>
+const defaultSplits = ({ stages, programs = [], control }: Intersection): Split[] =>
   stages.map((stage) => {
     const program = control === 'fixed' ? programs[0] : undefined;
     const steps = program?.steps.filter((step) => step.stage === stage.id) ?? [];
@@ -126,7 +126,7 @@ const unplanned = ({ stages, programs = [], control }: Intersection): Split[] =>
  * timer margin.
  */
 export const plannedMinGreenMs = (intersection: Intersection, stage: Stage): number =>
-  minGreenMs(intersection, stage) + LATE_MS;
+  minGreenMs(intersection, stage) + TIMER_MARGIN_MS;
 
 /** The minimum, planned and maximum duration of a green during synchronisation, in milliseconds. */
 export interface GreenBounds {
@@ -141,14 +141,14 @@ export const greenBounds = (
   stage: Stage,
   { min, planned }: Pick<GreenBounds, 'min' | 'planned'>,
 ): GreenBounds => {
-  const stretched = Math.min(planned * STRETCH, maxGreenMs(intersection, stage));
-  return { min, planned, max: Math.max(planned + LATE_MS, stretched) };
+  const stretched = Math.min(planned * MAX_STRETCH_FACTOR, maxGreenMs(intersection, stage));
+  return { min, planned, max: Math.max(planned + TIMER_MARGIN_MS, stretched) };
 };
 
 /** Returns the total time by which the greens of one cycle can be shortened and lengthened. */
-export const slackOf = (bounds: readonly GreenBounds[]) => {
-  const sum = (of: (bound: GreenBounds) => number) =>
-    bounds.reduce((total, bound) => total + of(bound), 0);
+export const sumSlack = (bounds: readonly GreenBounds[]) => {
+  const sum = (select: (bound: GreenBounds) => number) =>
+    bounds.reduce((total, bound) => total + select(bound), 0);
   return {
     spareMs: sum(({ planned, min }) => planned - min),
     stretchMs: sum(({ planned, max }) => max - planned),
@@ -160,10 +160,10 @@ export const slackOf = (bounds: readonly GreenBounds[]) => {
  * nearest bound. Running early is equivalent to running late by the rest of the cycle, so greens
  * are lengthened or shortened, whichever synchronises in fewer cycles.
  */
-export const lengthInStepMs = (
+export const synchronisedLengthMs = (
   { min, planned, max }: GreenBounds,
   { waitMs, cycleMs }: { waitMs: number; cycleMs: number },
-  { spareMs, stretchMs }: ReturnType<typeof slackOf>,
+  { spareMs, stretchMs }: ReturnType<typeof sumSlack>,
 ): number => {
   if (min + waitMs <= max) return min + waitMs;
   const earlyMs = min + waitMs - planned;
@@ -176,11 +176,11 @@ export const lengthInStepMs = (
 export const splitBounds = (
   intersection: Intersection,
   splits: readonly Split[],
-  place: number,
+  index: number,
 ) => {
-  const { stage, splitMs } = splits[place] as Split;
-  const after = (splits[(place + 1) % splits.length] as Split).stage;
-  const changesMs = changeMs(intersection, stage, after);
+  const { stage, splitMs } = splits[index] as Split;
+  const nextStage = (splits[(index + 1) % splits.length] as Split).stage;
+  const changesMs = changeMs(intersection, stage, nextStage);
   const min = plannedMinGreenMs(intersection, stage);
   const planned = Math.max(min, (splitMs ?? 0) - changesMs);
   return { ...greenBounds(intersection, stage, { min, planned }), changesMs };
@@ -188,26 +188,26 @@ export const splitBounds = (
 
 /** Returns the total time by which one cycle of a plan can be shortened and lengthened. */
 export const cycleSlack = (intersection: Intersection, splits: readonly Split[]) =>
-  slackOf(splits.map((_, place) => splitBounds(intersection, splits, place)));
+  sumSlack(splits.map((_, index) => splitBounds(intersection, splits, index)));
 
 /**
  * Returns the duration that ends a green at its force-off point in the plan, or as close to that
  * point as its bounds allow.
  */
-export const greenInStepMs = (
-  situation: ControllerState,
-  { splits, place, startMs }: { splits: readonly Split[]; place: number; startMs: number },
+export const coordinatedGreenMs = (
+  state: ControllerState,
+  { splits, index, startMs }: { splits: readonly Split[]; index: number; startMs: number },
 ): number => {
-  const { intersection, offsetMs, plan } = situation;
-  const bounds = splitBounds(intersection, splits, place);
+  const { intersection, offsetMs, plan } = state;
+  const bounds = splitBounds(intersection, splits, index);
   if (offsetMs === null || !plan) return bounds.planned;
   const forceOffMs =
-    (findPlan(situation)?.offsetS ?? 0) * 1000 +
-    splits.slice(0, place + 1).reduce((sum, { splitMs }) => sum + (splitMs ?? 0), 0) -
+    (findPlan(state)?.offsetS ?? 0) * 1000 +
+    splits.slice(0, index + 1).reduce((sum, { splitMs }) => sum + (splitMs ?? 0), 0) -
     bounds.changesMs;
   const cycleMs = plan.cycleS * 1000;
   const waitMs = mod(forceOffMs - (startMs + bounds.min + offsetMs), cycleMs);
-  return lengthInStepMs(bounds, { waitMs, cycleMs }, cycleSlack(intersection, splits));
+  return synchronisedLengthMs(bounds, { waitMs, cycleMs }, cycleSlack(intersection, splits));
 };
 
-export const mod = (value: number, by: number) => ((value % by) + by) % by;
+export const mod = (value: number, modulus: number) => ((value % modulus) + modulus) % modulus;

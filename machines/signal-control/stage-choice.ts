@@ -8,54 +8,54 @@
  */
 
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
-  BACK_RED_MS,
+  RED_REVERT_MS,
   changeDurationMs,
   changeMs,
   type Green,
-  keptBy,
+  findContinuingGroups,
   maxGreenMs,
 } from '../intersection-model/stage-sequence.ts';
-import { beforeLeap, followingStep, programSlack } from './own-program.ts';
-import { type Call, standingPreemption, standingPriority } from './preemption-calls.ts';
+import { extendBeforeJump, nextProgramGreen, programSlack } from './own-program.ts';
+import { type Call, activePreemption, activePriority } from './preemption-calls.ts';
 import {
   type ControllerState,
   cycleSlack,
   findPlan,
   followsPlan,
-  greenInStepMs,
+  coordinatedGreenMs,
   plannedMinGreenMs,
   type Split,
   splitsOf,
 } from './splits.ts';
 
 /** Default green time of a stage when there is no plan. */
-const GREEN_DEFAULT_MS = 20_000;
+const DEFAULT_GREEN_MS = 20_000;
 /**
  * A command that changes the current signal states must reach the lamp driver this long before the
  * change.
  */
-export const AT_ONCE_MS = 200;
+export const COMMAND_LEAD_MS = 200;
 /** Maximum green extension for a transit vehicle. */
-export const EXTENSION_MS = 10_000;
+export const TRANSIT_EXTENSION_MS = 10_000;
 
 /** Returns the stages in the order in which they run. */
-export const orderOf = (situation: ControllerState): Stage[] =>
-  splitsOf(situation).map(({ stage }) => stage);
+export const stageOrderOf = (state: ControllerState): Stage[] =>
+  splitsOf(state).map(({ stage }) => stage);
 
 /** Returns the end time of a green of `stage` that starts at `startMs`. */
-export const greenUntil = (situation: ControllerState, stage: Stage, startMs: number): number => {
-  const now = { stage, fromMs: startMs, untilMs: startMs };
-  return followingGreen({ ...situation, now }, startMs).untilMs;
+export const greenEndMs = (state: ControllerState, stage: Stage, startMs: number): number => {
+  const current = { stage, fromMs: startMs, untilMs: startMs };
+  return nextGreenInSequence({ ...state, current }, startMs).untilMs;
 };
 
 /** Returns the first green after start-up, which starts at `fromMs`. */
-export const firstGreen = (situation: ControllerState, fromMs: number): Green => {
-  const call = standingPreemption(situation.calls, fromMs);
-  if (!call) return followingGreen({ ...situation, now: null }, fromMs);
-  const stage = stagesFor(situation.intersection, call)[0] as Stage;
-  const untilMs = fromMs + plannedMinGreenMs(situation.intersection, stage);
+export const firstGreen = (state: ControllerState, fromMs: number): Green => {
+  const call = activePreemption(state.calls, fromMs);
+  if (!call) return nextGreenInSequence({ ...state, current: null }, fromMs);
+  const stage = findServingStages(state.intersection, call)[0] as Stage;
+  const untilMs = fromMs + plannedMinGreenMs(state.intersection, stage);
   return { stage, fromMs, untilMs, call: call.id };
 };
 
@@ -64,26 +64,26 @@ export const firstGreen = (situation: ControllerState, fromMs: number): Green =>
  * stage of a preemption.
  */
 export const decideNext = (
-  situation: ControllerState,
+  state: ControllerState,
   call: Call | null,
   at: number,
-): { now: Green; next: Green } => {
-  const before = situation.now as Green;
-  if (call && !isServedBy(before.stage, call)) return preempt(situation, call, at);
-  const now = beforeLeap(before, situation.offsetMs);
-  return { now, next: withPriority(situation, followingGreen({ ...situation, now }, null), at) };
+): { current: Green; next: Green } => {
+  const original = state.current as Green;
+  if (call && !isServedBy(original.stage, call)) return preempt(state, call, at);
+  const current = extendBeforeJump(original, state.offsetMs);
+  return { current, next: withPriority(state, nextGreenInSequence({ ...state, current }, null), at) };
 };
 
 /** True if the stage is the ordered stage or gives the called signal group a protected green. */
-export const isServedBy = ({ id, green }: Stage, call: Called): boolean =>
+export const isServedBy = ({ id, green }: Stage, call: CallTarget): boolean =>
   call.stage === undefined ? green.includes(call.group) : id === call.stage;
-type Called = Pick<Call, 'group' | 'stage'>;
+type CallTarget = Pick<Call, 'group' | 'stage'>;
 
 /**
  * Returns the stages that serve a call. For a call on a signal group, these are the configured
  * stages that give it a protected green, followed by an ad hoc stage with only that group.
  */
-const stagesFor = ({ stages }: Intersection, call: Called): Stage[] => {
+const findServingStages = ({ stages }: Intersection, call: CallTarget): Stage[] => {
   const serving = stages.filter((stage) => isServedBy(stage, call));
   return call.stage === undefined ? [...serving, { id: call.group, green: [call.group] }] : serving;
 };
@@ -92,50 +92,50 @@ const stagesFor = ({ stages }: Intersection, call: Called): Stage[] => {
  * Returns the id of the stage that marks this green's position in the cycle. An ad hoc stage takes
  * the position of the stage before it.
  */
-const turnOf = ({ stage, cyclePosition: stood }: Green): string => stood ?? stage.id;
+const cyclePositionOf = ({ stage, cyclePosition: replaced }: Green): string => replaced ?? stage.id;
 
 /**
  * Ends the current green as soon as its minimum green has elapsed, and gives green to the called
  * signal group.
  */
 const preempt = (
-  situation: ControllerState,
+  state: ControllerState,
   call: Call,
   at: number,
-): { now: Green; next: Green } => {
-  const { intersection } = situation;
-  const before = situation.now as Green;
+): { current: Green; next: Green } => {
+  const { intersection } = state;
+  const original = state.current as Green;
   const earliestMs = Math.max(
-    before.fromMs + plannedMinGreenMs(intersection, before.stage),
-    at + AT_ONCE_MS,
+    original.fromMs + plannedMinGreenMs(intersection, original.stage),
+    at + COMMAND_LEAD_MS,
   );
-  const { minGreenDeficitMs = 0 } = before;
-  const now = { ...before, untilMs: Math.min(before.untilMs + minGreenDeficitMs, earliestMs) };
-  const [stage] = byLength(situation, stagesFor(intersection, call), now.stage);
-  const fromMs = now.untilMs + changeMs(intersection, now.stage, stage as Stage);
-  return { now, next: calledGreen(situation, { stage: stage as Stage, fromMs, call }) };
+  const { minGreenDeficitMs = 0 } = original;
+  const current = { ...original, untilMs: Math.min(original.untilMs + minGreenDeficitMs, earliestMs) };
+  const [stage] = sortByChangeTime(state, findServingStages(intersection, call), current.stage);
+  const fromMs = current.untilMs + changeMs(intersection, current.stage, stage as Stage);
+  return { current, next: createCallGreen(state, { stage: stage as Stage, fromMs, call }) };
 };
 
 /**
  * Sorts the configured stages by the duration of the stage change, shortest first. The ad hoc stage
  * stays last.
  */
-const byLength = ({ intersection }: ControllerState, stages: Stage[], from: Stage): Stage[] => {
-  const own = stages.slice(0, -1);
-  const lengths = new Map(own.map((stage) => [stage, changeMs(intersection, from, stage)]));
-  own.sort((a, b) => (lengths.get(a) ?? 0) - (lengths.get(b) ?? 0));
-  return [...own, ...stages.slice(-1)];
+const sortByChangeTime = ({ intersection }: ControllerState, stages: Stage[], from: Stage): Stage[] => {
+  const configured = stages.slice(0, -1);
+  const lengths = new Map(configured.map((stage) => [stage, changeMs(intersection, from, stage)]));
+  configured.sort((a, b) => (lengths.get(a) ?? 0) - (lengths.get(b) ?? 0));
+  return [...configured, ...stages.slice(-1)];
 };
 
-const calledGreen = (
-  { intersection, now }: ControllerState,
+const createCallGreen = (
+  { intersection, current }: ControllerState,
   { stage, fromMs, call }: { stage: Stage; fromMs: number; call: Call },
 ): Green => {
-  const isOwn = intersection.stages.includes(stage);
+  const isConfigured = intersection.stages.includes(stage);
   const untilMs = fromMs + plannedMinGreenMs(intersection, stage);
-  const place = !isOwn && now ? { cyclePosition: turnOf(now) } : {};
-  const step = now?.step !== undefined && { step: now.step };
-  return { stage, fromMs, untilMs, call: call.id, ...place, ...step };
+  const position = !isConfigured && current ? { cyclePosition: cyclePositionOf(current) } : {};
+  const step = current?.step !== undefined && { step: current.step };
+  return { stage, fromMs, untilMs, call: call.id, ...position, ...step };
 };
 
 /**
@@ -145,37 +145,37 @@ const calledGreen = (
  * to green only after red. `beforeMs` is the deadline for the replacement.
  */
 export const redirectChange = (
-  situation: ControllerState,
+  state: ControllerState,
   { next, call }: { readonly next: Green; readonly call: Call },
   at: number,
-): { now: Green; next: Green; beforeMs: number } | null => {
-  const { intersection, now } = situation;
-  if (!now || next.change || isServedBy(next.stage, call)) return null;
+): { current: Green; next: Green; beforeMs: number } | null => {
+  const { intersection, current } = state;
+  if (!current || next.change || isServedBy(next.stage, call)) return null;
   const beforeMs = next.fromMs - redAmberMs(intersection, next.stage);
-  if (at + AT_ONCE_MS > beforeMs) return null;
-  const keptInto = (to: Stage, ended: readonly string[] = []) =>
-    keptBy(intersection, { from: now.stage, to, ended });
-  const on = [...keptInto(next.stage, now.ended)];
-  const ended = litBy(now.stage).filter((id) => !on.includes(id));
-  const stages = byLength(situation, stagesFor(intersection, call), now.stage);
-  const stage = stages.find((one) => {
-    const kept = keptInto(one, ended);
-    return on.every((id) => kept.has(id));
+  if (at + COMMAND_LEAD_MS > beforeMs) return null;
+  const continuingInto = (to: Stage, ended: readonly string[] = []) =>
+    findContinuingGroups(intersection, { from: current.stage, to, ended });
+  const mustStayGreen = [...continuingInto(next.stage, current.ended)];
+  const ended = greenGroupsOf(current.stage).filter((id) => !mustStayGreen.includes(id));
+  const stages = sortByChangeTime(state, findServingStages(intersection, call), current.stage);
+  const stage = stages.find((candidate) => {
+    const continuing = continuingInto(candidate, ended);
+    return mustStayGreen.every((id) => continuing.has(id));
   });
   if (!stage) return null;
-  const isBack = ended.some((id) => litBy(stage).includes(id));
-  const changedMs = changeDurationMs(intersection, { from: now.stage, to: stage, ended });
+  const needsRedRevert = ended.some((id) => greenGroupsOf(stage).includes(id));
+  const changedMs = changeDurationMs(intersection, { from: current.stage, to: stage, ended });
   const fromMs = Math.max(
-    now.untilMs + changedMs + (isBack ? BACK_RED_MS : 0),
-    at + AT_ONCE_MS + redAmberMs(intersection, stage),
+    current.untilMs + changedMs + (needsRedRevert ? RED_REVERT_MS : 0),
+    at + COMMAND_LEAD_MS + redAmberMs(intersection, stage),
   );
-  const instead = calledGreen(situation, { stage, fromMs, call });
-  return { now: { ...now, ended }, next: instead, beforeMs };
+  const replacement = createCallGreen(state, { stage, fromMs, call });
+  return { current: { ...current, ended }, next: replacement, beforeMs };
 };
 
 /** Returns the duration of the red-amber interval before the green of a stage. */
 export const redAmberMs = ({ groups }: Intersection, stage: Stage): number => {
-  const lit = new Set(litBy(stage));
+  const lit = new Set(greenGroupsOf(stage));
   const starting = groups.filter(({ id }) => lit.has(id));
   return Math.max(0, ...starting.map(({ redAmberS = 0 }) => redAmberS * 1000));
 };
@@ -186,29 +186,29 @@ export const redAmberMs = ({ groups }: Intersection, stage: Stage): number => {
  * slack of one cycle, so that the other groups recover their time within the next cycle.
  */
 export const applyPriority = (
-  situation: ControllerState,
-  { now, call }: { readonly now: Green; readonly call: Call },
+  state: ControllerState,
+  { current, call }: { readonly current: Green; readonly call: Call },
   at: number,
 ): Green => {
-  const { intersection } = situation;
-  const wasMs = now.untilMs;
-  if (litBy(now.stage).includes(call.group)) {
-    const longestMs = now.fromMs + maxGreenMs(intersection, now.stage);
-    const spare = spareMs(situation);
-    const wishMs = Math.min(at + EXTENSION_MS, wasMs + spare, longestMs);
-    const untilMs = Math.max(wasMs, wishMs);
-    return { ...now, untilMs, extendedUntilMs: untilMs };
+  const { intersection } = state;
+  const previousEndMs = current.untilMs;
+  if (greenGroupsOf(current.stage).includes(call.group)) {
+    const longestMs = current.fromMs + maxGreenMs(intersection, current.stage);
+    const spare = spareMs(state);
+    const requestedEndMs = Math.min(at + TRANSIT_EXTENSION_MS, previousEndMs + spare, longestMs);
+    const untilMs = Math.max(previousEndMs, requestedEndMs);
+    return { ...current, untilMs, extendedUntilMs: untilMs };
   }
-  const halfMs = now.fromMs + halfSlackMs(intersection, now);
-  return { ...now, untilMs: Math.min(wasMs, Math.max(halfMs, at + AT_ONCE_MS)) };
+  const halfMs = current.fromMs + halfSlackMs(intersection, current);
+  return { ...current, untilMs: Math.min(previousEndMs, Math.max(halfMs, at + COMMAND_LEAD_MS)) };
 };
 
 /** Returns the longest green extension that the next cycle can compensate for. */
-const spareMs = (situation: ControllerState): number => {
-  const { intersection, own } = situation;
-  if (own) return programSlack(intersection, own).spareMs;
-  const isPlanned = findPlan(situation) !== undefined;
-  return isPlanned ? cycleSlack(intersection, splitsOf(situation)).spareMs : EXTENSION_MS;
+const spareMs = (state: ControllerState): number => {
+  const { intersection, program } = state;
+  if (program) return programSlack(intersection, program).spareMs;
+  const isPlanned = findPlan(state) !== undefined;
+  return isPlanned ? cycleSlack(intersection, splitsOf(state)).spareMs : TRANSIT_EXTENSION_MS;
 };
 
 /** Returns the duration of a green after removing half of its time above the minimum green. */
@@ -216,14 +216,14 @@ export const halfSlackMs = (
   intersection: Intersection,
   { stage, fromMs, untilMs }: Green,
 ): number => {
-  const least = plannedMinGreenMs(intersection, stage);
-  return least + Math.max(0, untilMs - fromMs - least) / 2;
+  const minMs = plannedMinGreenMs(intersection, stage);
+  return minMs + Math.max(0, untilMs - fromMs - minMs) / 2;
 };
 
 /** Shortens the next green if a transit vehicle is waiting for a different signal group. */
 const withPriority = ({ calls, intersection }: ControllerState, next: Green, at: number): Green => {
-  const call = standingPriority(calls, at);
-  if (!call || litBy(next.stage).includes(call.group)) return next;
+  const call = activePriority(calls, at);
+  if (!call || greenGroupsOf(next.stage).includes(call.group)) return next;
   const halfMs = next.fromMs + halfSlackMs(intersection, next);
   return { ...next, untilMs: Math.min(next.untilMs, halfMs) };
 };
@@ -232,33 +232,33 @@ const withPriority = ({ calls, intersection }: ControllerState, next: Green, at:
  * Returns the green of the next stage in sequence. It starts at `fromMs`, or after the current
  * green if `fromMs` is null.
  */
-const followingGreen = (situation: ControllerState, fromMs: number | null): Green => {
-  const { intersection, now, own, offsetMs } = situation;
-  if (own) return followingStep({ intersection, own, offsetMs, now, fromMs: fromMs ?? 0 });
-  const splits = splitsOf(situation);
-  const last = now ? splits.findIndex(({ stage }) => stage.id === turnOf(now)) : -1;
-  const place = placeOf(situation, splits, fromMs === null ? last + 1 : Math.max(0, last));
-  const { stage, splitMs, greenMs: programMs = GREEN_DEFAULT_MS } = splits[place] as Split;
-  const lit = splitMs === null ? (withoutUncalled(situation, stage) ?? stage) : stage;
+const nextGreenInSequence = (state: ControllerState, fromMs: number | null): Green => {
+  const { intersection, current, program, offsetMs } = state;
+  if (program) return nextProgramGreen({ intersection, program, offsetMs, current, fromMs: fromMs ?? 0 });
+  const splits = splitsOf(state);
+  const last = current ? splits.findIndex(({ stage }) => stage.id === cyclePositionOf(current)) : -1;
+  const index = findNextSplitIndex(state, splits, fromMs === null ? last + 1 : Math.max(0, last));
+  const { stage, splitMs, greenMs: programMs = DEFAULT_GREEN_MS } = splits[index] as Split;
+  const lit = splitMs === null ? (withoutUncalled(state, stage) ?? stage) : stage;
   const startMs =
-    fromMs ?? (now as Green).untilMs + changeMs(intersection, (now as Green).stage, lit);
+    fromMs ?? (current as Green).untilMs + changeMs(intersection, (current as Green).stage, lit);
   if (splitMs === null) {
     const greenMs = Math.min(programMs, maxGreenMs(intersection, lit));
-    const least = plannedMinGreenMs(intersection, lit);
-    return { stage: lit, fromMs: startMs, untilMs: startMs + Math.max(least, greenMs) };
+    const minMs = plannedMinGreenMs(intersection, lit);
+    return { stage: lit, fromMs: startMs, untilMs: startMs + Math.max(minMs, greenMs) };
   }
-  const greenMs = greenInStepMs(situation, { splits, place, startMs });
-  const by = situation.plan && followsPlan(intersection) && { plan: situation.plan.id };
-  return { stage, fromMs: startMs, untilMs: startMs + greenMs, ...by };
+  const greenMs = coordinatedGreenMs(state, { splits, index, startMs });
+  const planField = state.plan && followsPlan(intersection) && { plan: state.plan.id };
+  return { stage, fromMs: startMs, untilMs: startMs + greenMs, ...planField };
 };
 
 /**
  * Returns the index of the next split to run. Without a plan, stages without a call are skipped.
  */
-const placeOf = (situation: ControllerState, splits: readonly Split[], from: number): number => {
+const findNextSplitIndex = (state: ControllerState, splits: readonly Split[], from: number): number => {
   for (let k = 0; k < splits.length; k += 1) {
     const { stage, splitMs } = splits[(from + k) % splits.length] as Split;
-    if (splitMs !== null || withoutUncalled(situation, stage)) return (from + k) % splits.length;
+    if (splitMs !== null || withoutUncalled(state, stage)) return (from + k) % splits.length;
   }
   return from % splits.length;
 };
@@ -271,11 +271,11 @@ export const withoutUncalled = (
   { intersection, walks }: ControllerState,
   stage: Stage,
 ): Stage | null => {
-  const onCall = intersection.groups.filter(({ id, onCall: is }) => is && !walks.includes(id));
-  const left = new Set(onCall.map(({ id }) => id));
-  if (!litBy(stage).some((id) => left.has(id))) return stage;
-  const green = stage.green.filter((id) => !left.has(id));
-  const permissive = stage.permissive?.filter((id) => !left.has(id)) ?? [];
+  const onCall = intersection.groups.filter(({ id, onCall: isOnCall }) => isOnCall && !walks.includes(id));
+  const uncalled = new Set(onCall.map(({ id }) => id));
+  if (!greenGroupsOf(stage).some((id) => uncalled.has(id))) return stage;
+  const green = stage.green.filter((id) => !uncalled.has(id));
+  const permissive = stage.permissive?.filter((id) => !uncalled.has(id)) ?? [];
   if (green.length + permissive.length === 0) return null;
   return { id: stage.id, green, ...(permissive.length > 0 && { permissive }) };
 };

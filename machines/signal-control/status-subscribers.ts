@@ -9,7 +9,7 @@
  * network traffic of a large cluster.
  */
 
-import type { Emitted, FactAs, HeardAs, Message, Only } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf, Message, Only } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
 /**
@@ -26,7 +26,7 @@ export interface Subscriber {
 export type StatusMessage = Only<Message, 'phases.tell'>;
 
 /** Creates a subscriber from a `phases.ask` request. */
-export const subscriberOf = ({ reply, forMs, at }: HeardAs<'phases.ask'>): Subscriber => ({
+export const createSubscriber = ({ reply, forMs, at }: InboundMessageOf<'phases.ask'>): Subscriber => ({
   ...reply,
   untilMs: at + forMs,
 });
@@ -48,14 +48,14 @@ export const withSubscriber = (
 export const statusMessages = (
   subscribers: readonly Subscriber[],
   at: number,
-  words: Omit<StatusMessage, 'type'>,
+  fields: Omit<StatusMessage, 'type'>,
 ): Emitted[] =>
   subscribers
     .filter(({ untilMs }) => at <= untilMs)
     .map(({ host, port }) => ({
       type: 'wire.send',
       to: { host, port },
-      message: { type: 'phases.tell', ...words },
+      message: { type: 'phases.tell', ...fields },
     }));
 
 /**
@@ -63,12 +63,12 @@ export const statusMessages = (
  * entry has none for this intersection.
  */
 export const acknowledgementOf = (
-  { command }: FactAs<'replica.committed'>,
+  { command }: FactOf<'replica.committed'>,
   { id }: Intersection,
 ): Pick<StatusMessage, 'plan' | 'call'> | null => {
   if (command.kind === 'plan.adopt') {
-    const isHere = command.plan.intersections.some((one) => one.id === id);
-    return isHere ? { plan: command.plan.id } : null;
+    const coversIntersection = command.plan.intersections.some((entry) => entry.id === id);
+    return coversIntersection ? { plan: command.plan.id } : null;
   }
   if (command.kind !== 'preempt.call' && command.kind !== 'priority.call') return null;
   return command.intersection === id ? { call: command.id } : null;

@@ -6,22 +6,22 @@
 
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { Context as Holder } from '../shared-intersection/holder.ts';
-import { type NextGreen, nextGreens, sentSpans } from './lit-spans.ts';
+import { type NextGreen, nextGreens, extractGreenIntervals } from './lit-spans.ts';
 import type { Change, Changes } from './situation.ts';
 
 /**
  * Tolerance in milliseconds for treating two end times as the end of the same stage. It allows for
  * clock estimation errors.
  */
-const TOGETHER_MS = 1000;
+const END_TOLERANCE_MS = 1000;
 /** Probability, in percent, that the last granted stage ends as planned. */
 const PLANNED_CONFIDENCE = 90;
 
-type Granted = Pick<Holder, 'state' | 'estimates' | 'intersection' | 'shown'>;
+type HolderState = Pick<Holder, 'state' | 'estimates' | 'intersection' | 'sentTimelines'>;
 
 /** Returns the forecast signal changes of each signal group that this node controls. */
-export const grantedChanges = (
-  { state, estimates, intersection, shown }: Granted,
+export const forecastGrantedChanges = (
+  { state, estimates, intersection, sentTimelines: shown }: HolderState,
   at: number,
 ): ReadonlyMap<string, Changes> => {
   const right = rightOf(state, intersection?.id ?? '');
@@ -30,15 +30,15 @@ export const grantedChanges = (
   const { greenUntilMs, plannedMs, call } = right.last;
   // During a preemption, other nodes release their grants, so the preemption green can start at any
   // time.
-  const isCalled = state.preemptions?.some((call) => call.intersection === intersection?.id);
+  const isPreempted = state.preemptions?.some((call) => call.intersection === intersection?.id);
   const last = {
     endMs: greenUntilMs - clock.offsetMs,
     plannedMs: plannedMs - clock.offsetMs,
-    nextMs: isCalled ? at : greenUntilMs - clock.offsetMs,
+    nextMs: isPreempted ? at : greenUntilMs - clock.offsetMs,
     isCalled: call !== undefined,
   };
   return new Map(
-    [...nextGreens(sentSpans(shown), at)].map(([group, green]) => [group, changesOf(green, last)]),
+    [...nextGreens(extractGreenIntervals(shown), at)].map(([group, green]) => [group, forecastGroup(green, last)]),
   );
 };
 
@@ -51,11 +51,11 @@ interface LastStage {
   readonly nextMs: number;
 }
 
-const changesOf = ({ fromMs, untilMs }: NextGreen, last: LastStage): Changes => {
-  const isLast = untilMs !== undefined && untilMs >= last.endMs - TOGETHER_MS;
+const forecastGroup = ({ fromMs, untilMs }: NextGreen, last: LastStage): Changes => {
+  const isLast = untilMs !== undefined && untilMs >= last.endMs - END_TOLERANCE_MS;
   const unknown = { latestMs: null, likelyMs: null, confidence: 0 };
   return {
-    start: fromMs === undefined ? { earliestMs: last.nextMs, ...unknown } : exactly(fromMs),
+    start: fromMs === undefined ? { earliestMs: last.nextMs, ...unknown } : exactChange(fromMs),
     end:
       untilMs === undefined
         ? null
@@ -66,11 +66,11 @@ const changesOf = ({ fromMs, untilMs }: NextGreen, last: LastStage): Changes => 
               likelyMs: last.isCalled ? null : Math.max(untilMs, last.plannedMs),
               confidence: PLANNED_CONFIDENCE,
             }
-          : exactly(untilMs),
+          : exactChange(untilMs),
   };
 };
 
-const exactly = (atMs: number): Change => ({
+const exactChange = (atMs: number): Change => ({
   earliestMs: atMs,
   latestMs: atMs,
   likelyMs: atMs,

@@ -4,18 +4,18 @@
  * not duplicated here.
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
-import type { Show } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { type Green, sequenceOf } from '../intersection-model/stage-sequence.ts';
+import { type Green, buildSequence } from '../intersection-model/stage-sequence.ts';
 
 /** A green and its successor. `current` is null if the next green starts from all-red. */
 export interface Transition {
-  readonly now: Green | null;
+  readonly current: Green | null;
   readonly next: Green;
 }
 
 /** One green interval of a signal group. Timestamps are in milliseconds on the node's clock. */
-export interface LitSpan {
+export interface GreenInterval {
   readonly fromMs: number;
   readonly untilMs: number;
   /** True if the green may continue after `untilMs`, because the following stage is unknown. */
@@ -23,55 +23,55 @@ export interface LitSpan {
 }
 
 /** The green intervals of each signal group, in time order. */
-export type LitSpans = ReadonlyMap<string, readonly LitSpan[]>;
+export type GreenIntervals = ReadonlyMap<string, readonly GreenInterval[]>;
 
 /**
  * Computes the green intervals of each signal group. The `current` green of each transition is the
  * `next` green of the previous transition. If their end times differ, the end time of `current`
  * applies.
  */
-export const litSpans = (
+export const computeGreenIntervals = (
   intersection: Intersection,
   transitions: readonly Transition[],
-): LitSpans => {
-  const spans = new Map<string, LitSpan[]>(intersection.groups.map(({ id }) => [id, []]));
-  transitions.forEach(({ now, next }, k) => {
-    const last = transitions[k + 1]?.now ?? next;
-    const window = { fromMs: k === 0 ? Number.NEGATIVE_INFINITY : (now?.untilMs ?? next.fromMs) };
-    const { timelines } = sequenceOf(intersection, { now, next: last });
+): GreenIntervals => {
+  const intervals = new Map<string, GreenInterval[]>(intersection.groups.map(({ id }) => [id, []]));
+  transitions.forEach(({ current, next }, k) => {
+    const last = transitions[k + 1]?.current ?? next;
+    const window = { fromMs: k === 0 ? Number.NEGATIVE_INFINITY : (current?.untilMs ?? next.fromMs) };
+    const { timelines } = buildSequence(intersection, { current, next: last });
     for (const [group, steps] of Object.entries(timelines)) {
-      const found = spans.get(group);
+      const found = intervals.get(group);
       if (found) addGreens(found, steps, { ...window, untilMs: last.untilMs });
     }
   });
   const endMs = transitions.at(-1)?.next.untilMs;
-  for (const greens of spans.values()) {
+  for (const greens of intervals.values()) {
     const last = greens.at(-1);
     if (last && last.untilMs === endMs) greens[greens.length - 1] = { ...last, isOpen: true };
   }
-  return spans;
+  return intervals;
 };
 
 /** Extracts the green intervals from the timelines that were sent to a lamp driver. */
-export const sentSpans = (timelines: Show['timelines']): LitSpans =>
+export const extractGreenIntervals = (timelines: ShowLampsRequest['timelines']): GreenIntervals =>
   new Map(
     Object.entries(timelines).map(([group, steps]) => {
-      const found: LitSpan[] = [];
-      addGreens(found, steps, { fromMs: Number.NEGATIVE_INFINITY, untilMs: Infinity });
-      return [group, found];
+      const greens: GreenInterval[] = [];
+      addGreens(greens, steps, { fromMs: Number.NEGATIVE_INFINITY, untilMs: Infinity });
+      return [group, greens];
     }),
   );
 
-const addGreens = (found: LitSpan[], steps: Show['timelines'][string], window: LitSpan): void => {
+const addGreens = (greens: GreenInterval[], steps: ShowLampsRequest['timelines'][string], window: GreenInterval): void => {
   let beginMs = Number.NEGATIVE_INFINITY;
   for (const { lamp, untilMs: endMs } of steps) {
     const fromMs = Math.max(beginMs, window.fromMs);
     const untilMs = Math.min(endMs, window.untilMs);
     beginMs = Math.max(beginMs, endMs);
     if (!isGreen(lamp) || untilMs <= fromMs) continue;
-    const last = found.at(-1);
-    if (last && fromMs <= last.untilMs) found[found.length - 1] = { ...last, untilMs };
-    else found.push({ fromMs, untilMs });
+    const last = greens.at(-1);
+    if (last && fromMs <= last.untilMs) greens[greens.length - 1] = { ...last, untilMs };
+    else greens.push({ fromMs, untilMs });
   }
 };
 
@@ -85,9 +85,9 @@ export interface NextGreen {
  * Returns the next start and end of green after `at` for each signal group. A time that the
  * intervals do not determine is undefined.
  */
-export const nextGreens = (spans: LitSpans, at: number): ReadonlyMap<string, NextGreen> =>
+export const nextGreens = (intervals: GreenIntervals, at: number): ReadonlyMap<string, NextGreen> =>
   new Map(
-    [...spans].map(([group, greens]) => [
+    [...intervals].map(([group, greens]) => [
       group,
       {
         fromMs: greens.find(({ fromMs }) => fromMs > at)?.fromMs,

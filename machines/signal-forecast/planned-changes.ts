@@ -6,17 +6,17 @@
  * rollouts.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
-import { type Call, standingPreemption } from '../signal-control/preemption-calls.ts';
+import { type Call, activePreemption } from '../signal-control/preemption-calls.ts';
 import { GREEN_DELAY_MS_MAX } from '../signal-control/sensor-control.ts';
 import { splitsOf } from '../signal-control/splits.ts';
-import { litSpans, type NextGreen, nextGreens } from './lit-spans.ts';
-import { type Assumptions, plannedCourse } from './planned-course.ts';
-import type { Change, Changes, Situation } from './situation.ts';
+import { computeGreenIntervals, type NextGreen, nextGreens } from './lit-spans.ts';
+import { type Assumptions, rollOutPlan } from './planned-course.ts';
+import type { Change, Changes, ForecastInput } from './situation.ts';
 
 /** Assumed maximum change in the estimate of cluster time, in milliseconds. */
-const OFFSET_MS = 50;
+const CLOCK_UNCERTAINTY_MS = 50;
 /** Assumed duration of a preemption without an end time: one day, in milliseconds. */
-const ENDLESS_MS = 86_400_000;
+const OPEN_ENDED_CALL_MS = 86_400_000;
 /**
  * Typical and maximum time by which a preemption green outlasts its call, in multiples of
  * `sequenceLeadMs`.
@@ -34,64 +34,64 @@ const PREEMPTED_CONFIDENCE = 50;
  */
 const DELAYED_CONFIDENCE = 90;
 /** A forecast range up to this length is treated as an exact time. In milliseconds. */
-const SAME_MS = 2000;
+const EXACT_RANGE_MS = 2000;
 
-export const plannedChanges = (
-  situation: Situation,
+export const forecastPlannedChanges = (
+  input: ForecastInput,
   at: number,
 ): ((group: Intersection['groups'][number]) => Changes) => {
-  const { intersection, own, offsetMs, calls, expected, timing } = situation;
+  const { intersection, program, offsetMs, calls, expected, timing } = input;
   // Simulate two cycles: each signal group turns green within the first, and that green ends within
   // the second.
-  const count = 2 * (own ? own.steps.length : splitsOf(situation).length) + 2;
-  const play = (assumptions: Partial<Assumptions>, shiftMs = 0) => {
-    const shifted = { ...situation, offsetMs: offsetMs === null ? null : offsetMs + shiftMs };
-    const usual = {
+  const count = 2 * (program ? program.steps.length : splitsOf(input).length) + 2;
+  const simulate = (assumptions: Partial<Assumptions>, shiftMs = 0) => {
+    const shifted = { ...input, offsetMs: offsetMs === null ? null : offsetMs + shiftMs };
+    const defaults = {
       atMs: at,
       heldUntilMs: afterCall(HELD_LEADS.likely),
       length: 'planned',
       delayMs: 0,
     } as const;
     return nextGreens(
-      litSpans(intersection, plannedCourse(shifted, { ...usual, ...assumptions }, count)),
+      computeGreenIntervals(intersection, rollOutPlan(shifted, { ...defaults, ...assumptions }, count)),
       at,
     );
   };
   const afterCall =
     (leads: number) =>
     ({ untilMs }: Call) =>
-      (untilMs ?? at + ENDLESS_MS) + leads * timing.sequenceLeadMs;
-  const isCalled = standingPreemption(calls, at) !== undefined;
+      (untilMs ?? at + OPEN_ENDED_CALL_MS) + leads * timing.sequenceLeadMs;
+  const isPreempted = activePreemption(calls, at) !== undefined;
   // A program that runs exactly as timed never delays a green for vehicles inside the intersection.
-  const delayMs = expected && !own ? GREEN_DELAY_MS_MAX : 0;
-  const likely = play({});
-  const plays = [
+  const delayMs = expected && !program ? GREEN_DELAY_MS_MAX : 0;
+  const likely = simulate({});
+  const rollouts = [
     likely,
-    ...(isCalled
+    ...(isPreempted
       ? [
-          play({ length: 'min', heldUntilMs: () => 0 }),
-          play({ length: 'max', heldUntilMs: afterCall(HELD_LEADS.max), delayMs }),
+          simulate({ length: 'min', heldUntilMs: () => 0 }),
+          simulate({ length: 'max', heldUntilMs: afterCall(HELD_LEADS.max), delayMs }),
         ]
-      : [play({}, OFFSET_MS), play({}, -OFFSET_MS)]),
-    ...(delayMs > 0 ? [play({ delayMs })] : []),
+      : [simulate({}, CLOCK_UNCERTAINTY_MS), simulate({}, -CLOCK_UNCERTAINTY_MS)]),
+    ...(delayMs > 0 ? [simulate({ delayMs })] : []),
   ];
-  const confidence = isCalled ? PREEMPTED_CONFIDENCE : delayMs > 0 ? DELAYED_CONFIDENCE : 100;
+  const confidence = isPreempted ? PREEMPTED_CONFIDENCE : delayMs > 0 ? DELAYED_CONFIDENCE : 100;
   return ({ id }) => {
-    const among = (what: keyof NextGreen): Change | null => {
-      const likelyMs = likely.get(id)?.[what];
+    const boundChange = (field: keyof NextGreen): Change | null => {
+      const likelyMs = likely.get(id)?.[field];
       if (likelyMs === undefined) return null;
-      const instants = plays.map((one) => one.get(id)?.[what]);
-      const known = instants.filter((instant) => instant !== undefined);
-      const latestMs = Math.max(...known);
-      const earliestMs = Math.min(...known);
-      const isEndless = latestMs >= at + ENDLESS_MS || known.length < instants.length;
+      const instants = rollouts.map((rollout) => rollout.get(id)?.[field]);
+      const defined = instants.filter((instant) => instant !== undefined);
+      const latestMs = Math.max(...defined);
+      const earliestMs = Math.min(...defined);
+      const isUnbounded = latestMs >= at + OPEN_ENDED_CALL_MS || defined.length < instants.length;
       return {
         earliestMs,
-        latestMs: isEndless ? null : latestMs,
-        likelyMs: likelyMs >= at + ENDLESS_MS ? null : likelyMs,
-        confidence: !isEndless && latestMs - earliestMs <= SAME_MS ? 100 : confidence,
+        latestMs: isUnbounded ? null : latestMs,
+        likelyMs: likelyMs >= at + OPEN_ENDED_CALL_MS ? null : likelyMs,
+        confidence: !isUnbounded && latestMs - earliestMs <= EXACT_RANGE_MS ? 100 : confidence,
       };
     };
-    return { start: among('fromMs'), end: among('untilMs') };
+    return { start: boundChange('fromMs'), end: boundChange('untilMs') };
   };
 };

@@ -3,18 +3,18 @@
  * calls the controller's own decision functions, so it matches the actual decisions unless a new
  * event occurs.
  */
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { stepBounds } from '../signal-control/own-program.ts';
 import {
   type Call,
-  standingPreemption,
-  standingPriority,
+  activePreemption,
+  activePriority,
 } from '../signal-control/preemption-calls.ts';
 import { type GreenBounds, splitBounds, splitsOf } from '../signal-control/splits.ts';
 import { applyPriority, decideNext, isServedBy } from '../signal-control/stage-choice.ts';
 import type { Transition } from './lit-spans.ts';
-import type { Situation } from './situation.ts';
+import type { ForecastInput } from './situation.ts';
 
 /** Assumptions that a rollout makes about unknown future values. */
 export interface Assumptions {
@@ -29,94 +29,94 @@ export interface Assumptions {
 }
 
 /** Returns the transitions to the next `count` greens. */
-export const plannedCourse = (
-  situation: Situation,
+export const rollOutPlan = (
+  input: ForecastInput,
   assumptions: Assumptions,
   count: number,
 ): Transition[] => {
-  const course: Transition[] = [];
-  let state = situation;
-  while (course.length < count) {
-    const served = servedCall(state, assumptions);
+  const rollout: Transition[] = [];
+  let state = input;
+  while (rollout.length < count) {
+    const served = findServedCall(state, assumptions);
     const transition = nextTransition(state, assumptions, served);
     if (!transition) break;
-    course.push(transition);
+    rollout.push(transition);
     state = stateAtStart(withoutCall(state, served), transition.next);
   }
-  return course;
+  return rollout;
 };
 
 /** Returns the preemption for which the current green is held, if any. */
-const servedCall = ({ now, next, calls }: Situation, { atMs }: Assumptions): Call | undefined => {
+const findServedCall = ({ current, next, calls }: ForecastInput, { atMs }: Assumptions): Call | undefined => {
   // If a next green exists, no preemption holds the current one: the preemption would have replaced
   // the next green while that was possible.
-  if (!now || next) return undefined;
-  const call = standingPreemption(calls, Math.max(atMs, now.fromMs));
-  return call && isServedBy(now.stage, call) ? call : undefined;
+  if (!current || next) return undefined;
+  const call = activePreemption(calls, Math.max(atMs, current.fromMs));
+  return call && isServedBy(current.stage, call) ? call : undefined;
 };
 
-const withoutCall = (state: Situation, call: Call | undefined): Situation =>
-  call ? { ...state, calls: state.calls.filter((one) => one !== call) } : state;
+const withoutCall = (state: ForecastInput, call: Call | undefined): ForecastInput =>
+  call ? { ...state, calls: state.calls.filter((other) => other !== call) } : state;
 
 const nextTransition = (
-  state: Situation,
+  state: ForecastInput,
   assumptions: Assumptions,
   served: Call | undefined,
 ): Transition | null => {
-  const { now, next, timing } = state;
-  if (next) return { now, next: delayed(next, assumptions) };
-  if (!now) return null;
+  const { current, next, timing } = state;
+  if (next) return { current, next: applyDelay(next, assumptions) };
+  if (!current) return null;
   if (served) {
-    const held = { ...now, untilMs: Math.max(now.untilMs, assumptions.heldUntilMs(served)) };
-    const after = { ...withoutCall(state, served), now: held };
+    const held = { ...current, untilMs: Math.max(current.untilMs, assumptions.heldUntilMs(served)) };
+    const after = { ...withoutCall(state, served), current: held };
     // Another preemption may be waiting for the current one to end.
-    const overMs = Math.max(assumptions.atMs, assumptions.heldUntilMs(served));
-    const other = standingPreemption(after.calls, overMs) ?? null;
-    const decided = decideNext(after, other, other ? overMs : held.untilMs);
-    return { now: decided.now, next: resized(after, decided.next, assumptions) };
+    const callEndMs = Math.max(assumptions.atMs, assumptions.heldUntilMs(served));
+    const other = activePreemption(after.calls, callEndMs) ?? null;
+    const decision = decideNext(after, other, other ? callEndMs : held.untilMs);
+    return { current: decision.current, next: applyAssumptions(after, decision.next, assumptions) };
   }
-  const startMs = Math.max(assumptions.atMs, now.fromMs);
-  const call = standingPreemption(state.calls, startMs) ?? null;
-  const dueMs = Math.max(startMs, now.untilMs - timing.sequenceLeadMs);
-  const decided = decideNext(state, call, call ? startMs : dueMs);
-  return { now: decided.now, next: resized(state, decided.next, assumptions) };
+  const startMs = Math.max(assumptions.atMs, current.fromMs);
+  const call = activePreemption(state.calls, startMs) ?? null;
+  const dueMs = Math.max(startMs, current.untilMs - timing.sequenceLeadMs);
+  const decision = decideNext(state, call, call ? startMs : dueMs);
+  return { current: decision.current, next: applyAssumptions(state, decision.next, assumptions) };
 };
 
 /** Returns the controller state at the start of the green `next`. */
-const stateAtStart = (state: Situation, next: Green): Situation => {
-  const lit = new Set(litBy(next.stage));
+const stateAtStart = (state: ForecastInput, next: Green): ForecastInput => {
+  const lit = new Set(greenGroupsOf(next.stage));
   const calls = state.calls.filter(({ kind, group }) => kind !== 'transit' || !lit.has(group));
   const walks = state.walks.filter((group) => !lit.has(group));
-  const after = { ...state, calls, walks, now: next, next: null };
-  const transit = standingPriority(calls, next.fromMs);
-  if (!transit || standingPreemption(calls, next.fromMs)) return after;
-  return { ...after, now: applyPriority(after, { now: next, call: transit }, next.fromMs) };
+  const after = { ...state, calls, walks, current: next, next: null };
+  const transit = activePriority(calls, next.fromMs);
+  if (!transit || activePreemption(calls, next.fromMs)) return after;
+  return { ...after, current: applyPriority(after, { current: next, call: transit }, next.fromMs) };
 };
 
-const delayed = (next: Green, { delayMs }: Assumptions): Green => ({
+const applyDelay = (next: Green, { delayMs }: Assumptions): Green => ({
   ...next,
   fromMs: next.fromMs + delayMs,
   untilMs: next.untilMs + delayMs,
 });
 
-const resized = (state: Situation, next: Green, assumptions: Assumptions): Green => {
+const applyAssumptions = (state: ForecastInput, next: Green, assumptions: Assumptions): Green => {
   const { length } = assumptions;
   const bounds = length === 'planned' ? null : boundsOf(state, next);
-  if (!bounds || length === 'planned') return delayed(next, assumptions);
-  return delayed({ ...next, untilMs: next.fromMs + bounds[length] }, assumptions);
+  if (!bounds || length === 'planned') return applyDelay(next, assumptions);
+  return applyDelay({ ...next, untilMs: next.fromMs + bounds[length] }, assumptions);
 };
 
 /** Returns the duration bounds of a green, or null if its duration is fixed. */
-const boundsOf = (state: Situation, { stage, step, call }: Green): GreenBounds | null => {
-  const { intersection, own } = state;
+const boundsOf = (state: ForecastInput, { stage, step, call }: Green): GreenBounds | null => {
+  const { intersection, program } = state;
   if (call !== undefined) return null;
-  if (own) {
+  if (program) {
     return step === undefined
       ? null
-      : stepBounds(intersection, own, { index: step, startsAllGreens: false });
+      : stepBounds(intersection, program, { index: step, startsAllGreens: false });
   }
   const splits = splitsOf(state);
-  const place = splits.findIndex((split) => split.stage.id === stage.id);
-  const isPlanned = (splits[place]?.splitMs ?? null) !== null;
-  return isPlanned ? splitBounds(intersection, splits, place) : null;
+  const index = splits.findIndex((split) => split.stage.id === stage.id);
+  const isPlanned = (splits[index]?.splitMs ?? null) !== null;
+  return isPlanned ? splitBounds(intersection, splits, index) : null;
 };

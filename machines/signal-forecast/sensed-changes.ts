@@ -5,16 +5,16 @@
  * for signal groups with waiting traffic.
  */
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
-import { litBy } from '../../protocol/district/queries.ts';
-import { BACK_RED_MS, keptBy, minGreenMs } from '../intersection-model/stage-sequence.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { RED_REVERT_MS, findContinuingGroups, minGreenMs } from '../intersection-model/stage-sequence.ts';
 import { buildStageTable, type StageTable, stageTableOf } from '../signal-control/planner-input.ts';
-import { standingPreemption } from '../signal-control/preemption-calls.ts';
-import { GREEN_DELAY_MS_MAX, SLACK_MS, sensorControl } from '../signal-control/sensor-control.ts';
-import { AT_ONCE_MS, isServedBy } from '../signal-control/stage-choice.ts';
-import { litSpans, nextGreens } from './lit-spans.ts';
-import { latestStarts } from './longest-waits.ts';
-import { sensedCourse } from './sensed-course.ts';
-import type { Change, Changes, Situation } from './situation.ts';
+import { activePreemption } from '../signal-control/preemption-calls.ts';
+import { GREEN_DELAY_MS_MAX, TIMER_SLACK_MS, sensorControlMode } from '../signal-control/sensor-control.ts';
+import { COMMAND_LEAD_MS, isServedBy } from '../signal-control/stage-choice.ts';
+import { computeGreenIntervals, nextGreens } from './lit-spans.ts';
+import { computeLatestStarts } from './longest-waits.ts';
+import { rollOutSensorControl } from './sensed-course.ts';
+import type { Change, Changes, ForecastInput } from './situation.ts';
 
 /**
  * Probability, in percent, that a change occurs within two seconds of the planner's prediction, by
@@ -37,48 +37,48 @@ const CONFIDENCES = {
   ],
 } as const;
 
-export const sensedChanges = (situation: Situation, at: number): ((group: Group) => Changes) => {
-  const { intersection, now, next } = situation;
-  const last = next ?? now;
+export const forecastSensorChanges = (input: ForecastInput, at: number): ((group: Group) => Changes) => {
+  const { intersection, current, next } = input;
+  const last = next ?? current;
   if (!last) return () => ({ start: null, end: null });
   const table = tableWith(intersection, last.stage);
   const stageIndex = table.stages.indexOf(last.stage);
-  const endMs = earliestEndMs(situation, at);
-  const lit = new Set(litBy(last.stage));
+  const endMs = earliestEndMs(input, at);
+  const lit = new Set(greenGroupsOf(last.stage));
   const sent = nextGreens(
-    litSpans(intersection, next ? [{ now, next }] : [{ now: null, next: last }]),
+    computeGreenIntervals(intersection, next ? [{ current, next }] : [{ current: null, next: last }]),
     at,
   );
   // Sensor control is suspended during a preemption.
-  const isCalled = standingPreemption(situation.calls, at) !== undefined;
-  const course = isCalled ? [] : sensedCourse(situation, at, endMs);
-  const likely = nextGreens(litSpans(intersection, course), at);
-  const latest = isCalled ? new Map<string, number>() : latestStarts(situation, at, table);
-  const confidences = CONFIDENCES[sensorControl(situation) ?? 'adaptive'];
-  const guess = (what: 'start' | 'end', likelyMs: number | undefined) => ({
+  const isPreempted = activePreemption(input.calls, at) !== undefined;
+  const rollout = isPreempted ? [] : rollOutSensorControl(input, at, endMs);
+  const likely = nextGreens(computeGreenIntervals(intersection, rollout), at);
+  const latest = isPreempted ? new Map<string, number>() : computeLatestStarts(input, at, table);
+  const confidences = CONFIDENCES[sensorControlMode(input) ?? 'adaptive'];
+  const estimate = (edge: 'start' | 'end', likelyMs: number | undefined) => ({
     likelyMs: likelyMs ?? null,
     confidence:
-      confidences.find(({ withinS }) => (likelyMs ?? 0) - at <= withinS * 1000)?.[what] ?? 0,
+      confidences.find(({ withinS }) => (likelyMs ?? 0) - at <= withinS * 1000)?.[edge] ?? 0,
   });
   return (group) => {
     const { id, minGreenS } = group;
-    const own = sent.get(id);
-    const isStartSent = next !== null && own?.fromMs !== undefined;
+    const sentGreen = sent.get(id);
+    const isStartSent = next !== null && sentGreen?.fromMs !== undefined;
     const isLit = lit.has(id) && !isStartSent;
-    const startMs = endMs + soonestStartMs({ intersection, table, stageIndex }, group, isLit);
+    const startMs = endMs + minTimeToGreenMs({ intersection, table, stageIndex }, group, isLit);
     const start: Change = isStartSent
-      ? sentChange(own.fromMs, GREEN_DELAY_MS_MAX)
+      ? sentChange(sentGreen.fromMs, GREEN_DELAY_MS_MAX)
       : {
           earliestMs: startMs,
           latestMs: isLit ? null : (latest.get(id) ?? null),
-          ...guess('start', likely.get(id)?.fromMs),
+          ...estimate('start', likely.get(id)?.fromMs),
         };
-    if (own?.untilMs !== undefined) return { start, end: sentChange(own.untilMs, 0) };
-    const rivalsMs = rivalsOf(table, id).flatMap((rival) => latest.get(rival) ?? []);
+    if (sentGreen?.untilMs !== undefined) return { start, end: sentChange(sentGreen.untilMs, 0) };
+    const conflictingStartsMs = findConflictingGroups(table, id).flatMap((conflicting) => latest.get(conflicting) ?? []);
     const end: Change = {
       earliestMs: lit.has(id) ? endMs : start.earliestMs + minGreenS * 1000,
-      latestMs: lit.has(id) && rivalsMs.length > 0 ? Math.min(...rivalsMs) : null,
-      ...guess('end', likely.get(id)?.untilMs),
+      latestMs: lit.has(id) && conflictingStartsMs.length > 0 ? Math.min(...conflictingStartsMs) : null,
+      ...estimate('end', likely.get(id)?.untilMs),
     };
     return { start, end };
   };
@@ -96,16 +96,16 @@ const sentChange = (atMs: number, delayMs: number): Change => ({
 });
 
 /** Returns the earliest end time of the last green that was sent to the lamp driver. */
-const earliestEndMs = ({ intersection, now, next, calls }: Situation, at: number): number => {
-  const last = next ?? now;
+const earliestEndMs = ({ intersection, current, next, calls }: ForecastInput, at: number): number => {
+  const last = next ?? current;
   if (!last) return at;
-  const call = standingPreemption(calls, at);
+  const call = activePreemption(calls, at);
   // A preemption green can be extended but never shortened.
   if (call && isServedBy(last.stage, call)) return last.untilMs;
   return Math.max(
-    last.fromMs + minGreenMs(intersection, last.stage) + SLACK_MS,
+    last.fromMs + minGreenMs(intersection, last.stage) + TIMER_SLACK_MS,
     last.extendedUntilMs ?? 0,
-    at + AT_ONCE_MS,
+    at + COMMAND_LEAD_MS,
   );
 };
 
@@ -116,7 +116,7 @@ const tableWith = (intersection: Intersection, stage: Stage): StageTable => {
   return buildStageTable(intersection, [...table.stages, stage]);
 };
 
-interface Place {
+interface StagePosition {
   readonly intersection: Intersection;
   readonly table: StageTable;
   /** Index of the last stage that was sent to the lamp driver. */
@@ -127,31 +127,31 @@ interface Place {
  * Returns the minimum time from the end of the last stage sent to the next start of a signal
  * group's green.
  */
-const soonestStartMs = (
-  { intersection, table: { stages, changeS, minGreenS }, stageIndex }: Place,
+const minTimeToGreenMs = (
+  { intersection, table: { stages, changeS, minGreenS }, stageIndex }: StagePosition,
   { id, amberS }: Group,
   isLit: boolean,
 ): number => {
   const from = stages[stageIndex] as Stage;
-  const backS = amberS + BACK_RED_MS / 1000;
-  const soonestS = stages.map((to, k) => {
+  const revertS = amberS + RED_REVERT_MS / 1000;
+  const candidatesS = stages.map((to, k) => {
     if (k === stageIndex) return Number.POSITIVE_INFINITY;
     const changesS = changeS[stageIndex]?.[k] ?? 0;
-    const isIn = litBy(to).includes(id);
-    if (!isLit) return isIn ? changesS : Number.POSITIVE_INFINITY;
+    const isServed = greenGroupsOf(to).includes(id);
+    if (!isLit) return isServed ? changesS : Number.POSITIVE_INFINITY;
     // A signal group that is green must first turn red, either in this stage change or in a later
     // one.
-    const isKept = isIn && keptBy(intersection, { from, to }).has(id);
-    return isIn && !isKept ? changesS : changesS + (minGreenS[k] ?? 0) + (isKept ? backS : 0);
+    const isContinuing = isServed && findContinuingGroups(intersection, { from, to }).has(id);
+    return isServed && !isContinuing ? changesS : changesS + (minGreenS[k] ?? 0) + (isContinuing ? revertS : 0);
   });
-  return Math.min(...soonestS) * 1000;
+  return Math.min(...candidatesS) * 1000;
 };
 
 /** Returns the signal groups that are never green in the same stage as `group`. */
-const rivalsOf = ({ stages, groups }: StageTable, group: string): string[] => {
+const findConflictingGroups = ({ stages, groups }: StageTable, group: string): string[] => {
   const together = new Set(
     stages
-      .map(litBy)
+      .map(greenGroupsOf)
       .filter((lit) => lit.includes(group))
       .flat(),
   );

@@ -9,31 +9,31 @@
  */
 import { changeMs, type Green } from '../intersection-model/stage-sequence.ts';
 import { planAhead } from '../signal-control/adaptive-planner.ts';
-import { AT_ONCE_MS } from '../signal-control/stage-choice.ts';
+import { COMMAND_LEAD_MS } from '../signal-control/stage-choice.ts';
 import type { Transition } from './lit-spans.ts';
-import type { Situation } from './situation.ts';
+import type { ForecastInput } from './situation.ts';
 
 /**
  * Returns the transitions of the planner's best plan. `earliestEndMs` is the earliest end time of
  * the last green that was sent to the lamp driver.
  */
-export const sensedCourse = (
-  { intersection, now, next, expected, walks }: Situation,
+export const rollOutSensorControl = (
+  { intersection, current, next, expected, walks }: ForecastInput,
   at: number,
   earliestEndMs: number,
 ): Transition[] => {
-  const last = next ?? now;
+  const last = next ?? current;
   if (!last || !expected) return [];
-  const [present, ...coming] = planAhead({ intersection, stage: last.stage, expected, walks });
-  const beginMs = Math.max(at, next?.fromMs ?? at) + AT_ONCE_MS;
-  const endMs = beginMs + (present?.untilS ?? 0) * 1000;
-  let before: Green = { ...last, untilMs: Math.max(earliestEndMs, endMs) };
-  const course: Transition[] = next ? [{ now, next: before }] : [];
-  for (const { stage, fromS, untilS } of coming) {
-    const fromMs = before.untilMs + changeMs(intersection, before.stage, stage);
+  const [first, ...upcoming] = planAhead({ intersection, stage: last.stage, expected, walks });
+  const beginMs = Math.max(at, next?.fromMs ?? at) + COMMAND_LEAD_MS;
+  const endMs = beginMs + (first?.untilS ?? 0) * 1000;
+  let previous: Green = { ...last, untilMs: Math.max(earliestEndMs, endMs) };
+  const rollout: Transition[] = next ? [{ current, next: previous }] : [];
+  for (const { stage, fromS, untilS } of upcoming) {
+    const fromMs = previous.untilMs + changeMs(intersection, previous.stage, stage);
     const green = { stage, fromMs, untilMs: fromMs + (untilS - fromS) * 1000 };
-    course.push({ now: before, next: green });
-    before = green;
+    rollout.push({ current: previous, next: green });
+    previous = green;
   }
-  return course;
+  return rollout;
 };

@@ -9,36 +9,36 @@
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
-import { sensorControl } from '../signal-control/sensor-control.ts';
-import { plannedChanges } from './planned-changes.ts';
-import { sensedChanges } from './sensed-changes.ts';
-import type { Change, Changes, Situation } from './situation.ts';
+import { sensorControlMode } from '../signal-control/sensor-control.ts';
+import { forecastPlannedChanges } from './planned-changes.ts';
+import { forecastSensorChanges } from './sensed-changes.ts';
+import type { Change, Changes, ForecastInput } from './situation.ts';
 
 /** Resolution of a forecast in milliseconds. Bounds are rounded outwards to a multiple of it. */
-const UNIT_MS = 100;
+const RESOLUTION_MS = 100;
 /** Maximum deviation of an actual signal change from its scheduled time, in milliseconds. */
 const JITTER_MS = 20;
 /**
  * Probability, in percent, that a change occurs as planned after the start of a scheduled
  * preemption.
  */
-const ANNOUNCED_CONFIDENCE = 50;
+const SCHEDULED_PREEMPTION_CONFIDENCE = 50;
 
-export const forecastSignals = (situation: Situation, at: number): GroupForecast[] => {
-  const { intersection, shown, calls } = situation;
-  const changesOf = (sensorControl(situation) ? sensedChanges : plannedChanges)(situation, at);
-  const announced = calls.filter(({ kind, fromMs }) => kind !== 'transit' && fromMs > at);
-  const callMs = Math.min(...announced.map(({ fromMs }) => fromMs));
+export const forecastSignals = (input: ForecastInput, at: number): GroupForecast[] => {
+  const { intersection, shown, calls } = input;
+  const changesOf = (sensorControlMode(input) ? forecastSensorChanges : forecastPlannedChanges)(input, at);
+  const scheduled = calls.filter(({ kind, fromMs }) => kind !== 'transit' && fromMs > at);
+  const callMs = Math.min(...scheduled.map(({ fromMs }) => fromMs));
   return intersection.groups.map((group) => {
     const { start, end } = changesOf(group);
     const changes = {
-      start: start && upToCall(start, callMs),
-      end: end && upToCall(end, callMs),
+      start: start && widenForPreemption(start, callMs),
+      end: end && widenForPreemption(end, callMs),
     };
     return {
       group: group.id,
       isGreen: isGreen(shown?.[group.id]),
-      ...toldChanges(changes, at),
+      ...toRelativeChanges(changes, at),
     };
   });
 };
@@ -47,7 +47,7 @@ export const forecastSignals = (situation: Situation, at: number): GroupForecast
  * Widens the bounds of a change that may occur after a scheduled preemption starts, because the
  * preemption can alter any later change.
  */
-const upToCall = (change: Change, callMs: number): Change => {
+const widenForPreemption = (change: Change, callMs: number): Change => {
   const { earliestMs, latestMs, confidence } = change;
   const isBefore = latestMs !== null && latestMs < callMs;
   if (isBefore || callMs === Number.POSITIVE_INFINITY) return change;
@@ -55,7 +55,7 @@ const upToCall = (change: Change, callMs: number): Change => {
     ...change,
     earliestMs: Math.min(earliestMs, callMs),
     latestMs: null,
-    confidence: Math.min(confidence, ANNOUNCED_CONFIDENCE),
+    confidence: Math.min(confidence, SCHEDULED_PREEMPTION_CONFIDENCE),
   };
 };
 
@@ -63,18 +63,18 @@ const upToCall = (change: Change, callMs: number): Change => {
  * Converts the changes of a signal group to their published form: relative to `at`, with the bounds
  * rounded outwards.
  */
-export const toldChanges = (
+export const toRelativeChanges = (
   { start, end }: Changes,
   at: number,
 ): Pick<GroupForecast, 'greenStart' | 'greenEnd'> => ({
-  ...(start && { greenStart: fromNow(start, at) }),
-  ...(end && { greenEnd: fromNow(end, at) }),
+  ...(start && { greenStart: toRelativeChange(start, at) }),
+  ...(end && { greenEnd: toRelativeChange(end, at) }),
 });
 
-const fromNow = (change: Change, at: number): ExpectedChange => {
+const toRelativeChange = (change: Change, at: number): ExpectedChange => {
   const { earliestMs, latestMs, likelyMs, confidence } = change;
   const inMs = (atMs: number, round: (value: number) => number) =>
-    Math.max(0, round((atMs - at) / UNIT_MS) * UNIT_MS);
+    Math.max(0, round((atMs - at) / RESOLUTION_MS) * RESOLUTION_MS);
   return {
     earliestMs: inMs(earliestMs - JITTER_MS, Math.floor),
     ...(latestMs !== null && { latestMs: inMs(latestMs + JITTER_MS, Math.ceil) }),

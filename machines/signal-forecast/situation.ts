@@ -6,7 +6,7 @@ import type { ControllerState } from '../signal-control/splits.ts';
 import type { GroupState } from '../vehicle-detection/traffic-estimate.ts';
 
 /** The controller state of an intersection, together with the state of its lamps. */
-export interface Situation extends ControllerState {
+export interface ForecastInput extends ControllerState {
   /** The next green that was sent to the lamp driver, or null if it has not been decided yet. */
   readonly next: Green | null;
   /** The signal states last reported by the lamp driver. */

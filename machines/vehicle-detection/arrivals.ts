@@ -20,17 +20,17 @@
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { ALL, type Emitted, type FactAs, type HeardAs } from '../../protocol/cluster/event.ts';
+import { ALL, type Emitted, type FactOf, type InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import {
-  calledByForce,
+  findForcedCalls,
   type ForcedSensor,
-  forcedAmong,
-  forcedSensorsIn,
-  withForcedPeople,
+  selectForcedSensors,
+  extractForcedSensors,
+  withForcedPedestrians,
 } from './forced-sensors.ts';
-import { type GreenUse, greenUseOf, initialGreenUse, updateGreenUse } from './green-utilisation.ts';
-import { newCalls, waitingPeople } from './people-waiting.ts';
+import { type GreenUtilisation, greenUtilisationOf, initialGreenUtilisation, updateGreenUtilisation } from './green-utilisation.ts';
+import { findNewPedestrianCalls, pedestrianLanes } from './people-waiting.ts';
 import {
   advancePlatoons,
   applyForecast,
@@ -42,24 +42,24 @@ import { recallVehicles } from './recall.ts';
 import { diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
 import {
   applyFullStreets,
-  blockedGroups,
+  findBlockedGroups,
   type FullStreet,
   findFullStreets,
-  groupsIntoFullInside,
+  findInternallyBlockedGroups,
 } from './spillback.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
 
 /** Time without sensor readings after which the last readings are stale, in milliseconds. */
-const SILENCE_MS_MAX = 3_500;
+const SENSOR_TIMEOUT_MS = 3_500;
 /** Interval at which flows are reported to the leader, in milliseconds. */
-const REPORT_MS = 60_000;
-const HOUR_S = 3600;
+const FLOW_REPORT_INTERVAL_MS = 60_000;
+const SECONDS_PER_HOUR = 3600;
 /** Interval at which forecasts are sent to neighbours, in milliseconds. */
-const FORECAST_MS = 2_000;
+const FORECAST_INTERVAL_MS = 2_000;
 /**
  * Tolerance for jitter in the arrival of sensor readings, which nominally arrive once per second.
  */
-const EARLY_MS = 100;
+const JITTER_MS = 100;
 
 export interface ArrivalsInput {
   readonly id: string;
@@ -71,7 +71,7 @@ export interface ArrivalsInput {
 export interface Context extends ArrivalsInput {
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
-  readonly greenUtilisation: GreenUse;
+  readonly greenUtilisation: GreenUtilisation;
   readonly leader: string | null;
   /**
    * Time of the last flow report to the leader, or of the first readings if no report has been sent
@@ -91,9 +91,9 @@ export interface Context extends ArrivalsInput {
 }
 
 export type Events =
-  | FactAs<'sensors.read' | 'lamps.shown' | 'election.elected' | 'election.lost'>
-  | FactAs<'orders.changed'>
-  | HeardAs<'arrivals.forecast'>;
+  | FactOf<'sensors.read' | 'lamps.shown' | 'election.elected' | 'election.lost'>
+  | FactOf<'orders.changed'>
+  | InboundMessageOf<'arrivals.forecast'>;
 
 /**
  * State machine that estimates the traffic at one intersection from its sensors.
@@ -105,15 +105,15 @@ export type Events =
  */
 export const arrivalsMachine = setup({
   types: {} as { input: ArrivalsInput; context: Context; events: Events; emitted: Emitted },
-  delays: { silence: SILENCE_MS_MAX },
+  delays: { silence: SENSOR_TIMEOUT_MS },
   actions: {
-    noteLamps: assign(({ event }) => {
+    storeLampStates: assign(({ event }) => {
       assertEvent(event, 'lamps.shown');
       return { lamps: event.lamps };
     }),
-    noteForced: assign(({ event }) => {
+    storeForcedSensors: assign(({ event }) => {
       assertEvent(event, 'orders.changed');
-      return { forced: forcedSensorsIn(event.orders) };
+      return { forced: extractForcedSensors(event.orders) };
     }),
     processReadings: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'sensors.read');
@@ -122,16 +122,16 @@ export const arrivalsMachine = setup({
       const { at, stepS } = event;
       const diagnosis = diagnoseSensors(context.sensors, event, {
         lamps,
-        forcedAmong: forcedAmong(intersection, forced),
+        forcedAmong: selectForcedSensors(intersection, forced),
       });
       const { sensors, changed } = diagnosis;
-      const read = withForcedPeople(diagnosis.read, intersection, forced);
-      const called = calledByForce(intersection, sensors, forced);
+      const read = withForcedPedestrians(diagnosis.read, intersection, forced);
+      const called = findForcedCalls(intersection, sensors, forced);
       const { estimator, expected } = estimateTraffic(intersection, context.estimator, {
         read,
         lamps,
       });
-      const greenUtilisation = updateGreenUse(intersection, context.greenUtilisation, {
+      const greenUtilisation = updateGreenUtilisation(intersection, context.greenUtilisation, {
         expected,
         lamps,
       });
@@ -147,20 +147,20 @@ export const arrivalsMachine = setup({
         if (fault) enqueue.emit({ type: 'sensors.failed', sensor, fault, groups: [...groups] });
         else enqueue.emit({ type: 'sensors.restored', sensor });
       }
-      const held = { before: context.estimator.groups, now: estimator.groups };
-      for (const group of newCalls(read, intersection, held)) {
+      const groupStates = { before: context.estimator.groups, now: estimator.groups };
+      for (const group of findNewPedestrianCalls(read, intersection, groupStates)) {
         enqueue.emit({ type: 'lamps.input', input: 'call', group, active: true });
       }
       const lanes = [
         ...expected.lanes,
-        ...waitingPeople(read, estimator.groups),
+        ...pedestrianLanes(read, estimator.groups),
         ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
       ];
-      const street = { intersection, links };
-      const coming = expectedFromNeighbours(platoons, street, { expected, read, at });
+      const neighbourhood = { intersection, links };
+      const coming = expectedFromNeighbours(platoons, neighbourhood, { expected, read, at });
       const blocked = [
-        ...blockedGroups(context.fullStreets, street, at),
-        ...groupsIntoFullInside(intersection, expected, lamps),
+        ...findBlockedGroups(context.fullStreets, neighbourhood, at),
+        ...findInternallyBlockedGroups(intersection, expected, lamps),
       ];
       enqueue.emit({
         type: 'arrivals.expected',
@@ -169,12 +169,12 @@ export const arrivalsMachine = setup({
         stuck: [...new Set([...expected.stuck, ...blocked])],
         ...(coming.length > 0 && { coming }),
       });
-      if (forecastSentMs !== null && at - forecastSentMs < FORECAST_MS - EARLY_MS) return;
-      const streets = forecastDepartures(street, { expected, lamps });
-      const full = findFullStreets(street, expected);
-      const hasNews = streets.length + full.length > 0;
-      enqueue.assign({ forecastSentMs: hasNews ? at : null });
-      if (!hasNews && forecastSentMs === null) return;
+      if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;
+      const streets = forecastDepartures(neighbourhood, { expected, lamps });
+      const full = findFullStreets(neighbourhood, expected);
+      const hasContent = streets.length + full.length > 0;
+      enqueue.assign({ forecastSentMs: hasContent ? at : null });
+      if (!hasContent && forecastSentMs === null) return;
       enqueue.emit({
         type: 'wire.send',
         to: ALL,
@@ -186,10 +186,10 @@ export const arrivalsMachine = setup({
       if (!intersection) return {};
       if (intersection.forecasts === false) return {};
       const { at, intersection: from } = event;
-      const street = { intersection, links };
+      const neighbourhood = { intersection, links };
       return {
-        platoons: applyForecast(platoons, street, { forecast: event, at }),
-        fullStreets: applyFullStreets(fullStreets, street, { from, full: event.full, at }),
+        platoons: applyForecast(platoons, neighbourhood, { forecast: event, at }),
+        fullStreets: applyFullStreets(fullStreets, neighbourhood, { from, full: event.full, at }),
       };
     }),
     /**
@@ -199,26 +199,26 @@ export const arrivalsMachine = setup({
     reportFlows: enqueueActions(({ context, event, enqueue }) => {
       const { id, intersection, leader, flowsReportedMs, estimator, greenUtilisation } = context;
       if (!intersection || flowsReportedMs === null || leader === null) return;
-      if (event.at - flowsReportedMs < REPORT_MS) return;
+      if (event.at - flowsReportedMs < FLOW_REPORT_INTERVAL_MS) return;
       const flows = estimator.groups.map(({ group, flow }) => ({
         group,
-        perHour: Math.round(flow * HOUR_S),
-        used: Math.round(greenUseOf(greenUtilisation, group) * 1000) / 1000,
+        perHour: Math.round(flow * SECONDS_PER_HOUR),
+        used: Math.round(greenUtilisationOf(greenUtilisation, group) * 1000) / 1000,
       }));
-      const counted = { intersection: intersection.id, flows };
+      const report = { intersection: intersection.id, flows };
       enqueue.assign({ flowsReportedMs: event.at });
       enqueue.emit(
         leader === id
-          ? { type: 'arrivals.counted', ...counted }
-          : { type: 'wire.send', to: leader, message: { type: 'arrivals.tell', ...counted } },
+          ? { type: 'arrivals.counted', ...report }
+          : { type: 'wire.send', to: leader, message: { type: 'arrivals.tell', ...report } },
       );
     }),
-    noteLeader: assign(({ event }) => ({
+    storeLeader: assign(({ event }) => ({
       leader: event.type === 'election.elected' ? event.leader : null,
     })),
     resetEstimate: assign(({ context: { intersection } }) => ({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
-      greenUtilisation: initialGreenUse(intersection ?? { groups: [] }),
+      greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
       flowsReportedMs: null,
     })),
     reportLoss: emit({
@@ -234,7 +234,7 @@ export const arrivalsMachine = setup({
     sensors: [],
     forced: [],
     estimator: initialEstimatorState(input.intersection ?? { groups: [] }),
-    greenUtilisation: initialGreenUse(input.intersection ?? { groups: [] }),
+    greenUtilisation: initialGreenUtilisation(input.intersection ?? { groups: [] }),
     leader: null,
     flowsReportedMs: null,
     platoons: [],
@@ -243,10 +243,10 @@ export const arrivalsMachine = setup({
   }),
   initial: 'blind',
   on: {
-    'lamps.shown': { actions: 'noteLamps' },
-    'orders.changed': { actions: 'noteForced' },
-    'election.elected': { actions: 'noteLeader' },
-    'election.lost': { actions: 'noteLeader' },
+    'lamps.shown': { actions: 'storeLampStates' },
+    'orders.changed': { actions: 'storeForcedSensors' },
+    'election.elected': { actions: 'storeLeader' },
+    'election.lost': { actions: 'storeLeader' },
     'arrivals.forecast': { actions: 'storeForecast' },
   },
   states: {

@@ -13,7 +13,7 @@
  * Diagnostics still use the real readings of a forced sensor, so its alarm clears once it is
  * repaired.
  */
-import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
@@ -25,12 +25,12 @@ export interface ForcedSensor {
   readonly on: boolean;
 }
 
-export const forcedSensorsIn = (orders: readonly Order[]): ForcedSensor[] =>
+export const extractForcedSensors = (orders: readonly Order[]): ForcedSensor[] =>
   orders.flatMap(({ order, of, on = false }) =>
     order === 'sensor' && of !== undefined ? [{ of, on }] : [],
   );
 
-const isOf =
+const matchesSensor =
   ({ sensor, lanes }: SensorState) =>
   ({ of }: ForcedSensor): boolean =>
     of === sensor || lanes.some((lane) => lane === of || streetOf(lane) === of);
@@ -51,31 +51,31 @@ const groupsFrom = ({ groups }: Groups, from: string): string[] =>
  * names for a lane. If no name matches, returns the sensors that serve only that lane's signal
  * groups.
  */
-const sensorsOf = (
+const findSelectedSensors = (
   intersection: Groups,
   sensors: readonly SensorState[],
   order: ForcedSensor,
 ): SensorState[] => {
-  const named = sensors.filter((sensor) => isOf(sensor)(order));
+  const named = sensors.filter((sensor) => matchesSensor(sensor)(order));
   if (named.length > 0) return named;
-  const own = groupsFrom(intersection, order.of);
+  const laneGroups = groupsFrom(intersection, order.of);
   return sensors.filter(
-    ({ groups }) => groups.length > 0 && groups.every((group) => own.includes(group)),
+    ({ groups }) => groups.length > 0 && groups.every((group) => laneGroups.includes(group)),
   );
 };
 
 /** Returns a function that selects the sensors overridden by an operator order. */
-export const forcedAmong =
+export const selectForcedSensors =
   (intersection: Groups, forced: readonly ForcedSensor[]) =>
   (sensors: readonly SensorState[]): ReadonlySet<SensorState> =>
-    new Set(forced.flatMap((order) => sensorsOf(intersection, sensors, order)));
+    new Set(forced.flatMap((order) => findSelectedSensors(intersection, sensors, order)));
 
 /**
  * Returns the signal groups called by sensors that are forced occupied, excluding crossings (see
  * `withForcedPedestrians`). A sensor that has never reported is resolved through its lane in the
  * district file.
  */
-export const calledByForce = (
+export const findForcedCalls = (
   intersection: Groups,
   sensors: readonly SensorState[],
   forced: readonly ForcedSensor[],
@@ -84,18 +84,18 @@ export const calledByForce = (
     intersection.groups.some(({ id }) => of === crossingSensor(id));
   const called = forced.flatMap((order) => {
     if (!order.on || isCrossing(order)) return [];
-    const own = sensorsOf(intersection, sensors, order).flatMap(({ groups }) => groups);
-    return own.length > 0 ? own : groupsFrom(intersection, order.of);
+    const sensorGroups = findSelectedSensors(intersection, sensors, order).flatMap(({ groups }) => groups);
+    return sensorGroups.length > 0 ? sensorGroups : groupsFrom(intersection, order.of);
   });
   return [...new Set(called)];
 };
 
 /** Adds the forced states of push buttons and pedestrian detectors to the readings. */
-export const withForcedPeople = (
-  read: Read,
+export const withForcedPedestrians = (
+  read: SensorFrame,
   { groups }: Pick<Intersection, 'groups'>,
   forced: readonly ForcedSensor[],
-): Read => {
+): SensorFrame => {
   const people = groups.flatMap(({ id: group }) => {
     const order = forced.find(({ of }) => of === crossingSensor(group));
     return order ? [{ group, waiting: order.on ? 1 : 0 }] : [];

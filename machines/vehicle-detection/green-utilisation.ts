@@ -13,21 +13,21 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lookUp } from '../collections/immutable-map.ts';
-import { worthOf } from '../intersection-model/lane-groups.ts';
+import { computeGreenWeights } from '../intersection-model/lane-groups.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 /** The green utilisation of one signal group on one of its lanes. */
-export interface LaneUse {
+export interface LaneUtilisation {
   readonly group: string;
   readonly lane: string;
   /** Utilised green as a fraction of total time. */
   readonly used: number;
 }
 
-export interface GreenUse {
+export interface GreenUtilisation {
   /** Number of steps that the averages cover, at most `STEPS_MAX`. */
   readonly steps: number;
-  readonly uses: readonly LaneUse[];
+  readonly uses: readonly LaneUtilisation[];
 }
 
 /** Averaging window in steps. It equals the minimum time for which a plan stays in effect. */
@@ -39,7 +39,7 @@ const STEPS_MAX = 300;
  */
 const AT_LINE_S = 2;
 
-export const initialGreenUse = ({ groups }: Pick<Intersection, 'groups'>): GreenUse => ({
+export const initialGreenUtilisation = ({ groups }: Pick<Intersection, 'groups'>): GreenUtilisation => ({
   steps: 0,
   uses: groups.flatMap(({ id: group, movements = [] }) =>
     [...new Set(movements.map(({ from }) => from))].map((lane) => ({ group, lane, used: 0 })),
@@ -47,37 +47,37 @@ export const initialGreenUse = ({ groups }: Pick<Intersection, 'groups'>): Green
 });
 
 /** Returns the green utilisation after one more step. */
-export const updateGreenUse = (
+export const updateGreenUtilisation = (
   intersection: Intersection,
-  before: GreenUse,
+  previous: GreenUtilisation,
   { expected, lamps }: { expected: TrafficEstimate; lamps: Lamps },
-): GreenUse => {
-  const steps = Math.min(STEPS_MAX, before.steps + 1);
-  const worth = presentWorth(intersection, lamps);
-  const isUsed = new Set(
+): GreenUtilisation => {
+  const steps = Math.min(STEPS_MAX, previous.steps + 1);
+  const weights = currentGreenWeights(intersection, lamps);
+  const usedLanes = new Set(
     expected.lanes.flatMap(({ lane, vehicles: [first] }) => {
-      const goes = first?.groups.some((group) => (lookUp(worth, group) ?? 0) > 0) === true;
-      return first && goes && (first.waitedS > 0 || first.etaS <= AT_LINE_S) ? [lane] : [];
+      const hasGreen = first?.groups.some((group) => (lookUp(weights, group) ?? 0) > 0) === true;
+      return first && hasGreen && (first.waitedS > 0 || first.etaS <= AT_LINE_S) ? [lane] : [];
     }),
   );
-  const uses = before.uses.map(({ group, lane, used }) => {
-    const now = isUsed.has(lane) ? (lookUp(worth, group) ?? 0) : 0;
-    return { group, lane, used: used + (now - used) / steps };
+  const uses = previous.uses.map(({ group, lane, used }) => {
+    const sample = usedLanes.has(lane) ? (lookUp(weights, group) ?? 0) : 0;
+    return { group, lane, used: used + (sample - used) / steps };
   });
   return { steps, uses };
 };
 
 /** Returns the green utilisation of a signal group on its busiest lane. */
-export const greenUseOf = ({ uses }: GreenUse, group: string): number =>
+export const greenUtilisationOf = ({ uses }: GreenUtilisation, group: string): number =>
   Math.max(0, ...uses.filter((use) => use.group === group).map(({ used }) => used));
 
 /** Returns the effective green per second for each signal group that is currently green. */
-const presentWorth = ({ groups, stages }: Intersection, lamps: Lamps): Record<string, number> =>
+const currentGreenWeights = ({ groups, stages }: Intersection, lamps: Lamps): Record<string, number> =>
   Object.fromEntries(
     groups.flatMap(({ id }) => {
       const lamp = lookUp(lamps, id);
       if (lamp === 'green') return [[id, 1]];
       if (lamp !== 'greenPermissive') return [];
-      return [[id, Math.min(...worthOf([id], stages).values())]];
+      return [[id, Math.min(...computeGreenWeights([id], stages).values())]];
     }),
   );

@@ -74,7 +74,7 @@ export interface LaneTrack {
 }
 
 /** Information about the lanes that is not part of the sensor readings. */
-export interface Surroundings {
+export interface LaneContext {
   readonly lamps: Lamps;
   /** Returns the free-flow speed of a lane in m/s. */
   readonly speedOf: (lane: string) => number;
@@ -86,7 +86,7 @@ export interface Surroundings {
 }
 
 /** The input for tracking one lane over one step, including the lane's previous state. */
-export interface LaneStep extends Surroundings {
+export interface LaneStep extends LaneContext {
   readonly lane: string;
   readonly groups: readonly string[];
   readonly previous: LaneTrack;
@@ -111,13 +111,13 @@ export const NO_DEPARTURE_S = 3;
  * Time that a vehicle needs to clear the intersection after crossing the stop line, in seconds: for
  * a protected movement, and for a permissive movement that may wait inside.
  */
-const PASSED_S = 1;
-const YIELDED_S = 5;
+const PROTECTED_CLEAR_S = 1;
+const PERMISSIVE_CLEAR_S = 5;
 /**
  * Time constant of the exponential decay of departure counts, in seconds. After this time a
  * departure has about one third of its weight.
  */
-export const TURNS_S = 600;
+export const COUNT_DECAY_S = 600;
 export const CARS_MAX = 100;
 
 /**
@@ -130,9 +130,9 @@ export const CARS_MAX = 100;
  * which was 8 to 29 % worse in all five generated districts tested.
  */
 export const mayBeInside = ({ noDepartureS, yields }: LaneTrack): boolean =>
-  noDepartureS < (yields ? YIELDED_S : PASSED_S);
+  noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
 
-export const newTrack = (lane: string, groups: readonly string[]): LaneTrack => ({
+export const createTrack = (lane: string, groups: readonly string[]): LaneTrack => ({
   lane,
   groups,
   cars: [],
@@ -140,7 +140,7 @@ export const newTrack = (lane: string, groups: readonly string[]): LaneTrack => 
   isStopped: false,
   idleS: 0,
   arrived: 0,
-  noDepartureS: YIELDED_S,
+  noDepartureS: PERMISSIVE_CLEAR_S,
   redS: 0,
   yields: false,
   fullS: 0,
@@ -153,18 +153,18 @@ export const newTrack = (lane: string, groups: readonly string[]): LaneTrack => 
 });
 
 /** Advances the vehicles by one step at free-flow speed. */
-export const driveFreely = (cars: readonly TrackedVehicle[], stepS: number): TrackedVehicle[] =>
+export const advanceVehicles = (cars: readonly TrackedVehicle[], stepS: number): TrackedVehicle[] =>
   cars.map(({ etaS, waitedS }) => ({ etaS: etaS - stepS, waitedS }));
 
 /** Computes the derived fields of a lane's state at the end of a step. */
 export const finishStep = (
-  told: LaneStep,
-  now: Pick<LaneTrack, 'cars' | 'isStopped' | 'arrived'> & Partial<LaneTrack> & { left: number },
+  step: LaneStep,
+  observation: Pick<LaneTrack, 'cars' | 'isStopped' | 'arrived'> & Partial<LaneTrack> & { departures: number },
 ): LaneTrack => {
-  const { lane, groups, previous, stepS, lamps } = told;
-  const { left, cars, ...rest } = now;
-  const isOpen = groups.some((group) => isGreen(lamps[group]));
-  const isIdle = now.isStopped && left === 0 && isOpen;
+  const { lane, groups, previous, stepS, lamps } = step;
+  const { departures, cars, ...rest } = observation;
+  const hasGreen = groups.some((group) => isGreen(lamps[group]));
+  const isIdle = observation.isStopped && departures === 0 && hasGreen;
   const idleS = isIdle ? previous.idleS + stepS : 0;
   const others = groups.filter((group) => lamps[group] !== 'green');
   // A vehicle that does not move during a green of its lane is waiting for another green or for a
@@ -180,15 +180,15 @@ export const finishStep = (
     groups,
     idleS,
     cars: cars.slice(0, CARS_MAX),
-    candidateGroups: left > 0 || cars.length === 0 ? groups : narrowed,
-    noDepartureS: left > 0 ? 0 : Math.min(YIELDED_S, previous.noDepartureS + stepS),
+    candidateGroups: departures > 0 || cars.length === 0 ? groups : narrowed,
+    noDepartureS: departures > 0 ? 0 : Math.min(PERMISSIVE_CLEAR_S, previous.noDepartureS + stepS),
     redS: groups.some((group) => isLit(lamps[group] ?? 'red')) ? 0 : previous.redS + stepS,
     yields: groups.some((group) => {
       const lamp = lamps[group];
       return lamp === 'greenPermissive' || (lamp === 'amber' && previous.yields);
     }),
-    turns: learnTurns(told, left),
-    departed: previous.departed + left,
+    turns: learnTurns(step, departures),
+    departed: previous.departed + departures,
   };
 };
 
@@ -197,18 +197,18 @@ export const finishStep = (
  * If several signal groups are possible, protected greens are preferred, and the departure is split
  * by the existing turning proportions.
  */
-const learnTurns = ({ groups, previous, stepS, lamps }: LaneStep, left: number): number[] => {
-  const turns = previous.turns.map((count) => count * (1 - stepS / TURNS_S));
-  for (let k = 0; k < left; k += 1) {
-    const may = k === 0 ? previous.candidateGroups : groups;
-    const lit = may.filter((group) => isLit(lamps[group] ?? 'red'));
+const learnTurns = ({ groups, previous, stepS, lamps }: LaneStep, departures: number): number[] => {
+  const turns = previous.turns.map((count) => count * (1 - stepS / COUNT_DECAY_S));
+  for (let k = 0; k < departures; k += 1) {
+    const possible = k === 0 ? previous.candidateGroups : groups;
+    const lit = possible.filter((group) => isLit(lamps[group] ?? 'red'));
     const green = lit.filter((group) => lamps[group] === 'green');
-    const likely = green.length > 0 ? green : lit.length > 0 ? lit : may;
+    const likely = green.length > 0 ? green : lit.length > 0 ? lit : possible;
     const weight = likely.map((group) => 1 + (previous.turns[groups.indexOf(group)] ?? 0));
-    const total = weight.reduce((sum, one) => sum + one, 0);
+    const total = weight.reduce((sum, value) => sum + value, 0);
     likely.forEach((group, n) => {
-      const place = groups.indexOf(group);
-      turns[place] = (turns[place] ?? 0) + (weight[n] ?? 0) / total;
+      const index = groups.indexOf(group);
+      turns[index] = (turns[index] ?? 0) + (weight[n] ?? 0) / total;
     });
   }
   return turns;
@@ -221,11 +221,11 @@ export const turnShare = ({ groups, turns }: LaneTrack, group: string): number =
 };
 
 /** Returns the signal group assigned to the `k`th vehicle on the lane. */
-export const turnOf = (track: LaneTrack, k: number): string => {
-  let left = evenSpread(track.departed + k);
+export const assignGroup = (track: LaneTrack, k: number): string => {
+  let remainder = lowDiscrepancyValue(track.departed + k);
   for (const group of track.groups) {
-    left -= turnShare(track, group);
-    if (left < 0) return group;
+    remainder -= turnShare(track, group);
+    if (remainder < 0) return group;
   }
   return track.groups.at(-1) ?? '';
 };
@@ -257,19 +257,19 @@ export const distribute = (
   credits: ReadonlyMap<string, number> = new Map(),
 ): { to: string[]; credits: Map<string, number> } => {
   const total = shares.reduce((sum, { weight }) => sum + weight, 0);
-  const left = new Map(credits);
+  const balances = new Map(credits);
   const to: string[] = [];
   for (let k = 0; k < count; k += 1) {
     let next: string | undefined;
     for (const { lane, weight } of shares) {
-      left.set(lane, (left.get(lane) ?? 0) + weight / total);
-      if (next === undefined || (left.get(lane) ?? 0) > (left.get(next) ?? 0)) next = lane;
+      balances.set(lane, (balances.get(lane) ?? 0) + weight / total);
+      if (next === undefined || (balances.get(lane) ?? 0) > (balances.get(next) ?? 0)) next = lane;
     }
     if (next === undefined) break;
-    left.set(next, (left.get(next) ?? 0) - 1);
+    balances.set(next, (balances.get(next) ?? 0) - 1);
     to.push(next);
   }
-  return { to, credits: left };
+  return { to, credits: balances };
 };
 
 /** Increment of a Weyl sequence based on the golden ratio. */
@@ -279,4 +279,4 @@ const GOLDEN_STEP = 0.618_033_988_75;
  * Returns the `k`th value of a low-discrepancy sequence between 0 and 1. Consecutive values are
  * evenly spread, so each choice receives its share without random numbers.
  */
-export const evenSpread = (k: number): number => (k * GOLDEN_STEP) % 1;
+export const lowDiscrepancyValue = (k: number): number => (k * GOLDEN_STEP) % 1;

@@ -14,14 +14,14 @@ import {
   CARS_MAX,
   departuresOf,
   distribute,
-  driveFreely,
+  advanceVehicles,
   finishStep,
   type LaneShare,
   type LaneStep,
   type LaneTrack,
   shareOf,
   type TrackedVehicle,
-  TURNS_S,
+  COUNT_DECAY_S,
   VEHICLE_SPACE_M,
 } from './lane-track.ts';
 
@@ -29,7 +29,7 @@ import {
  * Pseudo-count that damps the estimated lane-change rate until clearly more than this many vehicles
  * have passed a loop.
  */
-const CERTAIN_AFTER = 5;
+const LANE_CHANGE_PRIOR = 5;
 
 /** Returns the tracks of all lanes after one step, in the order of `steps`. */
 export const trackByLoops = (
@@ -37,7 +37,7 @@ export const trackByLoops = (
   loops: readonly LoopReading[],
 ): LaneTrack[] => {
   const advances = loops.filter(({ place }) => place === 'advance');
-  const tracks = approachesOf(steps, advances).flatMap((lanes) =>
+  const tracks = groupByApproach(steps, advances).flatMap((lanes) =>
     trackApproach(lanes, { loops, advances }),
   );
   const found = new Map(tracks.map((track) => [track.lane, track]));
@@ -48,17 +48,17 @@ export const trackByLoops = (
  * Groups the lanes between which vehicles can change: lanes of the same approach, and lanes that
  * share an advance loop.
  */
-const approachesOf = (
+const groupByApproach = (
   steps: readonly LaneStep[],
   advances: readonly LoopReading[],
 ): readonly (readonly LaneStep[])[] => {
   const loopOf = new Map(advances.flatMap(({ loop, lanes }) => lanes.map((lane) => [lane, loop])));
-  const areBeside = ({ lane: one, approachOf }: LaneStep, { lane: other }: LaneStep) =>
+  const areConnected = ({ lane: one, approachOf }: LaneStep, { lane: other }: LaneStep) =>
     (approachOf(one) !== undefined && approachOf(one) === approachOf(other)) ||
     (loopOf.get(one) !== undefined && loopOf.get(one) === loopOf.get(other));
   let approaches: LaneStep[][] = [];
   for (const step of steps) {
-    const isNear = (lanes: readonly LaneStep[]) => lanes.some((other) => areBeside(step, other));
+    const isNear = (lanes: readonly LaneStep[]) => lanes.some((other) => areConnected(step, other));
     const joined = [...approaches.filter(isNear).flat(), step];
     approaches = [...approaches.filter((lanes) => !isNear(lanes)), joined];
   }
@@ -77,29 +77,29 @@ interface Arrivals {
 
 /** Assigns the vehicles that passed the advance loops of an approach to its lanes. */
 const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReading[]): Arrivals => {
-  const books = advances.flatMap((loop) => {
+  const balances = advances.flatMap((loop) => {
     const own = lanes.filter(({ lane }) => loop.lanes.includes(lane));
     const [first] = own;
     if (!first) return [];
-    const left = own.reduce((sum, { previous }) => sum + departuresOf(previous), 0);
-    const more = first.previous.passed - left;
-    const passed = first.previous.passed * (1 - first.stepS / TURNS_S) + loop.passed;
-    return [{ loop, own, before: first.previous.passed, passed, surplus: more, deficit: -more }];
+    const departures = own.reduce((sum, { previous }) => sum + departuresOf(previous), 0);
+    const difference = first.previous.passed - departures;
+    const passed = first.previous.passed * (1 - first.stepS / COUNT_DECAY_S) + loop.passed;
+    return [{ loop, own, before: first.previous.passed, passed, surplus: difference, deficit: -difference }];
   });
-  const lacking = books.filter(({ deficit }) => deficit > 0);
+  const inDeficit = balances.filter(({ deficit }) => deficit > 0);
   const arrived = new Map<string, number>();
   let credits = new Map(lanes.map(({ lane, previous }) => [lane, previous.credit]));
-  for (const { loop, own, before, surplus } of books) {
-    const away = lacking.length > 0 && surplus > 0 ? surplus / (before + CERTAIN_AFTER) : 0;
+  for (const { loop, own, before, surplus } of balances) {
+    const laneChangeShare = inDeficit.length > 0 && surplus > 0 ? surplus / (before + LANE_CHANGE_PRIOR) : 0;
     const shares = [
-      ...partsOf(1 - away, [{ own, deficit: 1 }]),
-      ...(away > 0 ? partsOf(away, lacking) : []),
+      ...divideShare(1 - laneChangeShare, [{ own, deficit: 1 }]),
+      ...(laneChangeShare > 0 ? divideShare(laneChangeShare, inDeficit) : []),
     ];
     const assigned = distribute(shares, loop.passed, credits);
     credits = assigned.credits;
     for (const lane of assigned.to) arrived.set(lane, (arrived.get(lane) ?? 0) + 1);
   }
-  const passed = books.flatMap(({ own, passed }) => own.map(({ lane }) => [lane, passed] as const));
+  const passed = balances.flatMap(({ own, passed }) => own.map(({ lane }) => [lane, passed] as const));
   return { arrived, credits, passed: new Map(passed) };
 };
 
@@ -107,17 +107,17 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
  * Divides `part` among several loops in proportion to their deficits, and then among each loop's
  * lanes in proportion to their departures.
  */
-const partsOf = (
+const divideShare = (
   part: number,
   loops: readonly { readonly own: readonly LaneStep[]; readonly deficit: number }[],
 ): LaneShare[] => {
-  const lacks = loops.reduce((sum, { deficit }) => sum + deficit, 0);
+  const totalDeficit = loops.reduce((sum, { deficit }) => sum + deficit, 0);
   return loops.flatMap(({ own, deficit }) => {
     const shares = own.map(shareOf);
     const total = shares.reduce((sum, { weight }) => sum + weight, 0);
     return shares.map(({ lane, weight }) => ({
       lane,
-      weight: (part * deficit * weight) / lacks / total,
+      weight: (part * deficit * weight) / totalDeficit / total,
     }));
   });
 };
@@ -127,32 +127,32 @@ const trackApproach = (
   { loops, advances }: { loops: readonly LoopReading[]; advances: readonly LoopReading[] },
 ): LaneTrack[] => {
   const { arrived, credits, passed } = assignArrivals(lanes, advances);
-  const accounts = lanes.map((one) => {
-    const own = loops.filter((loop) => loop.lanes.includes(one.lane));
-    return trackLoopLane(one, own, arrived.get(one.lane) ?? 0);
+  const balances = lanes.map((step) => {
+    const own = loops.filter((loop) => loop.lanes.includes(step.lane));
+    return trackLoopLane(step, own, arrived.get(step.lane) ?? 0);
   });
-  const cars = settle(accounts);
-  const isAnyStanding = accounts.some(({ track }) => track.isStopped);
-  return accounts.map(({ track, missing, capacity }) => ({
+  const cars = reconcileLanes(balances);
+  const isAnyStopped = balances.some(({ track }) => track.isStopped);
+  return balances.map(({ track, missing, capacity }) => ({
     ...track,
     cars: (cars.get(track.lane) ?? []).slice(0, capacity),
     credit: credits.get(track.lane) ?? 0,
     passed: passed.get(track.lane) ?? 0,
-    isMissing: missing > 0 && !isAnyStanding,
+    isMissing: missing > 0 && !isAnyStopped,
   }));
 };
 
 /** Returns the vehicles of each lane after correcting wrong lane assignments. */
-const settle = (accounts: readonly LoopAccount[]): ReadonlyMap<string, TrackedVehicle[]> => {
-  const cars = new Map(accounts.map(({ track }) => [track.lane, [...track.cars]]));
-  const missing = accounts.reduce((sum, one) => sum + one.missing, 0);
-  const excess = accounts.reduce((sum, one) => sum + one.excess, 0);
-  const standing = accounts.find(({ track }) => track.isStopped);
-  for (let k = excess; k < missing && standing; k += 1) {
-    cars.get(standing.track.lane)?.push({ etaS: 0, waitedS: 0 });
+const reconcileLanes = (balances: readonly LaneBalance[]): ReadonlyMap<string, TrackedVehicle[]> => {
+  const cars = new Map(balances.map(({ track }) => [track.lane, [...track.cars]]));
+  const missing = balances.reduce((sum, balance) => sum + balance.missing, 0);
+  const excess = balances.reduce((sum, balance) => sum + balance.excess, 0);
+  const stoppedLane = balances.find(({ track }) => track.isStopped);
+  for (let k = excess; k < missing && stoppedLane; k += 1) {
+    cars.get(stoppedLane.track.lane)?.push({ etaS: 0, waitedS: 0 });
   }
   for (let k = missing; k < excess; k += 1) {
-    const [longest] = accounts
+    const [longest] = balances
       .map(({ track }) => ({ list: cars.get(track.lane) ?? [], least: track.isStopped ? 1 : 0 }))
       .filter(({ list, least }) => list.length > least)
       .sort((a, b) => b.list.length - a.list.length);
@@ -175,7 +175,7 @@ const EMPTY_S = 3;
  */
 const FULL_S = 3;
 
-interface LoopAccount {
+interface LaneBalance {
   readonly track: LaneTrack;
   /**
    * Number of vehicles that were assigned to this lane but never arrived, and so must be on another
@@ -193,26 +193,26 @@ interface LoopAccount {
  * are assigned to this lane.
  */
 const trackLoopLane = (
-  told: LaneStep,
+  step: LaneStep,
   loops: readonly LoopReading[],
   arrived: number,
-): LoopAccount => {
-  const { previous, stepS, speedOf, lane } = told;
-  const line = loops.find(({ place }) => place === 'stopLine');
+): LaneBalance => {
+  const { previous, stepS, speedOf, lane } = step;
+  const stopLine = loops.find(({ place }) => place === 'stopLine');
   const advance = loops.find(({ place }) => place === 'advance');
-  const left = line?.passed ?? 0;
-  const cars = driveFreely(previous.cars, stepS)
+  const departures = stopLine?.passed ?? 0;
+  const cars = advanceVehicles(previous.cars, stepS)
     .map(({ etaS, waitedS }) => {
       if (etaS > 0) return { etaS, waitedS };
       return { etaS: 0, waitedS: etaS > -stepS ? waitedS : waitedS + stepS };
     })
-    .slice(left);
+    .slice(departures);
   for (let k = 0; k < arrived; k += 1) {
     cars.push({ etaS: (advance?.distanceM ?? 0) / speedOf(lane), waitedS: 0 });
   }
-  const isStopped = (line?.occupancy ?? 0) >= COVERED_OCCUPANCY;
+  const isStopped = (stopLine?.occupancy ?? 0) >= COVERED_OCCUPANCY;
   if (isStopped && cars[0]?.etaS !== 0) cars.unshift({ etaS: 0, waitedS: stepS });
-  const isEmpty = line !== undefined && line.occupancy === 0 && line.gapS > EMPTY_S;
+  const isEmpty = stopLine !== undefined && stopLine.occupancy === 0 && stopLine.gapS > EMPTY_S;
   let missing = 0;
   while (isEmpty && cars[0] && cars[0].waitedS > EMPTY_S) {
     cars.shift();
@@ -223,10 +223,10 @@ const trackLoopLane = (
     const least = Math.floor(advance.distanceM / VEHICLE_SPACE_M / advance.lanes.length);
     while (cars.length < least) cars.push({ etaS: 0, waitedS: 0 });
   }
-  const excess = Math.max(0, left - previous.cars.length);
+  const excess = Math.max(0, departures - previous.cars.length);
   const capacity = advance ? Math.ceil(advance.distanceM / VEHICLE_SPACE_M) : CARS_MAX;
   return {
-    track: finishStep(told, { cars, fullS, isStopped, left, arrived }),
+    track: finishStep(step, { cars, fullS, isStopped, departures, arrived }),
     missing,
     excess,
     capacity,

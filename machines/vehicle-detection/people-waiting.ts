@@ -7,20 +7,20 @@
  * SUMO's netgenerate (326 pedestrians, 651 vehicles), this reduced pedestrian delay from 48 s to 43
  * s but raised vehicle delay from 147 s to 195 s, because turning vehicles yield to pedestrians.
  */
-import { CROSSING_SENSOR_PREFIX, type Read } from '../../protocol/cabinet/sensor-readings.ts';
+import { CROSSING_SENSOR_PREFIX, type SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 
-const calledIn = ({ people = [] }: Pick<Read, 'people'>): Set<string> =>
+const findOccupiedCrossings = ({ people = [] }: Pick<SensorFrame, 'people'>): Set<string> =>
   new Set(people.flatMap(({ group, waiting }) => (waiting > 0 ? [group] : [])));
 
 /** Returns one virtual lane for each crossing at which pedestrians are waiting for green. */
-export const waitingPeople = (
-  read: Pick<Read, 'people'>,
-  known: readonly GroupState[],
+export const pedestrianLanes = (
+  read: Pick<SensorFrame, 'people'>,
+  groupStates: readonly GroupState[],
 ): TrafficEstimate['lanes'] => {
-  const called = calledIn(read);
-  return known
+  const called = findOccupiedCrossings(read);
+  return groupStates
     .filter(({ group, waitAtRedS }) => waitAtRedS > 0 && called.has(group))
     .map(({ group, waitAtRedS }) => ({
       lane: `${CROSSING_SENSOR_PREFIX}${group}`,
@@ -32,15 +32,15 @@ export const waitingPeople = (
  * Returns the on-call crossings at which pedestrians have just started waiting. These crossings
  * stay red without a call in every control mode.
  */
-export const newCalls = (
-  read: Pick<Read, 'people'>,
+export const findNewPedestrianCalls = (
+  read: Pick<SensorFrame, 'people'>,
   { groups }: Pick<Intersection, 'groups'>,
   { before, now }: { before: readonly GroupState[]; now: readonly GroupState[] },
 ): string[] => {
-  const called = calledIn(read);
-  const isHeld = (states: readonly GroupState[], id: string) =>
+  const called = findOccupiedCrossings(read);
+  const isWaiting = (states: readonly GroupState[], id: string) =>
     states.some(({ group, waitAtRedS }) => group === id && waitAtRedS > 0);
   return groups
-    .filter(({ id, onCall }) => onCall && called.has(id) && isHeld(now, id) && !isHeld(before, id))
+    .filter(({ id, onCall }) => onCall && called.has(id) && isWaiting(now, id) && !isWaiting(before, id))
     .map(({ id }) => id);
 };

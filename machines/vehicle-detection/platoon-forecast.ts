@@ -17,11 +17,11 @@
  */
 
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import { type Read, SENSED_M_MAX } from '../../protocol/cabinet/sensor-readings.ts';
+import { type SensorFrame, SENSOR_RANGE_M } from '../../protocol/cabinet/sensor-readings.ts';
 import { FORECAST_S_MAX, type Message } from '../../protocol/cluster/event.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
-import { evenSpread } from './lane-track.ts';
+import { lowDiscrepancyValue } from './lane-track.ts';
 import { FREE_SPEED_SHARE, type TrafficEstimate } from './traffic-estimate.ts';
 
 /** The vehicles that one neighbour has announced on the link to this intersection. */
@@ -40,7 +40,7 @@ export interface Platoon {
 }
 
 /** An intersection with its inbound and outbound links. */
-export interface Street {
+export interface Neighbourhood {
   readonly intersection: Intersection;
   readonly links: readonly Link[];
 }
@@ -51,7 +51,7 @@ export type Forecast = Extract<Message, { type: 'arrivals.forecast' }>;
  * Forecast vehicles are passed to the planner if they will enter sensor range within this many
  * seconds.
  */
-const AHEAD_S = 10;
+const LOOKAHEAD_S = 10;
 /** Maximum averaging window in steps. An average is not used until it covers `STEPS_MIN` steps. */
 const STEPS_MAX = 600;
 const STEPS_MIN = 120;
@@ -59,7 +59,7 @@ const STEPS_MIN = 120;
  * Age at which a departure is discarded, because the vehicle has either arrived or never will. In
  * milliseconds.
  */
-const FORGET_MS = 180_000;
+const RETENTION_MS = 180_000;
 const DEPARTURES_MAX = 100;
 
 /**
@@ -67,19 +67,19 @@ const DEPARTURES_MAX = 100;
  * neighbours.
  */
 export const forecastDepartures = (
-  { intersection: { id }, links }: Street,
+  { intersection: { id }, links }: Neighbourhood,
   { expected, lamps }: { expected: Pick<TrafficEstimate, 'lanes'>; lamps: Lamps },
 ): Forecast['streets'] => {
   const leaving = expected.lanes.flatMap(({ vehicles }) => {
-    let leftS = Number.NEGATIVE_INFINITY;
-    const sure: { groups: readonly string[]; inS: number }[] = [];
+    let lastDepartureS = Number.NEGATIVE_INFINITY;
+    const departures: { groups: readonly string[]; inS: number }[] = [];
     for (const { groups, etaS } of vehicles) {
-      const inS = Math.max(etaS, leftS + HEADWAY_S);
+      const inS = Math.max(etaS, lastDepartureS + HEADWAY_S);
       if (inS > FORECAST_S_MAX || !groups.some((group) => isGreen(lamps[group]))) break;
-      leftS = inS;
-      sure.push({ groups, inS });
+      lastDepartureS = inS;
+      departures.push({ groups, inS });
     }
-    return sure;
+    return departures;
   });
   return links
     .filter(({ from, to }) => from === id && to !== id)
@@ -99,18 +99,18 @@ export const forecastDepartures = (
  */
 export const applyForecast = (
   platoons: readonly Platoon[],
-  { intersection: { id }, links }: Street,
+  { intersection: { id }, links }: Neighbourhood,
   { forecast, at }: { forecast: Forecast; at: number },
 ): Platoon[] => {
   const { intersection: from, streets } = forecast;
   if (!links.some((link) => link.from === from && link.to === id)) return [...platoons];
-  const told = streets.filter(({ to }) => to === id).flatMap(({ departS }) => departS);
-  const known = platoons.find((one) => one.from === from);
-  if (!known && told.length === 0) return [...platoons];
-  const was = known ?? { from, departMs: [], perS: 0, steps: 0, departed: 0 };
-  const past = was.departMs.filter((ms) => ms <= at);
-  const departMs = [...past, ...told.map((inS) => at + inS * 1000)].slice(-DEPARTURES_MAX);
-  return [...platoons.filter((one) => one.from !== from), { ...was, departMs }];
+  const announced = streets.filter(({ to }) => to === id).flatMap(({ departS }) => departS);
+  const existing = platoons.find((one) => one.from === from);
+  if (!existing && announced.length === 0) return [...platoons];
+  const previous = existing ?? { from, departMs: [], perS: 0, steps: 0, departed: 0 };
+  const past = previous.departMs.filter((ms) => ms <= at);
+  const departMs = [...past, ...announced.map((inS) => at + inS * 1000)].slice(-DEPARTURES_MAX);
+  return [...platoons.filter((one) => one.from !== from), { ...previous, departMs }];
 };
 
 /** Advances the platoons by one step. */
@@ -119,11 +119,11 @@ export const advancePlatoons = (
   { at, stepS }: { at: number; stepS: number },
 ): Platoon[] =>
   platoons.map((platoon): Platoon => {
-    const left = platoon.departMs.filter((ms) => ms <= at && ms > at - stepS * 1000).length;
+    const departures = platoon.departMs.filter((ms) => ms <= at && ms > at - stepS * 1000).length;
     const steps = Math.min(STEPS_MAX, platoon.steps + 1);
-    const perS = platoon.perS + (left / stepS - platoon.perS) / steps;
-    const departMs = platoon.departMs.filter((ms) => ms > at - FORGET_MS);
-    return { ...platoon, departMs, perS, steps, departed: platoon.departed + left };
+    const perS = platoon.perS + (departures / stepS - platoon.perS) / steps;
+    const departMs = platoon.departMs.filter((ms) => ms > at - RETENTION_MS);
+    return { ...platoon, departMs, perS, steps, departed: platoon.departed + departures };
   });
 
 /**
@@ -132,30 +132,30 @@ export const advancePlatoons = (
  */
 export const expectedFromNeighbours = (
   platoons: readonly Platoon[],
-  { intersection, links }: Street,
-  { expected, read, at }: { expected: Pick<TrafficEstimate, 'flows'>; read: Read; at: number },
+  { intersection, links }: Neighbourhood,
+  { expected, read, at }: { expected: Pick<TrafficEstimate, 'flows'>; read: SensorFrame; at: number },
 ): TrafficEstimate['lanes'] => {
   const lanes = new Map<string, TrafficEstimate['lanes'][number]>();
   for (const { from, departMs, perS, steps, departed } of platoons) {
     const link = links.find((one) => one.from === from && one.to === intersection.id);
     if (!link || steps < STEPS_MIN || perS <= 0) continue;
-    const ends = expected.flows.filter(({ group }) => link.toGroups?.includes(group));
-    const comePerS = ends.reduce((sum, one) => sum + one.perS, 0);
-    const part = Math.min(1, comePerS / perS);
+    const linkFlows = expected.flows.filter(({ group }) => link.toGroups?.includes(group));
+    const arrivalsPerS = linkFlows.reduce((sum, one) => sum + one.perS, 0);
+    const arrivalShare = Math.min(1, arrivalsPerS / perS);
     const freeMps = link.speedMps * FREE_SPEED_SHARE;
-    const seenS = sensorRangeM(read) / freeMps;
-    const left = departMs.filter((ms) => ms <= at).length;
+    const rangeS = sensorRangeM(read) / freeMps;
+    const pastDepartures = departMs.filter((ms) => ms <= at).length;
     departMs.forEach((ms, k) => {
       const etaS = (ms - at) / 1000 + link.lengthM / freeMps;
       // The sample depends on the vehicle's sequence number, so it stays the same while the vehicle
       // approaches.
-      const lot = evenSpread(departed - left + k);
-      if (etaS <= seenS || etaS > seenS + AHEAD_S || lot >= part) return;
-      const group = groupAtShare(ends, (lot / part) * comePerS);
-      const lane = laneOf(intersection, group, lanes);
-      const known = lanes.get(lane) ?? { lane, vehicles: [] };
-      lanes.set(lane, known);
-      known.vehicles.push({ groups: [group], etaS, waitedS: 0 });
+      const sample = lowDiscrepancyValue(departed - pastDepartures + k);
+      if (etaS <= rangeS || etaS > rangeS + LOOKAHEAD_S || sample >= arrivalShare) return;
+      const group = groupAtShare(linkFlows, (sample / arrivalShare) * arrivalsPerS);
+      const lane = chooseLane(intersection, group, lanes);
+      const existing = lanes.get(lane) ?? { lane, vehicles: [] };
+      lanes.set(lane, existing);
+      existing.vehicles.push({ groups: [group], etaS, waitedS: 0 });
     });
   }
   for (const { vehicles } of lanes.values()) vehicles.sort((a, b) => a.etaS - b.etaS);
@@ -163,29 +163,29 @@ export const expectedFromNeighbours = (
 };
 
 /** Returns the upstream detection range of the sensors, in metres. */
-const sensorRangeM = ({ readings }: Read): number =>
-  readings.reduce((most, one) => {
-    if (one.kind === 'vehicle') return most;
-    return Math.max(most, one.kind === 'loop' ? one.distanceM : one.farM);
-  }, 0) || SENSED_M_MAX;
+const sensorRangeM = ({ readings }: SensorFrame): number =>
+  readings.reduce((rangeM, reading) => {
+    if (reading.kind === 'vehicle') return rangeM;
+    return Math.max(rangeM, reading.kind === 'loop' ? reading.distanceM : reading.farM);
+  }, 0) || SENSOR_RANGE_M;
 
 /** Returns the signal group whose interval in the cumulative flow contains `position`. */
-const groupAtShare = (ends: TrafficEstimate['flows'], within: number): string => {
-  let left = within;
-  for (const { group, perS } of ends) {
-    left -= perS;
-    if (left < 0) return group;
+const groupAtShare = (linkFlows: TrafficEstimate['flows'], position: number): string => {
+  let remainder = position;
+  for (const { group, perS } of linkFlows) {
+    remainder -= perS;
+    if (remainder < 0) return group;
   }
-  return ends.at(-1)?.group ?? '';
+  return linkFlows.at(-1)?.group ?? '';
 };
 
 /** Returns the lane of the signal group that has the fewest forecast vehicles. */
-const laneOf = (
+const chooseLane = (
   { groups }: Intersection,
   group: string,
   lanes: ReadonlyMap<string, TrafficEstimate['lanes'][number]>,
 ): string => {
-  const own = groups.find(({ id }) => id === group)?.movements?.map(({ from }) => from) ?? [];
+  const groupLanes = groups.find(({ id }) => id === group)?.movements?.map(({ from }) => from) ?? [];
   const load = (lane: string) => lanes.get(lane)?.vehicles.length ?? 0;
-  return [...new Set(own)].sort((a, b) => load(a) - load(b))[0] ?? `to ${group}`;
+  return [...new Set(groupLanes)].sort((a, b) => load(a) - load(b))[0] ?? `to ${group}`;
 };

@@ -10,7 +10,7 @@
  * use gaps and treats maximum recall as minimum recall.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
-import { litBy } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 
 /**
@@ -19,13 +19,13 @@ import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
  */
 export const recallVehicles = (
   { groups }: Pick<Intersection, 'groups'>,
-  known: readonly GroupState[],
+  groupStates: readonly GroupState[],
   /** Signal groups that have a lane without a working sensor. */
-  unsensed: readonly string[],
+  undetected: readonly string[],
 ): TrafficEstimate['lanes'] => {
-  const asked = groups.filter(({ recall }) => recall).map(({ id }) => id);
-  return known
-    .filter(({ group, redS }) => redS > 0 && (asked.includes(group) || unsensed.includes(group)))
+  const configured = groups.filter(({ recall }) => recall).map(({ id }) => id);
+  return groupStates
+    .filter(({ group, redS }) => redS > 0 && (configured.includes(group) || undetected.includes(group)))
     .map(({ group, redS }) => ({
       lane: `recall ${group}`,
       vehicles: [{ groups: [group], etaS: 0, waitedS: redS }],
@@ -33,7 +33,7 @@ export const recallVehicles = (
 };
 
 /** True if the stage has a signal group on maximum recall, so that its green must not gap out. */
-export const isHeldToMaximum = ({ groups }: Intersection, stage: Stage): boolean => {
-  const lit = litBy(stage);
+export const hasMaximumRecall = ({ groups }: Intersection, stage: Stage): boolean => {
+  const lit = greenGroupsOf(stage);
   return groups.some(({ id, recall }) => recall === 'maximum' && lit.includes(id));
 };

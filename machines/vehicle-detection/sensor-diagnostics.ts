@@ -22,8 +22,8 @@ import {
   CROSSING_SENSOR_PREFIX,
   type LaneReading,
   type LoopReading,
-  type PeopleReading,
-  type Read,
+  type PedestrianReading,
+  type SensorFrame,
   type Reading,
   type SensorFault,
 } from '../../protocol/cabinet/sensor-readings.ts';
@@ -56,11 +56,11 @@ export interface SensorState {
  * Inactivity is a fault only if it exceeds both this time and `IDLE_FACTOR` times the longest gap,
  * and only after `PAUSES_MIN` gaps have been observed.
  */
-const IDLE_S_MIN = 300;
-const IDLE_TIMES = 5;
+const MIN_IDLE_S = 300;
+const IDLE_FACTOR = 5;
 const PAUSES_MIN = 20;
 /** Decay factor applied to the longest gap each time a new gap ends. */
-const KEPT = 0.995;
+const LONGEST_IDLE_DECAY = 0.995;
 /**
  * Maximum presence: no real queue occupies a loop for this long in total and for this long during
  * green. In seconds.
@@ -74,7 +74,7 @@ const CLEAR_S = 10;
  * `IMPLAUSIBLE_DECAY_S` seconds.
  */
 const IMPLAUSIBLE_MAX = 3;
-const IMPLAUSIBLE_S = 60;
+const IMPLAUSIBLE_DECAY_S = 60;
 /**
  * Plausibility limits: the maximum vehicles per second on one lane, and the minimum lane length per
  * vehicle in metres (two motorcycles side by side).
@@ -101,7 +101,7 @@ interface SensorReport {
 /** The state of all sensors, and the readings of the sensors that are neither faulty nor forced. */
 export interface Diagnosis {
   readonly sensors: readonly SensorState[];
-  readonly read: Read;
+  readonly read: SensorFrame;
   /** Signal groups that have a lane without a working sensor. */
   readonly recalled: readonly string[];
   /** Sensors that failed or recovered in this step, for the journal. */
@@ -109,44 +109,44 @@ export interface Diagnosis {
 }
 
 /** Selects the sensors that an operator has overridden. */
-type ForcedAmong = (sensors: readonly SensorState[]) => ReadonlySet<SensorState>;
+type ForcedSensorSelector = (sensors: readonly SensorState[]) => ReadonlySet<SensorState>;
 
 export const diagnoseSensors = (
   before: readonly SensorState[],
-  read: Read,
-  { lamps, forcedAmong }: { lamps: Lamps; forcedAmong: ForcedAmong },
+  read: SensorFrame,
+  { lamps, forcedAmong }: { lamps: Lamps; forcedAmong: ForcedSensorSelector },
 ): Diagnosis => {
-  const known = new Map(before.map((one) => [one.sensor, one]));
-  const reports = new Map(reportsOf(read).map((word) => [word.sensor, word]));
+  const previousStates = new Map(before.map((one) => [one.sensor, one]));
+  const reports = new Map(summariseReadings(read).map((report) => [report.sensor, report]));
   const step = { lamps, stepS: read.stepS };
-  const sensors = before.map((was) =>
-    nextSensorState(was, reports.get(was.sensor) ?? silentReport(was), step),
+  const sensors = before.map((previous) =>
+    nextSensorState(previous, reports.get(previous.sensor) ?? inactiveReport(previous), step),
   );
-  const newReports = [...reports.values()].filter(({ sensor }) => !known.has(sensor));
+  const newReports = [...reports.values()].filter(({ sensor }) => !previousStates.has(sensor));
   if (newReports.length > 0) {
-    sensors.push(...newReports.map((word) => nextSensorState(newSensor, word, step)));
+    sensors.push(...newReports.map((report) => nextSensorState(initialSensorState, report, step)));
     sensors.sort((a, b) => (a.sensor < b.sensor ? -1 : 1));
     sensors.splice(SENSORS_MAX);
   }
   // An implausible reading is dropped immediately, even before the sensor is declared faulty.
-  const isLeftOut = ({ sensor, fault }: SensorState) =>
+  const isExcluded = ({ sensor, fault }: SensorState) =>
     fault !== null || reports.get(sensor)?.isImplausible === true;
   const forced = forcedAmong(sensors);
-  const leftOut = sensors.filter((one) => forced.has(one) || isLeftOut(one));
-  const blind = leftOut.filter((one) => one.lanes.length > 0 && !forced.has(one));
+  const excluded = sensors.filter((one) => forced.has(one) || isExcluded(one));
+  const failed = excluded.filter((one) => one.lanes.length > 0 && !forced.has(one));
   return {
     sensors,
-    read: leftOut.length === 0 ? read : withoutFailed(read, leftOut),
-    recalled: [...new Set(blind.flatMap(({ groups }) => groups))],
-    changed: sensors.filter(({ sensor, fault }) => fault !== (known.get(sensor)?.fault ?? null)),
+    read: excluded.length === 0 ? read : withoutFailed(read, excluded),
+    recalled: [...new Set(failed.flatMap(({ groups }) => groups))],
+    changed: sensors.filter(({ sensor, fault }) => fault !== (previousStates.get(sensor)?.fault ?? null)),
   };
 };
 
-type Named = Pick<SensorReport, 'sensor' | 'lanes' | 'groups'>;
-const silentReport = ({ sensor, lanes, groups }: Named): SensorReport => {
+type SensorIdentity = Pick<SensorReport, 'sensor' | 'lanes' | 'groups'>;
+const inactiveReport = ({ sensor, lanes, groups }: SensorIdentity): SensorReport => {
   return { sensor, lanes, groups, isActive: false, isCovered: false, isImplausible: false };
 };
-const newSensor = {
+const initialSensorState = {
   fault: null,
   idleS: 0,
   longestIdleS: 0,
@@ -157,8 +157,8 @@ const newSensor = {
   implausible: 0,
 };
 
-const reportsOf = ({ sensing, stepS, readings, people = [] }: Read): SensorReport[] => {
-  const crossings = people.map(peopleReport);
+const summariseReadings = ({ sensing, stepS, readings, people = [] }: SensorFrame): SensorReport[] => {
+  const crossings = people.map(pedestrianReport);
   if (sensing === 'vehicles') return [...vehicleReports(readings), ...crossings];
   const lanes = readings.flatMap((one) => {
     if (one.kind === 'loop') return [loopReport(one, stepS)];
@@ -170,11 +170,11 @@ const reportsOf = ({ sensing, stepS, readings, people = [] }: Read): SensorRepor
 /**
  * Summarises a push button reading. A push button can fail by never activating or by sticking on.
  */
-const peopleReport = ({ group, waiting }: PeopleReading): SensorReport => {
+const pedestrianReport = ({ group, waiting }: PedestrianReading): SensorReport => {
   const sensor = crossingSensor(group);
   const isActive = waiting > 0;
-  const named = { sensor, lanes: [sensor], groups: [group] };
-  return { ...named, isActive, isCovered: isActive, isImplausible: false };
+  const identity = { sensor, lanes: [sensor], groups: [group] };
+  return { ...identity, isActive, isCovered: isActive, isImplausible: false };
 };
 
 /** Returns the sensor name of the push button or pedestrian detector at a crossing. */
@@ -218,16 +218,16 @@ const laneReport = ({
 
 /** Summarises the readings of individually tracked vehicles, treating each lane as one sensor. */
 const vehicleReports = (readings: readonly Reading[]): SensorReport[] => {
-  const words = new Map<string, { groups: Set<string>; isImplausible: boolean }>();
+  const summaries = new Map<string, { groups: Set<string>; isImplausible: boolean }>();
   for (const reading of readings) {
     if (reading.kind !== 'vehicle' || reading.place !== 'approach') continue;
     const { lane, group, speedMps } = reading;
-    const word = words.get(lane) ?? { groups: new Set(), isImplausible: false };
-    word.groups.add(group);
-    if (speedMps > SPEED_MPS_MAX) word.isImplausible = true;
-    words.set(lane, word);
+    const summary = summaries.get(lane) ?? { groups: new Set(), isImplausible: false };
+    summary.groups.add(group);
+    if (speedMps > SPEED_MPS_MAX) summary.isImplausible = true;
+    summaries.set(lane, summary);
   }
-  return [...words].map(([lane, { groups, isImplausible }]) => {
+  return [...summaries].map(([lane, { groups, isImplausible }]) => {
     const [sensor, lanes] = [lane, [lane]];
     return { sensor, lanes, groups: [...groups], isActive: true, isCovered: false, isImplausible };
   });
@@ -237,60 +237,60 @@ const vehicleReports = (readings: readonly Reading[]): SensorReport[] => {
  * Returns the union of the known and newly reported signal groups. Returns the same array if no
  * group is new.
  */
-const joined = (known: readonly string[], more: readonly string[]): readonly string[] =>
-  more.every((group) => known.includes(group)) ? known : [...new Set([...known, ...more])].sort();
+const mergeGroups = (known: readonly string[], reported: readonly string[]): readonly string[] =>
+  reported.every((group) => known.includes(group)) ? known : [...new Set([...known, ...reported])].sort();
 
 const nextSensorState = (
-  was: typeof newSensor | SensorState,
-  word: SensorReport,
+  previous: typeof initialSensorState | SensorState,
+  report: SensorReport,
   { lamps, stepS }: { lamps: Lamps; stepS: number },
 ): SensorState => {
-  const { sensor, lanes, isActive, isCovered, isImplausible } = word;
-  const known = 'groups' in was ? was.groups : [];
-  const groups = joined(known, word.groups);
+  const { sensor, lanes, isActive, isCovered, isImplausible } = report;
+  const known = 'groups' in previous ? previous.groups : [];
+  const groups = mergeGroups(known, report.groups);
   const isGreen = groups.some((group) => isLit(lamps[group] ?? 'red'));
-  const isPauseOver = isActive && was.idleS > 0 && was.fault === null;
-  const pauses = was.pauses + (isPauseOver ? 1 : 0);
-  const now = {
+  const isPauseOver = isActive && previous.idleS > 0 && previous.fault === null;
+  const pauses = previous.pauses + (isPauseOver ? 1 : 0);
+  const state = {
     sensor,
     lanes,
     groups,
     fault: null,
-    idleS: isActive ? 0 : was.idleS + stepS,
-    longestIdleS: isPauseOver ? Math.max(was.longestIdleS * KEPT, was.idleS) : was.longestIdleS,
+    idleS: isActive ? 0 : previous.idleS + stepS,
+    longestIdleS: isPauseOver ? Math.max(previous.longestIdleS * LONGEST_IDLE_DECAY, previous.idleS) : previous.longestIdleS,
     pauses: Math.min(pauses, PAUSES_MIN),
-    coveredS: isCovered ? was.coveredS + stepS : 0,
-    coveredLitS: isCovered ? was.coveredLitS + (isGreen ? stepS : 0) : 0,
-    clearS: isCovered ? 0 : Math.min(CLEAR_S, was.clearS + stepS),
+    coveredS: isCovered ? previous.coveredS + stepS : 0,
+    coveredLitS: isCovered ? previous.coveredLitS + (isGreen ? stepS : 0) : 0,
+    clearS: isCovered ? 0 : Math.min(CLEAR_S, previous.clearS + stepS),
     implausible: Math.min(
       IMPLAUSIBLE_MAX + 1,
-      Math.max(0, was.implausible + (isImplausible ? 1 : -stepS / IMPLAUSIBLE_S)),
+      Math.max(0, previous.implausible + (isImplausible ? 1 : -stepS / IMPLAUSIBLE_DECAY_S)),
     ),
   };
-  const fault = faultOf(was.fault, now);
-  return fault === null ? now : { ...now, fault };
+  const fault = classifyFault(previous.fault, state);
+  return fault === null ? state : { ...state, fault };
 };
 
-const faultOf = (was: SensorFault | null, now: Omit<SensorState, 'fault'>): SensorFault | null => {
-  const { idleS, longestIdleS, pauses, coveredS, coveredLitS, clearS, implausible } = now;
-  if (implausible >= IMPLAUSIBLE_MAX || (was === 'erraticCounts' && implausible > 0))
+const classifyFault = (previous: SensorFault | null, state: Omit<SensorState, 'fault'>): SensorFault | null => {
+  const { idleS, longestIdleS, pauses, coveredS, coveredLitS, clearS, implausible } = state;
+  if (implausible >= IMPLAUSIBLE_MAX || (previous === 'erraticCounts' && implausible > 0))
     return 'erraticCounts';
   const isLong = coveredS >= COVERED_S_MAX && coveredLitS >= COVERED_LIT_S_MAX;
-  if (isLong || (was === 'maxPresence' && clearS < CLEAR_S)) return 'maxPresence';
-  const idleMax = Math.max(IDLE_S_MIN, IDLE_TIMES * longestIdleS);
+  if (isLong || (previous === 'maxPresence' && clearS < CLEAR_S)) return 'maxPresence';
+  const idleMax = Math.max(MIN_IDLE_S, IDLE_FACTOR * longestIdleS);
   return pauses >= PAUSES_MIN && idleS > idleMax ? 'noActivity' : null;
 };
 
-const withoutFailed = (read: Read, leftOut: readonly SensorState[]): Read => {
-  const silenced = new Set(leftOut.map(({ sensor }) => sensor));
-  const blind = new Set(leftOut.flatMap(({ lanes }) => lanes));
+const withoutFailed = (read: SensorFrame, excluded: readonly SensorState[]): SensorFrame => {
+  const excludedNames = new Set(excluded.map(({ sensor }) => sensor));
+  const undetectedLanes = new Set(excluded.flatMap(({ lanes }) => lanes));
   const readings = read.readings.flatMap((one): Reading[] => {
-    if (one.kind === 'vehicle') return one.place === 'approach' && blind.has(one.lane) ? [] : [one];
-    if (one.kind === 'loop' && silenced.has(one.loop)) return [];
-    const lanes = one.lanes.filter((lane) => !blind.has(lane));
+    if (one.kind === 'vehicle') return one.place === 'approach' && undetectedLanes.has(one.lane) ? [] : [one];
+    if (one.kind === 'loop' && excludedNames.has(one.loop)) return [];
+    const lanes = one.lanes.filter((lane) => !undetectedLanes.has(lane));
     return lanes.length > 0 ? [{ ...one, lanes }] : [];
   });
   if (!read.people) return { ...read, readings };
-  const people = read.people.filter(({ group }) => !silenced.has(crossingSensor(group)));
+  const people = read.people.filter(({ group }) => !excludedNames.has(crossingSensor(group)));
   return { ...read, readings, people };
 };

@@ -15,7 +15,7 @@ import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
 import { VEHICLE_SPACE_M } from './lane-track.ts';
-import type { Street } from './platoon-forecast.ts';
+import type { Neighbourhood } from './platoon-forecast.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 /** A full street to the neighbour `to`, and the expiry time of the report. */
@@ -32,24 +32,24 @@ const FULL_SHARE = 0.9;
  * Validity of a full-street report in milliseconds. Reports are sent every two seconds, so a single
  * lost report causes no gap.
  */
-const VALID_MS = 5_000;
+const REPORT_VALIDITY_MS = 5_000;
 
 /** Returns the neighbours whose street to this intersection is full. */
 export const findFullStreets = (
-  { intersection, links }: Street,
+  { intersection, links }: Neighbourhood,
   { lanes }: Pick<TrafficEstimate, 'lanes'>,
 ): string[] => {
   const { id, groups } = intersection;
   // Count only stopped vehicles, because a moving queue needs more space per vehicle.
-  const standing = new Map(
+  const stopped = new Map(
     lanes.map(({ lane, vehicles }) => [lane, vehicles.filter(({ waitedS }) => waitedS > 0).length]),
   );
-  const isFull = ({ lengthM, toGroups }: Street['links'][number]): boolean => {
-    const own = groups.filter((group) => toGroups?.includes(group.id));
-    const into = new Set(own.flatMap(({ movements = [] }) => movements.map(({ from }) => from)));
-    const room = (into.size * Math.max(0, lengthM - INSIDE_M)) / VEHICLE_SPACE_M;
-    const taken = [...into].reduce((sum, lane) => sum + (standing.get(lane) ?? 0), 0);
-    return room >= 1 && taken >= FULL_SHARE * room;
+  const isFull = ({ lengthM, toGroups }: Neighbourhood['links'][number]): boolean => {
+    const servingGroups = groups.filter((group) => toGroups?.includes(group.id));
+    const approachLanes = new Set(servingGroups.flatMap(({ movements = [] }) => movements.map(({ from }) => from)));
+    const room = (approachLanes.size * Math.max(0, lengthM - INSIDE_M)) / VEHICLE_SPACE_M;
+    const occupied = [...approachLanes].reduce((sum, lane) => sum + (stopped.get(lane) ?? 0), 0);
+    return room >= 1 && occupied >= FULL_SHARE * room;
   };
   const full = links.filter((link) => link.to === id && link.from !== id && isFull(link));
   return [...new Set(full.map(({ from }) => from))];
@@ -60,20 +60,20 @@ export const findFullStreets = (
  * end. Internal streets connect junctions of the same intersection. They are short, and no
  * neighbour reports them.
  */
-export const groupsIntoFullInside = (
-  { groups, lanes: described = [] }: Intersection,
+export const findInternallyBlockedGroups = (
+  { groups, lanes: configuredLanes = [] }: Intersection,
   { lanes }: Pick<TrafficEstimate, 'lanes'>,
   lamps: Lamps,
 ): string[] => {
-  const inner = described.filter(({ lengthM }) => lengthM !== undefined);
-  if (inner.length === 0) return [];
-  const streets = new Map<string, { room: number; standing: number }>();
-  for (const { id, lengthM = 0 } of inner) {
-    const street = streets.get(streetOf(id)) ?? { room: 0, standing: 0 };
+  const internalLanes = configuredLanes.filter(({ lengthM }) => lengthM !== undefined);
+  if (internalLanes.length === 0) return [];
+  const streets = new Map<string, { room: number; stopped: number }>();
+  for (const { id, lengthM = 0 } of internalLanes) {
+    const street = streets.get(streetOf(id)) ?? { room: 0, stopped: 0 };
     const vehicles = lanes.find(({ lane }) => lane === id)?.vehicles ?? [];
     streets.set(streetOf(id), {
       room: street.room + lengthM / VEHICLE_SPACE_M,
-      standing: street.standing + vehicles.filter(({ waitedS }) => waitedS > 0).length,
+      stopped: street.stopped + vehicles.filter(({ waitedS }) => waitedS > 0).length,
     });
   }
   const lit = groups.filter(({ id }) => isGreen(lamps[id]));
@@ -84,7 +84,7 @@ export const groupsIntoFullInside = (
     const street = streets.get(streetOf(lane));
     return (
       street !== undefined &&
-      street.standing >= Math.max(1, FULL_SHARE * street.room) &&
+      street.stopped >= Math.max(1, FULL_SHARE * street.room) &&
       !moving.has(streetOf(lane))
     );
   };
@@ -95,27 +95,27 @@ export const groupsIntoFullInside = (
 
 /** Updates the list of full streets from a neighbour's report. */
 export const applyFullStreets = (
-  known: readonly FullStreet[],
-  { intersection, links }: Street,
+  fullStreets: readonly FullStreet[],
+  { intersection, links }: Neighbourhood,
   { from, full, at }: { from: string; full: readonly string[]; at: number },
 ): FullStreet[] => {
-  const others = known.filter(({ to, untilMs }) => to !== from && untilMs > at);
-  const leadsThere = links.some((link) => link.from === intersection.id && link.to === from);
-  if (!leadsThere || !full.includes(intersection.id)) return others;
-  return [...others, { to: from, untilMs: at + VALID_MS }];
+  const others = fullStreets.filter(({ to, untilMs }) => to !== from && untilMs > at);
+  const hasLink = links.some((link) => link.from === intersection.id && link.to === from);
+  if (!hasLink || !full.includes(intersection.id)) return others;
+  return [...others, { to: from, untilMs: at + REPORT_VALIDITY_MS }];
 };
 
 /** Returns the signal groups that lead only into full streets. */
-export const blockedGroups = (
-  known: readonly FullStreet[],
-  { intersection: { id, groups }, links }: Street,
+export const findBlockedGroups = (
+  fullStreets: readonly FullStreet[],
+  { intersection: { id, groups }, links }: Neighbourhood,
   at: number,
 ): string[] => {
-  const full = new Set(known.filter(({ untilMs }) => untilMs > at).map(({ to }) => to));
+  const full = new Set(fullStreets.filter(({ untilMs }) => untilMs > at).map(({ to }) => to));
   if (full.size === 0) return [];
-  const own = links.filter(({ from }) => from === id);
+  const outbound = links.filter(({ from }) => from === id);
   const feeds = (group: Intersection['groups'][number]) =>
-    own.filter(({ fromGroups }) => fromGroups?.includes(group.id));
+    outbound.filter(({ fromGroups }) => fromGroups?.includes(group.id));
   const isBlocked = (group: Intersection['groups'][number]) =>
     feeds(group).length > 0 && feeds(group).every(({ to }) => full.has(to));
   return groups.filter(isBlocked).map((group) => group.id);

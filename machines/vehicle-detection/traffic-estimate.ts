@@ -6,11 +6,11 @@
  */
 
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Read, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
-import type { FactAs } from '../../protocol/cluster/event.ts';
+import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
+import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { trackLanes } from './lane-counts.ts';
-import { type LaneTrack, mayBeInside, QUEUE_M, turnOf, turnShare } from './lane-track.ts';
+import { type LaneTrack, mayBeInside, QUEUE_M, assignGroup, turnShare } from './lane-track.ts';
 
 /** The estimator state that carries over between steps. Lists are sorted by id. */
 export interface EstimatorState {
@@ -55,24 +55,24 @@ export interface GroupState {
   readonly flow: number;
 }
 
-export type TrafficEstimate = Omit<FactAs<'arrivals.expected'>, 'at' | 'type'>;
+export type TrafficEstimate = Omit<FactOf<'arrivals.expected'>, 'at' | 'type'>;
 
 /** Default speed limit (50 km/h), used if the district file specifies none. */
-const SPEED_MPS = 13.9;
+const DEFAULT_SPEED_MPS = 13.9;
 /** Free-flow speed as a fraction of the speed limit. */
 export const FREE_SPEED_SHARE = 0.95;
 /** Acceleration of a car from rest in m/s² (SUMO's default). */
 const ACCELERATION_MPS2 = 2.6;
 /** Speed below which a vehicle counts as stopped. */
-const STANDING_MPS = 0.5;
+const STOPPED_MPS = 0.5;
 /** Distance within which a vehicle counts as being at the stop line. */
 const AT_LINE_M = 2;
 /**
  * If the first vehicle is within this distance of the stop line, only the signal can be holding it.
  */
-const FIRST_M = 12;
+const NEAR_LINE_M = 12;
 /** Speed below which a vehicle inside the intersection blocks the traffic of the next stage. */
-const INSIDE_MPS = 2;
+const BLOCKING_MPS = 2;
 /**
  * A vehicle that has been stopped inside the intersection for this long is part of a jam, and
  * counts as blocking up to a higher speed. Otherwise the following vehicles cause gridlock. This
@@ -96,7 +96,7 @@ const STUCK_S = 8;
  * Maximum wait of the first vehicle at red before its signal group becomes overdue and must be
  * served next.
  */
-export const HELD_S_MAX = 120;
+export const MAX_WAIT_AT_RED_S = 120;
 /** Averaging window for flows, in steps. */
 const FLOW_STEPS_MAX = 600;
 /**
@@ -104,7 +104,7 @@ const FLOW_STEPS_MAX = 600;
  * recall, or with a missing vehicle. It is also the maximum wait at a crossing with pedestrian
  * detection.
  */
-export const DARK_S_MAX = 90;
+export const MAX_RED_S = 90;
 
 export const initialEstimatorState = ({
   groups,
@@ -129,47 +129,47 @@ export const initialEstimatorState = ({
 /** Returns the next estimator state and the traffic estimate for this step. */
 export const estimateTraffic = (
   intersection: Intersection,
-  before: EstimatorState,
-  { read, lamps }: { read: Read; lamps: Lamps },
+  previous: EstimatorState,
+  { read, lamps }: { read: SensorFrame; lamps: Lamps },
 ): { estimator: EstimatorState; expected: TrafficEstimate } => {
   const speeds = new Map(intersection.lanes?.map(({ id, speedMps }) => [id, speedMps]));
-  const speedOf = (lane: string) => Math.max((speeds.get(lane) ?? SPEED_MPS) * FREE_SPEED_SHARE, 1);
+  const speedOf = (lane: string) => Math.max((speeds.get(lane) ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
   const approaches = new Map(intersection.lanes?.map(({ id, approach }) => [id, approach]));
   const approachOf = (lane: string) => approaches.get(lane);
-  const isToldApart = read.sensing === 'vehicles';
-  const seen = isToldApart
-    ? observeVehicles(before, read, speedOf)
-    : observeLanes(trackLanes(before.lanes, read, { lamps, speedOf, approachOf }));
-  const steps = Math.min(FLOW_STEPS_MAX, before.steps + 1);
+  const identifiesVehicles = read.sensing === 'vehicles';
+  const observation = identifiesVehicles
+    ? observeVehicles(previous, read, speedOf)
+    : observeLanes(trackLanes(previous.lanes, read, { lamps, speedOf, approachOf }));
+  const steps = Math.min(FLOW_STEPS_MAX, previous.steps + 1);
   const crossings = new Map(read.people?.map(({ group, waiting }) => [group, waiting]));
-  const missed = new Set(seen.tracks.flatMap((one) => (one.isMissing ? one.groups : [])));
-  const groups = before.groups.map((known) => {
-    const { group } = known;
-    const first = (crossings.get(group) ?? 0) > 0 ? WAITING_PEOPLE : seen.firsts.get(group);
-    const after = nextGroupState(known, { first, lamp: lamps[group] ?? 'red', stepS: read.stepS });
-    const arrived = (seen.arrived.get(group) ?? 0) / read.stepS;
+  const missed = new Set(observation.tracks.flatMap((track) => (track.isMissing ? track.groups : [])));
+  const groups = previous.groups.map((state) => {
+    const { group } = state;
+    const first = (crossings.get(group) ?? 0) > 0 ? WAITING_PEDESTRIANS : observation.firsts.get(group);
+    const after = nextGroupState(state, { first, lamp: lamps[group] ?? 'red', stepS: read.stepS });
+    const arrived = (observation.arrived.get(group) ?? 0) / read.stepS;
     const hasMissingVehicle =
-      after.redS > 0 && (known.hasMissingVehicle === true || missed.has(group));
-    return { ...after, hasMissingVehicle, flow: known.flow + (arrived - known.flow) / steps };
+      after.redS > 0 && (state.hasMissingVehicle === true || missed.has(group));
+    return { ...after, hasMissingVehicle, flow: state.flow + (arrived - state.flow) / steps };
   });
-  const of = (is: (known: GroupState) => boolean) => groups.filter(is).map(({ group }) => group);
+  const selectGroups = (matches: (state: GroupState) => boolean) => groups.filter(matches).map(({ group }) => group);
   return {
     estimator: {
-      waits: seen.waits,
-      waitsInside: seen.waitsInside,
-      lanes: seen.tracks,
+      waits: observation.waits,
+      waitsInside: observation.waitsInside,
+      lanes: observation.tracks,
       groups,
       steps,
     },
     expected: {
       sensing: read.sensing,
       stepS: read.stepS,
-      lanes: seen.lanes,
+      lanes: observation.lanes,
       flows: groups.map(({ group, flow }) => ({ group, perS: flow })),
-      inside: seen.inside,
-      stuck: of(({ stuckS }) => stuckS > 0),
-      barred: of(({ barredS }) => barredS > 0),
-      overdue: overdueGroups(intersection, groups, crossings),
+      inside: observation.inside,
+      stuck: selectGroups(({ stuckS }) => stuckS > 0),
+      barred: selectGroups(({ barredS }) => barredS > 0),
+      overdue: findOverdueGroups(intersection, groups, crossings),
     },
   };
 };
@@ -185,7 +185,7 @@ interface FirstVehicle {
  * Pedestrians who remain at a crossing during green may be waiting for a companion, so they do not
  * mark the signal group as blocked.
  */
-const WAITING_PEOPLE: FirstVehicle = { isStopped: true, isNear: false };
+const WAITING_PEDESTRIANS: FirstVehicle = { isStopped: true, isNear: false };
 
 /** The observations from one step of readings, independent of the sensor type. */
 interface StepObservation {
@@ -200,18 +200,18 @@ interface StepObservation {
 }
 
 const observeVehicles = (
-  before: EstimatorState,
-  { readings, stepS }: Read,
+  previous: EstimatorState,
+  { readings, stepS }: SensorFrame,
   speedOf: (lane: string) => number,
 ): StepObservation => {
   const vehicles = readings.filter((reading) => reading.kind === 'vehicle');
   const near = vehicles.filter(({ place }) => place === 'approach').sort(compareByPosition);
-  const waited = new Map(before.waits.map(({ vehicle, waitedS }) => [vehicle, waitedS]));
+  const waited = new Map(previous.waits.map(({ vehicle, waitedS }) => [vehicle, waitedS]));
   const waits = near.map(({ vehicle, speedMps }) => ({
     vehicle,
     // A vehicle keeps its waiting time after it starts moving, so that the green is not cut off
     // while its queue is discharging.
-    waitedS: (waited.get(vehicle) ?? 0) + (speedMps < STANDING_MPS ? stepS : 0),
+    waitedS: (waited.get(vehicle) ?? 0) + (speedMps < STOPPED_MPS ? stepS : 0),
   }));
   const lanes: TrafficEstimate['lanes'] = [];
   const firsts = new Map<string, FirstVehicle>();
@@ -221,13 +221,13 @@ const observeVehicles = (
     if (!waited.has(vehicle)) arrived.set(group, (arrived.get(group) ?? 0) + 1);
     if (lanes.at(-1)?.lane !== lane) {
       lanes.push({ lane, vehicles: [] });
-      firsts.set(group, { isStopped: speedMps < STANDING_MPS, isNear: distanceM < FIRST_M });
+      firsts.set(group, { isStopped: speedMps < STOPPED_MPS, isNear: distanceM < NEAR_LINE_M });
     }
-    const etaS = etaOf(reading, speedOf(lane));
+    const etaS = estimateArrivalS(reading, speedOf(lane));
     const waitedS = waits[k]?.waitedS ?? 0;
     lanes.at(-1)?.vehicles.push({ groups: [group], etaS, waitedS });
   });
-  const { waitsInside, inside } = observeInside(before, vehicles, stepS);
+  const { waitsInside, inside } = observeInside(previous, vehicles, stepS);
   return { waits, waitsInside, tracks: [], lanes, firsts, arrived, inside };
 };
 
@@ -236,23 +236,23 @@ const observeVehicles = (
  * the next stage.
  */
 const observeInside = (
-  before: EstimatorState,
+  previous: EstimatorState,
   vehicles: readonly VehicleReading[],
   stepS: number,
 ): Pick<StepObservation, 'waitsInside' | 'inside'> => {
-  const known = new Map(before.waitsInside.map(({ vehicle, waitedS }) => [vehicle, waitedS]));
+  const previousWaits = new Map(previous.waitsInside.map(({ vehicle, waitedS }) => [vehicle, waitedS]));
   const present = vehicles.filter(({ place }) => place === 'inside');
-  const isInWay = ({ vehicle, speedMps }: VehicleReading) => {
-    const isJammed = (known.get(vehicle) ?? 0) >= JAMMED_AFTER_S;
-    return speedMps < (isJammed ? JAMMED_MPS : INSIDE_MPS);
+  const isBlocking = ({ vehicle, speedMps }: VehicleReading) => {
+    const isJammed = (previousWaits.get(vehicle) ?? 0) >= JAMMED_AFTER_S;
+    return speedMps < (isJammed ? JAMMED_MPS : BLOCKING_MPS);
   };
   const waitsInside = present
     .map(({ vehicle, speedMps }) => ({
       vehicle,
-      waitedS: (known.get(vehicle) ?? 0) + (speedMps < STANDING_MPS ? stepS : 0),
+      waitedS: (previousWaits.get(vehicle) ?? 0) + (speedMps < STOPPED_MPS ? stepS : 0),
     }))
     .filter(({ waitedS }) => waitedS > 0);
-  return { waitsInside, inside: present.filter(isInWay).length };
+  return { waitsInside, inside: present.filter(isBlocking).length };
 };
 
 const observeLanes = (tracks: readonly LaneTrack[]): StepObservation => {
@@ -262,14 +262,14 @@ const observeLanes = (tracks: readonly LaneTrack[]): StepObservation => {
     const { lane, groups, candidateGroups, cars, sharedVehicles, isStopped } = track;
     const isKnown = candidateGroups.length < groups.length;
     const vehicles = [...cars, ...sharedVehicles].map(({ etaS, waitedS }, k) => ({
-      groups: k === 0 && isKnown ? [...candidateGroups] : [turnOf(track, k)],
+      groups: k === 0 && isKnown ? [...candidateGroups] : [assignGroup(track, k)],
       etaS: Math.max(0, etaS),
       waitedS,
     }));
     for (const group of groups) {
       arrived.set(group, (arrived.get(group) ?? 0) + track.arrived * turnShare(track, group));
-      const isFor = cars.length > 0 && vehicles[0]?.groups.includes(group);
-      if (isFor) firsts.set(group, { isStopped, isNear: true });
+      const isFirstForGroup = cars.length > 0 && vehicles[0]?.groups.includes(group);
+      if (isFirstForGroup) firsts.set(group, { isStopped, isNear: true });
     }
     return { lane, vehicles };
   });
@@ -286,30 +286,30 @@ const compareByPosition = (a: VehicleReading, b: VehicleReading): number =>
     : a.distanceM - b.distanceM || (a.vehicle < b.vehicle ? -1 : 1);
 
 /** Returns a vehicle's unimpeded travel time to the stop line, in seconds. */
-const etaOf = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number => {
+const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number => {
   if (distanceM < AT_LINE_M) return 0;
-  const isStanding = speedMps < STANDING_MPS;
-  if (isStanding) return distanceM < QUEUE_M ? 0 : distanceM / freeMps;
-  const lackMps = Math.max(0, freeMps - speedMps);
-  const startS = (lackMps / ACCELERATION_MPS2) * (1 - Math.min(1, speedMps / freeMps)) * 0.5;
+  const isAtRest = speedMps < STOPPED_MPS;
+  if (isAtRest) return distanceM < QUEUE_M ? 0 : distanceM / freeMps;
+  const speedDeficitMps = Math.max(0, freeMps - speedMps);
+  const startS = (speedDeficitMps / ACCELERATION_MPS2) * (1 - Math.min(1, speedMps / freeMps)) * 0.5;
   return distanceM / freeMps + startS;
 };
 
 const nextGroupState = (
-  known: GroupState,
-  seen: { first: FirstVehicle | undefined; lamp: Lamps[string]; stepS: number },
+  state: GroupState,
+  observation: { first: FirstVehicle | undefined; lamp: Lamps[string]; stepS: number },
 ): GroupState => {
-  const { first, lamp, stepS } = seen;
-  const stuckS = Math.max(0, known.stuckS - stepS);
-  const barredS = Math.max(0, known.barredS - stepS);
+  const { first, lamp, stepS } = observation;
+  const stuckS = Math.max(0, state.stuckS - stepS);
+  const barredS = Math.max(0, state.barredS - stepS);
   const isStopped = first?.isStopped === true;
   if (lamp !== 'green' && lamp !== 'greenPermissive') {
-    const waitAtRedS = isStopped ? known.waitAtRedS + stepS : first ? known.waitAtRedS : 0;
-    const redS = isLit(lamp) ? known.redS : known.redS + stepS;
-    return { ...known, greenS: 0, redS, waitAtRedS, stuckS, barredS };
+    const waitAtRedS = isStopped ? state.waitAtRedS + stepS : first ? state.waitAtRedS : 0;
+    const redS = isLit(lamp) ? state.redS : state.redS + stepS;
+    return { ...state, greenS: 0, redS, waitAtRedS, stuckS, barredS };
   }
-  const greenS = known.greenS + stepS;
-  const lit = { ...known, greenS, redS: 0, waitAtRedS: 0, stuckS, barredS };
+  const greenS = state.greenS + stepS;
+  const lit = { ...state, greenS, redS: 0, waitAtRedS: 0, stuckS, barredS };
   if (!first?.isNear) return lit;
   if (!isStopped) return lamp === 'green' ? { ...lit, stuckS: 0 } : lit;
   if (greenS < STUCK_AFTER_S) return lit;
@@ -317,26 +317,26 @@ const nextGroupState = (
 };
 
 /** Returns the overdue signal groups, which must be served next, most overdue first. */
-const overdueGroups = (
-  { groups: described }: Intersection,
+const findOverdueGroups = (
+  { groups: configured }: Intersection,
   groups: readonly GroupState[],
   crossings: ReadonlyMap<string, unknown>,
 ): string[] => {
-  const unsensed = new Set(
-    described
+  const undetected = new Set(
+    configured
       .filter(({ id, kind, onCall, recall }) => {
         return recall || (kind === 'pedestrian' && !onCall && !crossings.has(id));
       })
       .map(({ id }) => id),
   );
-  const heldMaxS = (group: string) => (crossings.has(group) ? DARK_S_MAX : HELD_S_MAX);
-  const lateS = ({ group, waitAtRedS, redS, stuckS, hasMissingVehicle }: GroupState) =>
+  const heldMaxS = (group: string) => (crossings.has(group) ? MAX_RED_S : MAX_WAIT_AT_RED_S);
+  const overdueS = ({ group, waitAtRedS, redS, stuckS, hasMissingVehicle }: GroupState) =>
     Math.max(
       stuckS > 0 ? 0 : waitAtRedS - heldMaxS(group),
-      hasMissingVehicle || unsensed.has(group) ? redS - DARK_S_MAX : 0,
+      hasMissingVehicle || undetected.has(group) ? redS - MAX_RED_S : 0,
     );
   return groups
-    .filter((known) => lateS(known) > 0)
-    .sort((a, b) => lateS(b) - lateS(a) || (a.group < b.group ? -1 : 1))
+    .filter((state) => overdueS(state) > 0)
+    .sort((a, b) => overdueS(b) - overdueS(a) || (a.group < b.group ? -1 : 1))
     .map(({ group }) => group);
 };

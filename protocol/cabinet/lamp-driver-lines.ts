@@ -11,7 +11,7 @@
  * intersection, which has several nodes.
  */
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
-import { processFiguresSchema } from '../host-status.ts';
+import { processMetricsSchema } from '../host-status.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { schemaCheck } from '../schema-check.ts';
 import { lampSchema } from './lamp.ts';
@@ -48,7 +48,7 @@ export type LampsClear = Static<typeof clearSchema>;
  * Returns the text that an operator signs to clear a latch. If an operator key is configured, the
  * driver generates a new nonce for each attempt. Protocol constant: do not reword.
  */
-export const clearWord = (intersection: string, nonce: string): string =>
+export const formatClearChallenge = (intersection: string, nonce: string): string =>
   `lamps.clear ${nonce} ${intersection}`;
 
 export const proveSchema = Type.Object(
@@ -82,14 +82,14 @@ export const clearedSchema = Type.Object(
 );
 
 const nodeSchema = Type.String({ minLength: 1, maxLength: 64 });
-const instantSchema = Type.Number({
+const driverTimeSchema = Type.Number({
   description: 'Time on the driver’s monotonic clock, in milliseconds.',
 });
 const incarnationSchema = Type.Integer({
   minimum: 0,
   description: 'Incarnation of the node. A higher number is newer.',
 });
-const lifeSchema = Type.Object(
+const lastSequenceSchema = Type.Object(
   { incarnation: incarnationSchema, counter: Type.Integer({ minimum: 0 }) },
   {
     ...closed,
@@ -102,7 +102,7 @@ const lampsSchema = recordOf(lampSchema, {
 });
 
 export const timelineSchema = Type.Array(
-  Type.Object({ lamp: lampSchema, untilMs: instantSchema }, closed),
+  Type.Object({ lamp: lampSchema, untilMs: driverTimeSchema }, closed),
   {
     minItems: 1,
     maxItems: TIMELINE_STEPS_MAX,
@@ -125,12 +125,12 @@ export const enterSchema = Type.Object(
 );
 export type LampsEnter = Static<typeof enterSchema>;
 
-export const askTimeSchema = Type.Object(
+export const timeRequestSchema = Type.Object(
   { type: Type.Literal('lamps.time'), id: Type.Integer({ minimum: 0 }) },
   { ...closed, description: 'Request from a node for the driver’s time.' },
 );
 
-export const askProcessSchema = Type.Object(
+export const processRequestSchema = Type.Object(
   { type: Type.Literal('lamps.process') },
   {
     ...closed,
@@ -139,7 +139,7 @@ export const askProcessSchema = Type.Object(
   },
 );
 
-export const askStatusSchema = Type.Object(
+export const statusRequestSchema = Type.Object(
   { type: Type.Literal('lamps.status') },
   {
     ...closed,
@@ -248,15 +248,15 @@ export const enteredSchema = Type.Object(
       description:
         'Digest of the driver’s description of the intersection. The node compares it with its own.',
     }),
-    nowMs: instantSchema,
-    last: Type.Optional(lifeSchema),
+    nowMs: driverTimeSchema,
+    last: Type.Optional(lastSequenceSchema),
   },
   { ...closed, description: 'Response to `lamps.enter`.' },
 );
 export type LampsEntered = Static<typeof enteredSchema>;
 
 export const timeSchema = Type.Object(
-  { type: Type.Literal('lamps.time'), id: Type.Integer(), nowMs: instantSchema },
+  { type: Type.Literal('lamps.time'), id: Type.Integer(), nowMs: driverTimeSchema },
   { ...closed, description: 'Response to a node’s `lamps.time` request.' },
 );
 
@@ -279,7 +279,7 @@ export type DriverMode = (typeof DRIVER_MODES)[number];
 export const statusSchema = Type.Object(
   {
     type: Type.Literal('lamps.status'),
-    process: processFiguresSchema,
+    process: processMetricsSchema,
     intersections: Type.Array(
       Type.Object({
         intersection: idSchema,
@@ -311,7 +311,7 @@ export const answerSchema = Type.Object(
         description: `Reason why the sequence was rejected. The lamps continue unchanged. Starts with \`${LATCHED_PREFIX}\` if the driver is latched.`,
       }),
     ),
-    last: Type.Optional(lifeSchema),
+    last: Type.Optional(lastSequenceSchema),
   },
   { ...closed, description: 'Response to `lamps.sequence` and `lamps.flash`.' },
 );
@@ -324,7 +324,7 @@ export const showingSchema = Type.Object(
     t: Type.Number({
       description: 'Time of the change, in milliseconds since the Unix epoch. Informational only.',
     }),
-    nowMs: instantSchema,
+    nowMs: driverTimeSchema,
     lamps: lampsSchema,
     byOrder: Type.Optional(
       Type.Boolean({
@@ -346,9 +346,9 @@ export const refusedSchema = Type.Object(
 
 export const fromNodeSchema = Type.Union([
   enterSchema,
-  askTimeSchema,
-  askProcessSchema,
-  askStatusSchema,
+  timeRequestSchema,
+  processRequestSchema,
+  statusRequestSchema,
   sequenceSchema,
   flashSchema,
   leaveSchema,
@@ -373,25 +373,25 @@ export type LineFromNode = Static<typeof fromNodeSchema>;
 /** Lines that a driver may send to a node. */
 export type LineFromDriver = Static<typeof fromDriverSchema>;
 
-const fromNode = schemaCheck(fromNodeSchema);
-const fromDriver = schemaCheck(fromDriverSchema);
+const fromNodeValidator = schemaCheck(fromNodeSchema);
+const fromDriverValidator = schemaCheck(fromDriverSchema);
 
 /** Parses a line from a node. Returns undefined if the line is invalid, and never throws. */
-export const readLineFromNode = (text: string): LineFromNode | undefined => {
-  const value = parse(text);
-  return fromNode.isValid(value) ? value : undefined;
+export const parseLineFromNode = (text: string): LineFromNode | undefined => {
+  const value = tryParseJson(text);
+  return fromNodeValidator.isValid(value) ? value : undefined;
 };
 
 /** Parses a line from a driver. Returns undefined if the line is invalid, and never throws. */
-export const readLineFromDriver = (text: string): LineFromDriver | undefined => {
-  const value = parse(text);
-  return fromDriver.isValid(value) ? value : undefined;
+export const parseLineFromDriver = (text: string): LineFromDriver | undefined => {
+  const value = tryParseJson(text);
+  return fromDriverValidator.isValid(value) ? value : undefined;
 };
 
 /** Serialises a message as one line, including the trailing newline. */
-export const lineOf = (said: LineFromNode | LineFromDriver): string => `${JSON.stringify(said)}\n`;
+export const serialiseLampLine = (message: LineFromNode | LineFromDriver): string => `${JSON.stringify(message)}\n`;
 
-const parse = (text: string): unknown => {
+const tryParseJson = (text: string): unknown => {
   try {
     return JSON.parse(text);
   } catch {

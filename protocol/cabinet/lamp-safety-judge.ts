@@ -15,20 +15,20 @@ import type { Group, Intersection } from '../district/district.ts';
 import type { Lamp, Lamps } from './lamp.ts';
 
 /** Tolerance for timestamps, which are taken slightly before or after a lamp change. */
-export const STAMP_TOLERANCE_MS = 50;
+export const TIMESTAMP_TOLERANCE_MS = 50;
 /**
  * Tolerance for the minimum green. If a late timer delays the start of a green, the green still
  * ends on schedule, because its right of way expires then.
  */
 export const GREEN_TOLERANCE_MS = 300;
 /** Maximum number of violations that are listed. Further violations are only counted. */
-const FINDINGS_MAX = 1000;
+const VIOLATIONS_MAX = 1000;
 
 /**
  * The lamp states of all signal groups of an intersection from Unix time `t` (in milliseconds)
  * onwards. Corresponds to one `lamps` line of a journal.
  */
-export interface LampsSeen {
+export interface LampObservation {
   readonly t: number;
   /**
    * Time `t` on the monotonic clock of the lamp driver's host. If two successive observations have
@@ -43,7 +43,7 @@ export interface LampsSeen {
 }
 
 /** An unsafe lamp state or transition, with its time, its intersection and a description. */
-export interface Unsafe {
+export interface SafetyViolation {
   readonly t: number;
   readonly intersection: string;
   readonly message: string;
@@ -53,8 +53,8 @@ export interface Unsafe {
  * The result of a safety check: the violations found so far (`unsafe`) and the number of
  * observations checked (`lines`).
  */
-export interface Verdict {
-  readonly unsafe: readonly Unsafe[];
+export interface SafetyResult {
+  readonly unsafe: readonly SafetyViolation[];
   /** Number of further violations that are not listed in `unsafe`. */
   readonly unlisted: number;
   readonly lines: number;
@@ -64,10 +64,10 @@ export interface Verdict {
  * Checks a stream of lamp observations for safety violations. `verdict()` returns the result so
  * far.
  */
-export interface Judge {
+export interface SafetyChecker {
   /** Checks the next observation. The observations of each intersection must be passed in order. */
-  see(seen: LampsSeen): void;
-  verdict(): Verdict;
+  see(observation: LampObservation): void;
+  verdict(): SafetyResult;
 }
 
 /**
@@ -84,21 +84,21 @@ export interface Judge {
  * console.log(checker.verdict().unsafe);
  * ```
  */
-export const createJudge = (intersections: readonly Intersection[]): Judge => {
-  const places = new Map(
-    intersections.map((intersection) => [intersection.id, place(intersection)]),
+export const createSafetyChecker = (intersections: readonly Intersection[]): SafetyChecker => {
+  const states = new Map(
+    intersections.map((intersection) => [intersection.id, createIntersectionState(intersection)]),
   );
-  const unsafe: Unsafe[] = [];
+  const unsafe: SafetyViolation[] = [];
   let unlisted = 0;
   let lines = 0;
   return {
-    see(seen) {
+    see(observation) {
       lines += 1;
-      const judged = places.get(seen.intersection);
-      const messages = judged ? judge(judged, seen) : [`unknown intersection ${seen.intersection}`];
+      const state = states.get(observation.intersection);
+      const messages = state ? checkObservation(state, observation) : [`unknown intersection ${observation.intersection}`];
       for (const message of messages) {
-        if (unsafe.length < FINDINGS_MAX) {
-          unsafe.push({ t: seen.t, intersection: seen.intersection, message });
+        if (unsafe.length < VIOLATIONS_MAX) {
+          unsafe.push({ t: observation.t, intersection: observation.intersection, message });
         } else unlisted += 1;
       }
     },
@@ -107,7 +107,7 @@ export const createJudge = (intersections: readonly Intersection[]): Judge => {
 };
 
 /** The observed history of one signal group. */
-interface Trace {
+interface GroupHistory {
   readonly group: Group;
   lamp: Lamp | undefined;
   /**
@@ -121,16 +121,16 @@ interface Trace {
    */
   wasPermissive: boolean;
   /** Time at which the current green changed from protected to permissive, if it did. */
-  turnedMs: number | undefined;
+  permissiveSinceMs: number | undefined;
   /** Time at which the signal group last stopped admitting traffic, if it ever did. */
   endedMs: number | undefined;
   endedPermissive: boolean;
 }
 
-interface Place {
-  readonly traces: ReadonlyMap<string, Trace>;
-  readonly foes: readonly Foes[];
-  readonly clock: LineClock;
+interface IntersectionState {
+  readonly histories: ReadonlyMap<string, GroupHistory>;
+  readonly conflictPairs: readonly ConflictPair[];
+  readonly clock: ObservationClock;
 }
 
 /**
@@ -138,15 +138,15 @@ interface Place {
  * decreases comes from another process or a rebooted host, so that step is measured with the wall
  * clock.
  */
-class LineClock {
-  #last: LampsSeen | undefined;
+class ObservationClock {
+  #last: LampObservation | undefined;
   #ms = 0;
 
-  at(seen: LampsSeen): number {
-    const last = this.#last ?? seen;
-    const steadyMs = (seen.nowMs ?? Number.NaN) - (last.nowMs ?? Number.NaN);
-    this.#ms += steadyMs >= 0 ? steadyMs : seen.t - last.t;
-    this.#last = seen;
+  at(observation: LampObservation): number {
+    const last = this.#last ?? observation;
+    const monotonicMs = (observation.nowMs ?? Number.NaN) - (last.nowMs ?? Number.NaN);
+    this.#ms += monotonicMs >= 0 ? monotonicMs : observation.t - last.t;
+    this.#last = observation;
     return this.#ms;
   }
 }
@@ -154,77 +154,77 @@ class LineClock {
 /**
  * Two conflicting signal groups, and whether each yields to the other during a permissive green.
  */
-interface Foes {
-  readonly pair: readonly [Trace, Trace];
-  readonly gives: readonly [boolean, boolean];
+interface ConflictPair {
+  readonly pair: readonly [GroupHistory, GroupHistory];
+  readonly mayYield: readonly [boolean, boolean];
 }
 
-const place = ({ groups, conflicts, yields }: Intersection): Place => {
-  const traces = new Map(groups.map((group) => [group.id, unseen(group)]));
-  const foes = [...yields, ...conflicts].flatMap(([first, second]): Foes[] => {
-    const [a, b] = [traces.get(first), traces.get(second)];
+const createIntersectionState = ({ groups, conflicts, yields }: Intersection): IntersectionState => {
+  const histories = new Map(groups.map((group) => [group.id, createGroupHistory(group)]));
+  const conflictPairs = [...yields, ...conflicts].flatMap(([first, second]): ConflictPair[] => {
+    const [a, b] = [histories.get(first), histories.get(second)];
     if (!a || !b) return [];
-    const says = (from: string, to: string) => yields.some(([x, y]) => x === from && y === to);
-    return [{ pair: [a, b], gives: [says(first, second), says(second, first)] }];
+    const yieldsTo = (from: string, to: string) => yields.some(([x, y]) => x === from && y === to);
+    return [{ pair: [a, b], mayYield: [yieldsTo(first, second), yieldsTo(second, first)] }];
   });
   // A pair that is listed twice must not be reported twice.
-  const names = foes.map(({ pair }) =>
+  const names = conflictPairs.map(({ pair }) =>
     pair
       .map(({ group }) => group.id)
       .sort()
       .join(' '),
   );
   return {
-    traces,
-    foes: foes.filter((_, k) => names.indexOf(names[k] ?? '') === k),
-    clock: new LineClock(),
+    histories,
+    conflictPairs: conflictPairs.filter((_, k) => names.indexOf(names[k] ?? '') === k),
+    clock: new ObservationClock(),
   };
 };
 
-const unseen = (group: Group): Trace => ({
+const createGroupHistory = (group: Group): GroupHistory => ({
   group,
   lamp: undefined,
   sinceMs: undefined,
   greenSinceMs: undefined,
   wasPermissive: false,
-  turnedMs: undefined,
+  permissiveSinceMs: undefined,
   endedMs: undefined,
   endedPermissive: false,
 });
 
-const judge = ({ traces, foes, clock }: Place, seen: LampsSeen): string[] => {
-  const { lamps } = seen;
-  const atMs = clock.at(seen);
-  const strangers = Object.keys(lamps).filter((id) => !traces.has(id));
-  const messages = strangers.map((id) => `unknown signal group ${id} shows ${lamps[id]}`);
-  const hasBegun = new Set<Trace>();
-  for (const [id, trace] of traces) {
+const checkObservation = ({ histories, conflictPairs, clock }: IntersectionState, observation: LampObservation): string[] => {
+  const { lamps } = observation;
+  const atMs = clock.at(observation);
+  const unknownGroups = Object.keys(lamps).filter((id) => !histories.has(id));
+  const messages = unknownGroups.map((id) => `unknown signal group ${id} shows ${lamps[id]}`);
+  const started = new Set<GroupHistory>();
+  for (const [id, history] of histories) {
     const lamp = Object.hasOwn(lamps, id) ? lamps[id] : undefined;
     if (lamp === undefined) {
       messages.push(`no lamp state for ${id}`);
       continue;
     }
-    if (lamp === trace.lamp) continue;
-    const complaint = changeComplaint(trace, lamp, atMs);
-    if (complaint) messages.push(`${id}: ${complaint}`);
+    if (lamp === history.lamp) continue;
+    const violation = checkTransition(history, lamp, atMs);
+    if (violation) messages.push(`${id}: ${violation}`);
     // Amber after green creates no conflicts beyond those of the green.
-    if (takes(lamp) && (lamp !== 'amber' || !takes(trace.lamp))) hasBegun.add(trace);
-    change(trace, lamp, atMs);
+    if (admitsTraffic(lamp) && (lamp !== 'amber' || !admitsTraffic(history.lamp))) started.add(history);
+    recordTransition(history, lamp, atMs);
   }
-  const isSteady = ({ lamp }: Trace) => takes(lamp) && lamp !== 'flashingAmber';
-  const doSignsCount = seen.byOrder === true && ![...traces.values()].some(isSteady);
-  for (const one of foes) {
-    const { pair } = one;
-    if (!pair.some((trace) => hasBegun.has(trace))) continue;
-    const conflict = doSignsCount ? undefined : together(one);
-    const complaint = conflict ?? stillInside(one, hasBegun, atMs) ?? tooSoon(one, hasBegun, atMs);
-    if (complaint) messages.push(complaint);
+  const isSteady = ({ lamp }: GroupHistory) => admitsTraffic(lamp) && lamp !== 'flashingAmber';
+  const doSignsApply = observation.byOrder === true && ![...histories.values()].some(isSteady);
+  for (const conflictPair of conflictPairs) {
+    const { pair } = conflictPair;
+    if (!pair.some((history) => started.has(history))) continue;
+    const conflict = doSignsApply ? undefined : checkConflict(conflictPair);
+    const violation = conflict ?? checkProtectionLoss(conflictPair, started, atMs) ?? checkRedClearance(conflictPair, started, atMs);
+    if (violation) messages.push(violation);
   }
   return messages;
 };
 
 /** Returns true if traffic moves, or is about to move, in this lamp state. */
-const takes = (lamp: Lamp | undefined): boolean => {
+const admitsTraffic = (lamp: Lamp | undefined): boolean => {
   switch (lamp) {
     case 'green':
     case 'greenPermissive':
@@ -237,56 +237,56 @@ const takes = (lamp: Lamp | undefined): boolean => {
   }
 };
 
-const goes = (lamp: Lamp | undefined) => lamp === 'green' || lamp === 'greenPermissive';
+const isGreenLamp = (lamp: Lamp | undefined) => lamp === 'green' || lamp === 'greenPermissive';
 
 /**
  * Returns true if traffic of this signal group must yield. This includes red-amber, when traffic
  * may not move yet.
  */
-const looksOut = ({ lamp, wasPermissive }: Trace): boolean =>
+const mustYield = ({ lamp, wasPermissive }: GroupHistory): boolean =>
   lamp === 'greenPermissive' || lamp === 'redAmber' || (lamp === 'amber' && wasPermissive);
 
-const changeComplaint = (trace: Trace, lamp: Lamp, atMs: number): string | undefined => {
-  const { group, lamp: before, sinceMs, greenSinceMs } = trace;
-  if (goes(before) && !goes(lamp)) {
+const checkTransition = (history: GroupHistory, lamp: Lamp, atMs: number): string | undefined => {
+  const { group, lamp: before, sinceMs, greenSinceMs } = history;
+  if (isGreenLamp(before) && !isGreenLamp(lamp)) {
     if (lamp !== 'amber') return `changed from ${before} to ${lamp} without amber`;
     const greenMs = greenSinceMs === undefined ? Number.POSITIVE_INFINITY : atMs - greenSinceMs;
-    return shortBy(greenMs, group.minGreenS, GREEN_TOLERANCE_MS, 'green');
+    return checkMinDuration(greenMs, group.minGreenS, GREEN_TOLERANCE_MS, 'green');
   }
   if (before === 'amber') {
-    if (takes(lamp)) return `changed from amber to ${lamp} without red`;
+    if (admitsTraffic(lamp)) return `changed from amber to ${lamp} without red`;
     const amberMs = sinceMs === undefined ? Number.POSITIVE_INFINITY : atMs - sinceMs;
-    return shortBy(amberMs, group.amberS, STAMP_TOLERANCE_MS, 'amber');
+    return checkMinDuration(amberMs, group.amberS, TIMESTAMP_TOLERANCE_MS, 'amber');
   }
   if (lamp === 'amber' && before !== undefined) return `changed from ${before} to amber`;
-  if (goes(lamp) && (before === 'flashingAmber' || before === 'flashingRed' || before === 'dark')) {
+  if (isGreenLamp(lamp) && (before === 'flashingAmber' || before === 'flashingRed' || before === 'dark')) {
     return `changed from ${before} to ${lamp} without steady red`;
   }
   return undefined;
 };
 
-const shortBy = (ms: number, leastS: number, toleranceMs: number, what: string) =>
-  ms < leastS * 1000 - toleranceMs
-    ? `${what} lasted ${Math.round(ms)} ms, less than the minimum of ${leastS} s`
+const checkMinDuration = (ms: number, requiredS: number, toleranceMs: number, interval: string) =>
+  ms < requiredS * 1000 - toleranceMs
+    ? `${interval} lasted ${Math.round(ms)} ms, less than the minimum of ${requiredS} s`
     : undefined;
 
-const change = (trace: Trace, lamp: Lamp, atMs: number): void => {
-  const isFirst = trace.lamp === undefined;
-  if (takes(trace.lamp) && !takes(lamp)) {
-    trace.endedMs = atMs;
-    trace.endedPermissive = looksOut(trace);
+const recordTransition = (history: GroupHistory, lamp: Lamp, atMs: number): void => {
+  const isFirst = history.lamp === undefined;
+  if (admitsTraffic(history.lamp) && !admitsTraffic(lamp)) {
+    history.endedMs = atMs;
+    history.endedPermissive = mustYield(history);
   }
-  if (goes(lamp) && !goes(trace.lamp)) trace.greenSinceMs = isFirst ? undefined : atMs;
-  if (trace.lamp === 'green' && lamp === 'greenPermissive') trace.turnedMs = atMs;
-  else if (goes(lamp)) trace.turnedMs = undefined;
-  if (goes(lamp)) trace.wasPermissive = lamp === 'greenPermissive';
-  trace.sinceMs = isFirst ? undefined : atMs;
-  trace.lamp = lamp;
+  if (isGreenLamp(lamp) && !isGreenLamp(history.lamp)) history.greenSinceMs = isFirst ? undefined : atMs;
+  if (history.lamp === 'green' && lamp === 'greenPermissive') history.permissiveSinceMs = atMs;
+  else if (isGreenLamp(lamp)) history.permissiveSinceMs = undefined;
+  if (isGreenLamp(lamp)) history.wasPermissive = lamp === 'greenPermissive';
+  history.sinceMs = isFirst ? undefined : atMs;
+  history.lamp = lamp;
 };
 
-const together = ({ pair: [a, b], gives: [aGives, bGives] }: Foes): string | undefined => {
-  if (!takes(a.lamp) || !takes(b.lamp)) return undefined;
-  if ((aGives && looksOut(a)) || (bGives && looksOut(b))) return undefined;
+const checkConflict = ({ pair: [a, b], mayYield: [aMayYield, bMayYield] }: ConflictPair): string | undefined => {
+  if (!admitsTraffic(a.lamp) || !admitsTraffic(b.lamp)) return undefined;
+  if ((aMayYield && mustYield(a)) || (bMayYield && mustYield(b))) return undefined;
   return `${a.group.id} shows ${a.lamp} while ${b.group.id} shows ${b.lamp}`;
 };
 
@@ -295,17 +295,17 @@ const together = ({ pair: [a, b], gives: [aGives, bGives] }: Foes): string | und
  * permissive without amber. Drivers who entered under protection do not expect conflicting traffic,
  * so they need the full amber and red clearance time to leave.
  */
-const stillInside = ({ pair, gives }: Foes, hasBegun: Set<Trace>, atMs: number) => {
-  for (const [k, turn] of pair.entries()) {
+const checkProtectionLoss = ({ pair, mayYield }: ConflictPair, started: Set<GroupHistory>, atMs: number) => {
+  for (const [k, yielding] of pair.entries()) {
     const starter = pair[1 - k];
-    const { group, turnedMs } = turn;
-    if (!starter || !gives[k] || turnedMs === undefined || !takes(turn.lamp)) continue;
-    if (!hasBegun.has(starter) || !takes(starter.lamp)) continue;
-    if (gives[1 - k] && looksOut(starter)) continue;
-    const sinceMs = atMs - turnedMs;
-    const leastS = group.amberS + group.redClearanceS;
-    if (sinceMs < leastS * 1000 - STAMP_TOLERANCE_MS) {
-      return `${starter.group.id} shows ${starter.lamp} ${Math.round(sinceMs)} ms after the green of ${group.id} became permissive without amber, less than the required ${leastS} s`;
+    const { group, permissiveSinceMs } = yielding;
+    if (!starter || !mayYield[k] || permissiveSinceMs === undefined || !admitsTraffic(yielding.lamp)) continue;
+    if (!started.has(starter) || !admitsTraffic(starter.lamp)) continue;
+    if (mayYield[1 - k] && mustYield(starter)) continue;
+    const sinceMs = atMs - permissiveSinceMs;
+    const requiredS = group.amberS + group.redClearanceS;
+    if (sinceMs < requiredS * 1000 - TIMESTAMP_TOLERANCE_MS) {
+      return `${starter.group.id} shows ${starter.lamp} ${Math.round(sinceMs)} ms after the green of ${group.id} became permissive without amber, less than the required ${requiredS} s`;
     }
   }
   return undefined;
@@ -314,15 +314,15 @@ const stillInside = ({ pair, gives }: Foes, hasBegun: Set<Trace>, atMs: number) 
 /**
  * Detects a signal group that starts before the red clearance of a conflicting group has elapsed.
  */
-const tooSoon = ({ pair, gives }: Foes, hasBegun: Set<Trace>, atMs: number): string | undefined => {
+const checkRedClearance = ({ pair, mayYield }: ConflictPair, started: Set<GroupHistory>, atMs: number): string | undefined => {
   for (const [k, starter] of pair.entries()) {
     const other = pair[1 - k];
-    if (!other || !hasBegun.has(starter) || takes(other.lamp)) continue;
+    if (!other || !started.has(starter) || admitsTraffic(other.lamp)) continue;
     const { endedMs, endedPermissive, group } = other;
     if (endedMs === undefined) continue;
-    if ((gives[k] && looksOut(starter)) || (gives[1 - k] && endedPermissive)) continue;
+    if ((mayYield[k] && mustYield(starter)) || (mayYield[1 - k] && endedPermissive)) continue;
     const clearMs = atMs - endedMs;
-    if (clearMs < group.redClearanceS * 1000 - STAMP_TOLERANCE_MS) {
+    if (clearMs < group.redClearanceS * 1000 - TIMESTAMP_TOLERANCE_MS) {
       return `${starter.group.id} shows ${starter.lamp} ${Math.round(clearMs)} ms after ${group.id} ended, less than the red clearance of ${group.redClearanceS} s`;
     }
   }

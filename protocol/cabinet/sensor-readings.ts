@@ -24,9 +24,9 @@ export type Sensing = (typeof SENSING)[number];
 export const READINGS_MAX = 5000;
 
 /** Range of the sensors upstream of the stop line, in metres. */
-export const SENSED_M_MAX = 200;
+export const SENSOR_RANGE_M = 200;
 
-const metres = Type.Number({
+const distanceSchema = Type.Number({
   minimum: 0,
   description: 'Distance upstream of the stop line, in metres.',
 });
@@ -43,7 +43,7 @@ export const loopReadingSchema = Type.Object(
     kind: Type.Literal('loop'),
     loop: Type.String({ description: 'Name of the loop.' }),
     place: Type.Enum(['stopLine', 'advance']),
-    distanceM: metres,
+    distanceM: distanceSchema,
     lanes,
     groups,
     passed: Type.Integer({
@@ -67,8 +67,8 @@ export const loopReadingSchema = Type.Object(
 export const laneReadingSchema = Type.Object(
   {
     kind: Type.Literal('lane'),
-    nearM: metres,
-    farM: metres,
+    nearM: distanceSchema,
+    farM: distanceSchema,
     lanes,
     groups,
     vehicles: Type.Integer({ minimum: 0 }),
@@ -94,7 +94,7 @@ export const vehicleReadingSchema = Type.Object(
     }),
     lane,
     group: idSchema,
-    distanceM: metres,
+    distanceM: distanceSchema,
     speedMps: Type.Number({ minimum: 0 }),
   },
   { additionalProperties: false, title: 'Vehicle reading' },
@@ -111,7 +111,7 @@ export type LaneReading = Static<typeof laneReadingSchema>;
 export type VehicleReading = Static<typeof vehicleReadingSchema>;
 export type Reading = Static<typeof readingSchema>;
 
-export const peopleReadingSchema = Type.Object(
+export const pedestrianReadingSchema = Type.Object(
   {
     group: idSchema,
     waiting: Type.Integer({
@@ -126,7 +126,7 @@ export const peopleReadingSchema = Type.Object(
     description: 'Reading of a push button or a pedestrian detector at a crossing.',
   },
 );
-export type PeopleReading = Static<typeof peopleReadingSchema>;
+export type PedestrianReading = Static<typeof pedestrianReadingSchema>;
 
 export const edgeSchema = Type.Object(
   {
@@ -146,14 +146,14 @@ export type DetectorEdge = Static<typeof edgeSchema>;
  * Fields of a sensor frame: all readings of one intersection for one step. A location without a
  * reading has no vehicles.
  */
-export const readFields = {
+export const sensorFrameFields = {
   sensing: Type.Enum(SENSING),
   stepS: Type.Number({ exclusiveMinimum: 0, description: 'Duration of the step, in seconds.' }),
   readings: Type.Array(readingSchema, { maxItems: READINGS_MAX }),
   // Pedestrian readings have their own field for compatibility: an older node rejects the whole
   // frame if a reading has an unknown kind, but ignores unknown fields.
   people: Type.Optional(
-    Type.Array(peopleReadingSchema, {
+    Type.Array(pedestrianReadingSchema, {
       maxItems: READINGS_MAX,
       description:
         'One reading for each crossing with a push button or pedestrian detector, even if no pedestrian is waiting.',
@@ -167,12 +167,12 @@ export const readFields = {
     }),
   ),
 };
-export const readSchema = Type.Object(readFields);
+export const sensorFrameSchema = Type.Object(sensorFrameFields);
 /**
  * All sensor readings of one intersection for one time step of `stepS` seconds. A location without
  * a reading has no vehicles.
  */
-export type Read = Static<typeof readSchema>;
+export type SensorFrame = Static<typeof sensorFrameSchema>;
 
 /**
  * Sensor faults: no activity, permanent occupancy, or implausible counts. The names are those of

@@ -8,7 +8,7 @@
 
 import { type TSchema, Type } from '../schema.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
-import { type Heard, type Message, type MessageType, messages } from './event.ts';
+import { type InboundMessage, type Message, type MessageType, messages } from './event.ts';
 import { nameSchema } from './log-commands.ts';
 
 export const PROTOCOL_VERSION = 1;
@@ -25,7 +25,7 @@ const DEPTH_MAX = 32;
  */
 const DIAGNOSED_BYTES_MAX = 4_096;
 
-const whole = (description: string) =>
+const nonNegativeInteger = (description: string) =>
   Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER, description });
 
 export const headerSchema = Type.Object(
@@ -41,8 +41,8 @@ export const headerSchema = Type.Object(
       maxLength: 64,
       description: 'Name of the sender’s cluster. Empty until the sender has joined one.',
     }),
-    incarnation: whole('Incarnation of the sender. It increases at every start.'),
-    counter: whole('Sequence number of the message within the sender’s incarnation.'),
+    incarnation: nonNegativeInteger('Incarnation of the sender. It increases at every start.'),
+    counter: nonNegativeInteger('Sequence number of the message within the sender’s incarnation.'),
     grant: Type.Optional(
       Type.String({
         maxLength: 8192,
@@ -74,8 +74,8 @@ export interface Sender {
   readonly timestamp: number;
 }
 
-const headerCheck = schemaCheck(headerSchema);
-const payloadChecks = new Map<string, SchemaCheck>(
+const headerValidator = schemaCheck(headerSchema);
+const payloadValidators = new Map<string, SchemaCheck>(
   Object.entries(messages).map(([type, { payload }]) => [type, schemaCheck<TSchema>(payload)]),
 );
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -92,7 +92,7 @@ export const encode = (message: Message, sender: Sender): Uint8Array => {
 
 export type Decoded =
   | {
-      readonly message: Omit<Heard, 'at'>;
+      readonly message: Omit<InboundMessage, 'at'>;
       readonly counter: number;
       /** The sender's id and incarnation. Counters are comparable only for the same key. */
       readonly life: string;
@@ -100,10 +100,10 @@ export type Decoded =
   | Malformed;
 
 /** Reasons why a message is invalid. Protocol constants: do not reword. */
-export type Fault = 'not JSON' | 'too deep' | 'prototype' | 'header' | 'type' | 'payload';
+export type DecodeFault = 'not JSON' | 'too deep' | 'prototype' | 'header' | 'type' | 'payload';
 
 export interface Malformed {
-  readonly fault: Fault;
+  readonly fault: DecodeFault;
   /**
    * Human-readable description of the error. It is computed lazily, because it costs more than the
    * validation.
@@ -111,16 +111,16 @@ export interface Malformed {
   readonly refused: string;
 }
 
-const malformed = (fault: Fault, text: () => string): Malformed => ({
+const malformed = (fault: DecodeFault, text: () => string): Malformed => ({
   fault,
   get refused() {
     return text();
   },
 });
 
-const describeFirstError = (check: SchemaCheck, value: unknown, sizeBytes: number): string => {
+const describeFirstError = (validator: SchemaCheck, value: unknown, sizeBytes: number): string => {
   if (sizeBytes > DIAGNOSED_BYTES_MAX) return `${sizeBytes} bytes, too large to locate the error`;
-  const [first] = check.errors(value, 1);
+  const [first] = validator.errors(value, 1);
   return first ? `${first.instancePath || 'value'} ${first.message}` : 'invalid value';
 };
 
@@ -137,25 +137,25 @@ export const decode = (bytes: Uint8Array): Decoded => {
   }
   const unsafe = findUnsafeStructure(value, DEPTH_MAX);
   if (unsafe) return malformed(unsafe, () => UNSAFE_STRUCTURES[unsafe]);
-  if (!headerCheck.isValid(value)) {
-    const cause = () => describeFirstError(headerCheck, value, bytes.length);
+  if (!headerValidator.isValid(value)) {
+    const cause = () => describeFirstError(headerValidator, value, bytes.length);
     return malformed('header', () => `malformed header: ${cause()}`);
   }
   const { type, sender_id, group, incarnation, counter, payload } = value;
-  const check = payloadChecks.get(type);
-  if (!check) return malformed('type', () => `unknown type ${JSON.stringify(type)}`);
-  if (!check.isValid(payload)) {
-    const cause = () => describeFirstError(check, payload, bytes.length);
+  const validator = payloadValidators.get(type);
+  if (!validator) return malformed('type', () => `unknown type ${JSON.stringify(type)}`);
+  if (!validator.isValid(payload)) {
+    const cause = () => describeFirstError(validator, payload, bytes.length);
     return malformed('payload', () => `malformed ${type}: ${cause()}`);
   }
   const header = { type, from: sender_id, group, incarnation, bytes: bytes.length };
   // The payload was parsed here and is not shared, so it can be extended in place.
-  const message = Object.assign(payload, header) as Omit<Heard, 'at'>;
+  const message = Object.assign(payload, header) as Omit<InboundMessage, 'at'>;
   return { message, counter, life: `${sender_id} ${incarnation}` };
 };
 
 /** Returns true if messages of this type are accepted from other clusters of the district. */
-export const isOpen = (type: MessageType): boolean => messages[type].scope === 'open';
+export const hasOpenScope = (type: MessageType): boolean => messages[type].scope === 'open';
 
 const UNSAFE_STRUCTURES = {
   'too deep': `nested deeper than ${DEPTH_MAX} levels`,

@@ -1,9 +1,9 @@
 /** Formats a log command for display in journal output and at a city's control centre. */
 import type { Command } from './log-commands.ts';
-import { endedText, orderText } from './order-text.ts';
-import { changesBetween } from './timing-change.ts';
+import { formatEndedOverride, formatOverride } from './order-text.ts';
+import { listTimingChanges } from './timing-change.ts';
 
-export const commandText = (command: Command): string => {
+export const formatLogCommand = (command: Command): string => {
   switch (command.kind) {
     case 'term.open':
       return `${command.leader} opens the term`;
@@ -30,9 +30,9 @@ export const commandText = (command: Command): string => {
     case 'priority.call':
       return `priority for ${command.group} at ${command.intersection}`;
     case 'order.give':
-      return `${command.intersection}: override set: ${orderText(command)}`;
+      return `${command.intersection}: override set: ${formatOverride(command)}`;
     case 'order.end':
-      return `${command.intersection}: override ended: ${endedText(command)}`;
+      return `${command.intersection}: override ended: ${formatEndedOverride(command)}`;
     case 'timetable.set':
       return command.timetable
         ? 'plans follow an operator timetable'
@@ -42,15 +42,15 @@ export const commandText = (command: Command): string => {
     case 'right.rest':
       return `${command.intersection} may show the ordered flashing or dark lamps`;
     case 'contract.prepare':
-      return `prepares a configuration change: ${changesBetween(command.from, command.to).join(', ')}`;
+      return `prepares a configuration change: ${listTimingChanges(command.from, command.to).join(', ')}`;
     case 'contract.ready':
       return `${command.node} is ready for the new configuration`;
     case 'contract.switch':
-      return `the new configuration is in effect${absentText(command.absent)}`;
+      return `the new configuration is in effect${formatAbsentNodes(command.absent)}`;
     case 'contract.withdraw':
       return 'withdraws the configuration change';
   }
 };
 
-const absentText = (absent: readonly string[]) =>
+const formatAbsentNodes = (absent: readonly string[]) =>
   absent.length > 0 ? ` (absent: ${absent.join(', ')})` : '';

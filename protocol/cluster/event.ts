@@ -10,7 +10,7 @@
 
 import { ALARMS_MAX, alarmSchema } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
-import { readFields, SENSING, SENSOR_FAULTS } from '../cabinet/sensor-readings.ts';
+import { sensorFrameFields, SENSING, SENSOR_FAULTS } from '../cabinet/sensor-readings.ts';
 import { GROUPS_MAX } from '../district/district.ts';
 import { discoverySchema, timingSchema } from '../district/timing.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
@@ -26,7 +26,7 @@ import {
   voterSchema,
 } from './log-commands.ts';
 import { ORDERS_MAX, orderSchema } from './orders.ts';
-import { FORMER_MAX } from './timing-change.ts';
+import { FORMER_CONTRACTS_MAX } from './timing-change.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const milliseconds = Type.Number({
@@ -50,7 +50,7 @@ export const VIEW_MAX = 1000;
  * Number of parts into which a membership view is split for comparison, so that only differing
  * parts are sent.
  */
-export const PARTS = 16;
+export const VIEW_PARTS = 16;
 /** Maximum number of entries in one `replica.prepare`. */
 export const PREPARE_ENTRIES_MAX = 64;
 /** Maximum length of the snapshot data in one `replica.chunk`, in characters. */
@@ -58,22 +58,22 @@ export const CHUNK_CHARS_MAX = 65_536;
 /** Maximum length of a snapshot, in characters. */
 export const SNAPSHOT_CHARS_MAX = 67_108_864;
 /** Maximum duration of an operator's subscription to lamp status, in milliseconds. */
-export const FOLLOW_MS_MAX = 3_600_000;
+export const SUBSCRIPTION_MS_MAX = 3_600_000;
 
 /** Maximum flow of one signal group, in vehicles per hour. */
 const FLOW_MAX = 100_000;
-const groupName = Type.String({ maxLength: 200 });
+const entityId = Type.String({ maxLength: 200 });
 /**
  * Maximum number of sensors that a node reports to operators, and maximum length of a sensor name.
  */
-export const SENSORS_TOLD_MAX = 500;
+export const REPORTED_SENSORS_MAX = 500;
 export const SENSOR_CHARS_MAX = 210;
 const sensorName = Type.String({ maxLength: SENSOR_CHARS_MAX });
 const flowFields = {
-  intersection: groupName,
+  intersection: entityId,
   flows: Type.Array(
     Type.Object({
-      group: groupName,
+      group: entityId,
       perHour: Type.Number({ minimum: 0, maximum: FLOW_MAX }),
       used: Type.Number({ minimum: 0, maximum: 1 }),
     }),
@@ -157,7 +157,7 @@ export const messages = {
       /**
        * Digests of the earlier and the next cluster configurations, which the node also accepts.
        */
-      former: Type.Optional(Type.Array(digest, { maxItems: FORMER_MAX })),
+      former: Type.Optional(Type.Array(digest, { maxItems: FORMER_CONTRACTS_MAX })),
       next: Type.Optional(digest),
       intersection: Type.Optional(Type.Object({ id: Type.String({ maxLength: 200 }), digest })),
       leader: Type.Optional(nameSchema),
@@ -183,7 +183,7 @@ export const messages = {
        * reported.
        */
       lamps: Type.Optional(recordOf(lampSchema)),
-      sensors: Type.Optional(Type.Array(sensorName, { maxItems: SENSORS_TOLD_MAX })),
+      sensors: Type.Optional(Type.Array(sensorName, { maxItems: REPORTED_SENSORS_MAX })),
     }),
   },
   /** Response to an observer: the forecast start and end of green for the node's signal groups. */
@@ -191,7 +191,7 @@ export const messages = {
     scope: 'open',
     payload: Type.Object({
       district: nameSchema,
-      intersection: groupName,
+      intersection: entityId,
       groups: Type.Array(groupForecastSchema, { maxItems: GROUPS_MAX }),
     }),
   },
@@ -203,7 +203,7 @@ export const messages = {
     scope: 'open',
     payload: Type.Object({
       district: nameSchema,
-      about: groupName,
+      about: entityId,
       by: nameSchema,
       reply: addressSchema,
     }),
@@ -254,7 +254,7 @@ export const messages = {
   'membership.compare': {
     scope: 'group',
     payload: Type.Object({
-      prints: Type.Array(count, { minItems: PARTS, maxItems: PARTS }),
+      prints: Type.Array(count, { minItems: VIEW_PARTS, maxItems: VIEW_PARTS }),
       reply: addressSchema,
     }),
   },
@@ -265,7 +265,7 @@ export const messages = {
   'membership.view': {
     scope: 'group',
     payload: Type.Object({
-      part: Type.Integer({ minimum: 0, maximum: PARTS - 1 }),
+      part: Type.Integer({ minimum: 0, maximum: VIEW_PARTS - 1 }),
       members: Type.Array(
         Type.Object({
           node: nameSchema,
@@ -504,17 +504,17 @@ export const messages = {
   'arrivals.forecast': {
     scope: 'group',
     payload: Type.Object({
-      intersection: groupName,
+      intersection: entityId,
       streets: Type.Array(
         Type.Object({
-          to: groupName,
+          to: entityId,
           departS: Type.Array(Type.Number({ minimum: 0, maximum: FORECAST_S_MAX }), {
             maxItems: DEPARTING_MAX,
           }),
         }),
         { maxItems: STREETS_MAX },
       ),
-      full: Type.Array(groupName, { maxItems: STREETS_MAX }),
+      full: Type.Array(entityId, { maxItems: STREETS_MAX }),
     }),
   },
   /**
@@ -525,7 +525,7 @@ export const messages = {
     scope: 'group',
     payload: Type.Object({
       reply: addressSchema,
-      forMs: Type.Integer({ minimum: 0, maximum: FOLLOW_MS_MAX }),
+      forMs: Type.Integer({ minimum: 0, maximum: SUBSCRIPTION_MS_MAX }),
       /** Also requests `node.alarms`, even from nodes without active alarms. */
       alarms: Type.Optional(Type.Boolean()),
       /** Also subscribes to `node.forecast` for the same duration. */
@@ -629,7 +629,7 @@ export const facts = {
     active: Type.Boolean(),
   }),
   /** The readings of all sensors of the intersection for one step. */
-  'sensors.read': Type.Object(readFields),
+  'sensors.read': Type.Object(sensorFrameFields),
   /**
    * A sensor has failed: it reports no activity (`noActivity`), permanent occupancy (`maxPresence`)
    * or implausible counts (`erraticCounts`). The signal groups of its lanes are on recall until it
@@ -898,7 +898,7 @@ export type Message = { [K in MessageType]: { type: K } & Payloads[K] }[MessageT
  * A message as a machine receives it, with the sender's id, cluster and incarnation, and the
  * arrival time. `counter` is used only for the journal.
  */
-export type Heard<M extends Message = Message> = M & {
+export type InboundMessage<M extends Message = Message> = M & {
   from: string;
   group: string;
   incarnation: number;
@@ -910,17 +910,17 @@ export type Heard<M extends Message = Message> = M & {
  * Extra fields of local events that are passed only between the machines of a node. Journals and
  * inspectors omit them (`withoutState`), because they would dominate the output.
  */
-interface WithinNode {
+interface InternalFields {
   /** The replicated state after the entry, so that only the replica has to apply commands. */
   'replica.committed': { state?: State };
 }
-type Beside<K> = K extends keyof WithinNode ? WithinNode[K] : unknown;
+type InternalFieldsOf<K> = K extends keyof InternalFields ? InternalFields[K] : unknown;
 /**
  * A local event, as a machine or an effect emits it. Local events never leave the node.
  * `docs/journal.md` describes those that are written to the journal.
  */
 export type Fact = {
-  [K in FactType]: { type: K } & Static<(typeof facts)[K]> & Beside<K>;
+  [K in FactType]: { type: K } & Static<(typeof facts)[K]> & InternalFieldsOf<K>;
 }[FactType];
 /** Returns the event without the replicated state, for journals and inspectors. */
 export const withoutState = <E extends { readonly type: string }>(event: E): E => {
@@ -968,11 +968,11 @@ export type Reset = {
  * Sets a timer that emits `clock.due` when the node's clock reaches `atMs`. A later request with
  * the same id replaces the timer.
  */
-export type Wake = { type: 'clock.wake'; id: string; atMs: number };
+export type WakeRequest = { type: 'clock.wake'; id: string; atMs: number };
 /** Request for the time of day. The response is `clock.told`. */
-export type AskHour = { type: 'clock.ask' };
+export type TimeOfDayRequest = { type: 'clock.ask' };
 /** Request to the lamp driver to show timelines. Timestamps refer to the node's clock. */
-export type Show = {
+export type ShowLampsRequest = {
   type: 'lamps.show';
   /** Echoed in `lamps.accepted`. */
   ticket?: number;
@@ -997,15 +997,15 @@ export interface Flash {
   untilMs: number;
 }
 /** Request to the replica to append `command` to the log. The response is `replica.answered`. */
-export type Ask = { type: 'replica.request'; owner: string; ticket: number; command: Command };
+export type AppendRequest = { type: 'replica.request'; owner: string; ticket: number; command: Command };
 /**
  * Request to read the committed state without appending a log entry. The response is
  * `lease.answered`.
  */
-export type AskRead = { type: 'lease.ask'; owner: string; ticket: number };
+export type LeaseReadRequest = { type: 'lease.ask'; owner: string; ticket: number };
 /** Request to the lamp driver client to disconnect gracefully. */
-export type LeaveLamps = { type: 'lamps.leave' };
-export type Request = Send | Write | Reset | Wake | AskHour | Show | Ask | AskRead | LeaveLamps;
+export type LeaveLampsRequest = { type: 'lamps.leave' };
+export type Request = Send | Write | Reset | WakeRequest | TimeOfDayRequest | ShowLampsRequest | AppendRequest | LeaseReadRequest | LeaveLampsRequest;
 
 const requests: Record<Request['type'], true> = {
   'wire.send': true,
@@ -1025,12 +1025,12 @@ export const isRequest = (type: string): boolean => Object.hasOwn(requests, type
  * Any event on a node's event bus: a received message, a local event or a request. `at` is its time
  * on the node's monotonic clock, in milliseconds.
  */
-export type BusEvent = Heard | Stamped<Fact> | Stamped<Request>;
+export type BusEvent = InboundMessage | Stamped<Fact> | Stamped<Request>;
 /** The members of the event union `E` that have the given type. */
 export type Only<E extends { type: string }, Type extends E['type']> = Extract<E, { type: Type }>;
 /** A received message of the given type. */
-export type HeardAs<K extends MessageType> = Heard<Only<Message, K>>;
+export type InboundMessageOf<K extends MessageType> = InboundMessage<Only<Message, K>>;
 /** A timestamped local event of the given type. */
-export type FactAs<K extends FactType> = Stamped<Only<Fact, K>>;
+export type FactOf<K extends FactType> = Stamped<Only<Fact, K>>;
 /** Any event that a machine may emit: a local event or a request. */
 export type Emitted = Fact | Request;

@@ -13,9 +13,9 @@ import type { Voter } from './log-commands.ts';
  * the name.
  */
 const NODE_CHARS = 24;
-const TAIL_CHARS = 8;
+const SUFFIX_CHARS = 8;
 
-export interface Origin extends Voter {
+export interface ClusterOrigin extends Voter {
   /** 1 for a new district, incremented by each recovery. */
   readonly generation: number;
   /** Number of nodes that bootstrapped the cluster. */
@@ -28,13 +28,13 @@ export interface Origin extends Voter {
  * Creates a cluster name. Two ballots of the same store have different rounds, and therefore
  * different names.
  */
-export const groupName = ({ generation, founders, node, store, round }: Origin): string => {
-  const tail = digestOf({ node, store, round }).slice(0, TAIL_CHARS);
-  return `${generation}.${founders}.${node.slice(0, NODE_CHARS)}.${tail}`;
+export const createClusterName = ({ generation, founders, node, store, round }: ClusterOrigin): string => {
+  const suffix = digestOf({ node, store, round }).slice(0, SUFFIX_CHARS);
+  return `${generation}.${founders}.${node.slice(0, NODE_CHARS)}.${suffix}`;
 };
 
 /** Parses the parts of a cluster name that determine its rank. A malformed name ranks lowest. */
-export const rankOf = (group: string): { generation: number; founders: number } => {
+export const parseClusterRank = (group: string): { generation: number; founders: number } => {
   const [, generation = '0', founders = '0'] = /^(\d{1,9})\.(\d{1,9})\./.exec(group) ?? [];
   return { generation: Number(generation), founders: Number(founders) };
 };
@@ -43,8 +43,8 @@ export const rankOf = (group: string): { generation: number; founders: number } 
  * Returns true if cluster `group` ranks above `other`. The higher generation wins, then the higher
  * number of founders, then the lexicographically smaller name.
  */
-export const isAbove = (group: string, other: string): boolean => {
-  const [a, b] = [rankOf(group), rankOf(other)];
+export const ranksAbove = (group: string, other: string): boolean => {
+  const [a, b] = [parseClusterRank(group), parseClusterRank(other)];
   if (a.generation !== b.generation) return a.generation > b.generation;
   if (a.founders !== b.founders) return a.founders > b.founders;
   return group < other;

@@ -31,16 +31,16 @@ export const INCARNATION_BUMPS_MAX = 3;
  * crashes before its peers learn the new number, and then receives the same report again, is
  * therefore very unlikely to reuse the number.
  */
-export const INCARNATION_DRAW = 2 ** 20;
+export const INCARNATION_JITTER = 2 ** 20;
 /**
  * Size of the range from which the next incarnation is sampled if the clock is behind the stored
  * incarnation. Without this jitter, a node and a clone of its disk that start together would choose
  * the same number, and neither would detect the other.
  */
-const COPIES_DRAW = 2 ** 10;
+const CLONE_JITTER = 2 ** 10;
 
 /** Inputs for computing the next incarnation. */
-export interface Origin {
+export interface IncarnationInputs {
   /** The last incarnation in the store. */
   readonly stored?: number | undefined;
   /** The host's wall-clock time, in milliseconds since the Unix epoch. */
@@ -56,11 +56,11 @@ export interface Origin {
  * contribution is capped at `INCARNATION_STEP_MAX`, so that a node that loses its disk and clock
  * can still accept a report of this number.
  */
-export const nextIncarnation = ({ stored = -1, wallMs, known, draw }: Origin): number => {
-  const suggested = Math.min(INCARNATION_STEP_MAX, Math.max(0, Math.floor(wallMs)));
-  const above = known === undefined ? 0 : known + 1 + Math.floor(draw * INCARNATION_DRAW);
-  const counted = suggested > stored ? suggested : stored + 1 + Math.floor(draw * COPIES_DRAW);
-  return Math.max(counted, above);
+export const nextIncarnation = ({ stored = -1, wallMs, known, draw }: IncarnationInputs): number => {
+  const fromClock = Math.min(INCARNATION_STEP_MAX, Math.max(0, Math.floor(wallMs)));
+  const aboveReported = known === undefined ? 0 : known + 1 + Math.floor(draw * INCARNATION_JITTER);
+  const aboveStored = fromClock > stored ? fromClock : stored + 1 + Math.floor(draw * CLONE_JITTER);
+  return Math.max(aboveStored, aboveReported);
 };
 
 /** The last sequence that a lamp driver accepted from a node. */
@@ -70,5 +70,5 @@ export interface LastSequence {
 }
 
 /** Returns true if `a` is newer than `b`. Both sequences must come from the same node. */
-export const isLater = (a: LastSequence, b: LastSequence): boolean =>
+export const isNewerSequence = (a: LastSequence, b: LastSequence): boolean =>
   a.incarnation > b.incarnation || (a.incarnation === b.incarnation && a.counter > b.counter);

@@ -8,7 +8,7 @@ import { timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 import { ORDERS_MAX, orderEndFields, orderFields, orderSchema } from './orders.ts';
 import {
-  enteredSchema,
+  registrationSchema,
   grantSchema,
   lastStageSchema,
   rightOfWaySchema,
@@ -43,7 +43,7 @@ export type Voter = Static<typeof voterSchema>;
 export const PREEMPTIONS_MAX = 64;
 
 /** Duration of a call, in seconds. It is bounded because the call might never be cleared. */
-const briefly = Type.Number({ exclusiveMinimum: 0, maximum: 600 });
+const callDurationSchema = Type.Number({ exclusiveMinimum: 0, maximum: 600 });
 
 const preemptionFields = {
   id: nameSchema,
@@ -57,7 +57,7 @@ const preemptionFields = {
         'Delay before the preemption begins, in seconds. Each node measures it on its own clock from the time at which it learns of the call.',
     }),
   ),
-  forS: briefly,
+  forS: callDurationSchema,
   isLocal: Type.Optional(
     Type.Boolean({
       description:
@@ -169,7 +169,7 @@ export const commandTable = {
     id: nameSchema,
     intersection: idSchema,
     group: idSchema,
-    forS: briefly,
+    forS: callDurationSchema,
   }),
   /**
    * Sets an operator override, which lasts until it expires or is superseded. It replaces any
@@ -228,7 +228,7 @@ export type Command = {
  * Nodes themselves may start preemptions for their cabinet inputs, and may end calls that have been
  * served and overrides that have expired.
  */
-export const isOperators = (command: Command): boolean =>
+export const isOperatorCommand = (command: Command): boolean =>
   command.kind === 'plan.adopt' ||
   command.kind === 'priority.call' ||
   command.kind === 'order.give' ||
@@ -268,7 +268,7 @@ export const stateSchema = Type.Object(
     plan: Type.Optional(planSchema),
     contract: Type.Optional(contractStateSchema),
     timescales: Type.Optional(Type.Array(timescaleSchema)),
-    entered: Type.Optional(Type.Array(enteredSchema)),
+    entered: Type.Optional(Type.Array(registrationSchema)),
     rights: Type.Optional(Type.Array(rightOfWaySchema)),
     preemptions: Type.Optional(
       Type.Array(preemptionSchema, {

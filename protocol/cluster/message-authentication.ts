@@ -23,22 +23,22 @@ import type { OperatorLimits } from './operator-limits.ts';
 export type Author = 'node' | 'operator';
 
 /** Reasons why authentication fails. Protocol constants: do not reword. */
-export type SealFault = 'unsealed' | 'unknown key' | 'forged';
+export type AuthenticationFault = 'unsealed' | 'unknown key' | 'forged';
 
 /** Delimiters of the MAC field, which enclose the key id, a dot and the tag. */
-export const SEAL_OPENING = ',"mac":"';
-export const SEAL_CLOSING = '"}';
+export const MAC_PREFIX = ',"mac":"';
+export const MAC_SUFFIX = '"}';
 export const KEY_ID_CHARS = 8;
 export const TAG_CHARS = 22;
 /** Length of the MAC field, which replaces the closing brace of the message. */
-export const SEAL_CHARS = SEAL_OPENING.length + KEY_ID_CHARS + 1 + TAG_CHARS + SEAL_CLOSING.length;
+export const MAC_FIELD_CHARS = MAC_PREFIX.length + KEY_ID_CHARS + 1 + TAG_CHARS + MAC_SUFFIX.length;
 
-const opening = [...SEAL_OPENING].map((letter) => letter.charCodeAt(0));
+const macPrefixBytes = [...MAC_PREFIX].map((character) => character.charCodeAt(0));
 
 /** Returns true if the bytes end with a MAC field. The MAC is not verified. */
-export const isSealed = (bytes: Uint8Array): boolean => {
-  const body = bytes.length - SEAL_CHARS;
-  return body > 0 && opening.every((code, k) => bytes[body + k] === code);
+export const hasMacField = (bytes: Uint8Array): boolean => {
+  const body = bytes.length - MAC_FIELD_CHARS;
+  return body > 0 && macPrefixBytes.every((code, k) => bytes[body + k] === code);
 };
 
 /**
@@ -50,9 +50,9 @@ export interface Authorship {
   readonly limits?: OperatorLimits;
 }
 
-export type Opened = Authorship | { readonly fault: SealFault };
+export type AuthenticationResult = Authorship | { readonly fault: AuthenticationFault };
 
-export interface Seal {
+export interface MessageAuthenticator {
   /** True if an operator key is configured. Operator commands then require a signature. */
   readonly hasOperators: boolean;
   /** True if this process has the private operator key. */
@@ -63,7 +63,7 @@ export interface Seal {
    */
   seal(bytes: Uint8Array, as: Author): Uint8Array;
   /** Verifies a message and returns its author. Replayed messages are not detected here. */
-  open(bytes: Uint8Array): Opened;
+  open(bytes: Uint8Array): AuthenticationResult;
   /** Generates an unpredictable nonce. */
   nonce(): string;
   /**
@@ -75,11 +75,11 @@ export interface Seal {
 }
 
 /** Error message for an authenticated message that reaches a node without keys. */
-export const SEALED_TEXT =
+export const UNEXPECTED_MAC_TEXT =
   'the message has a MAC, but no key is configured here: the district uses keys (--key-file)';
 
 /** Error messages for authentication failures. */
-export const sealFaultText: Record<SealFault, string> = {
+export const AUTHENTICATION_FAULT_TEXTS: Record<AuthenticationFault, string> = {
   unsealed: 'the message has no MAC: the sender has no key or runs with --insecure',
   'unknown key': 'the message is authenticated with a key that this node does not have',
   forged:

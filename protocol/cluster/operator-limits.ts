@@ -30,7 +30,7 @@ export const operatorLimitsSchema = Type.Object(
 );
 export type OperatorLimits = Static<typeof operatorLimitsSchema>;
 
-interface Demand {
+interface Permission {
   readonly command: LimitedCommand;
   readonly intersections: readonly string[];
 }
@@ -38,25 +38,25 @@ interface Demand {
 /**
  * Returns the reason why a key with these limits may not issue the command, or undefined if it may.
  */
-export const limitAgainst = (limits: OperatorLimits, command: Command): string | undefined => {
-  const demand = demandOf(command);
-  if (!demand || !limits.commands.includes(demand.command)) {
+export const findLimitViolation = (limits: OperatorLimits, command: Command): string | undefined => {
+  const permission = requiredPermissionOf(command);
+  if (!permission || !limits.commands.includes(permission.command)) {
     return `this key may not issue ${command.kind} (allowed: ${limits.commands.join(', ')})`;
   }
   const { intersections } = limits;
-  const other = intersections && demand.intersections.find((id) => !intersections.includes(id));
-  if (other === undefined) return undefined;
-  return `this key may not issue commands for ${other}, only for ${intersections?.join(', ')}`;
+  const forbidden = intersections && permission.intersections.find((id) => !intersections.includes(id));
+  if (forbidden === undefined) return undefined;
+  return `this key may not issue commands for ${forbidden}, only for ${intersections?.join(', ')}`;
 };
 
 /**
  * Returns the reason why a key with these limits may not acknowledge alarms, or undefined if it
  * may. This permission is not restricted by intersection.
  */
-export const limitAgainstAcknowledging = ({ commands }: OperatorLimits): string | undefined =>
+export const findAcknowledgeViolation = ({ commands }: OperatorLimits): string | undefined =>
   commands.includes('acknowledge') ? undefined : 'this key may not acknowledge alarms';
 
-const demandOf = (command: Command): Demand | undefined => {
+const requiredPermissionOf = (command: Command): Permission | undefined => {
   switch (command.kind) {
     case 'order.give':
     case 'order.end':

@@ -2,7 +2,7 @@
 import type { Order } from './orders.ts';
 
 /** Formats an operator override, such as `yellow flash` or `sensor e1 occupied`. */
-export const orderText = ({
+export const formatOverride = ({
   order,
   of = '',
   on,
@@ -28,8 +28,8 @@ export const orderText = ({
 };
 
 /** Describes the overrides that an `order.end` command ends. */
-export const endedText = ({ order, of }: { order?: Order['order']; of?: string }): string => {
+export const formatEndedOverride = ({ order, of }: { order?: Order['order']; of?: string }): string => {
   if (order === undefined) return 'everything';
-  if (order === 'flash' || order === 'fixed') return orderText({ order });
+  if (order === 'flash' || order === 'fixed') return formatOverride({ order });
   return of === undefined ? order : `${order} ${of}`;
 };

@@ -33,7 +33,7 @@ const kindSchema = Type.Enum(ORDER_KINDS, {
     '`flash`: yellow flash. `dark`: lamps off. `stage`: hold one stage until the next override (manual control). `fixed`: fixed-time control. `sensor`, `input`, `output`: force on or off. `sensitivity`: set the sensitivity of a loop, for the program that reads its amplifier.',
 });
 
-const ofSchema = Type.String({
+const targetSchema = Type.String({
   minLength: 1,
   maxLength: 210,
   description:
@@ -43,7 +43,7 @@ const ofSchema = Type.String({
 export const orderFields = {
   intersection: idSchema,
   order: kindSchema,
-  of: Type.Optional(ofSchema),
+  of: Type.Optional(targetSchema),
   on: Type.Optional(Type.Boolean({ description: 'Forced state of the sensor, input or output.' })),
   value: Type.Optional(
     Type.Integer({ minimum: 0, maximum: 1000, description: 'Sensitivity of the loop.' }),
@@ -61,7 +61,7 @@ export const orderFields = {
 export const orderEndFields = {
   intersection: idSchema,
   order: Type.Optional(kindSchema),
-  of: Type.Optional(ofSchema),
+  of: Type.Optional(targetSchema),
   untilMs: Type.Optional(
     Type.Number({
       description:

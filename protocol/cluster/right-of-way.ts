@@ -7,23 +7,23 @@ import { idSchema, STAGES_MAX } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
-const instant = Type.Number({ description: 'Time on a timescale, in milliseconds.' });
-const span = Type.Number({ minimum: 0, description: 'Duration in milliseconds.' });
+const timestamp = Type.Number({ description: 'Time on a timescale, in milliseconds.' });
+const duration = Type.Number({ minimum: 0, description: 'Duration in milliseconds.' });
 
 export const timescaleFields = {
   term: count,
   /** Time on the timescale at which it was opened. */
-  startMs: instant,
+  startMs: timestamp,
   /**
    * Maximum permitted error of a node's estimate of this timescale. A node with a larger error
    * shows red.
    */
-  clockBoundMs: span,
+  clockBoundMs: duration,
   /**
    * Maximum time by which a right of way may extend beyond the last time at which its holders were
    * known to be in the cluster.
    */
-  horizonMs: span,
+  horizonMs: duration,
   /** Maximum drift of any clock, in parts per million. */
   driftPpm: Type.Integer({ minimum: 0, maximum: 100_000 }),
 };
@@ -32,7 +32,7 @@ export const timescaleSchema = Type.Object(
   {
     ...timescaleFields,
     /** Maximum difference from each older timescale at the time when this timescale was opened. */
-    related: Type.Array(Type.Object({ term: count, boundMs: span })),
+    related: Type.Array(Type.Object({ term: count, boundMs: duration })),
   },
   {
     title: 'Timescale',
@@ -43,15 +43,15 @@ export const timescaleSchema = Type.Object(
 export type Timescale = Static<typeof timescaleSchema>;
 
 /** A node of a shared intersection, with its registered incarnation. */
-export const enteredSchema = Type.Object({ node: idSchema, incarnation: count });
-export type Entered = Static<typeof enteredSchema>;
+export const registrationSchema = Type.Object({ node: idSchema, incarnation: count });
+export type NodeRegistration = Static<typeof registrationSchema>;
 
 export const grantSchema = Type.Object({
   group: idSchema,
   /** True for a permissive green, which may overlap the greens that it yields to. */
   permissive: Type.Boolean(),
-  fromMs: instant,
-  untilMs: instant,
+  fromMs: timestamp,
+  untilMs: timestamp,
   /** Id of the call for which the right of way was granted. */
   call: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
 });
@@ -88,10 +88,10 @@ export type Interval = Static<typeof intervalSchema>;
  */
 export const lastStageSchema = Type.Object({
   stage: idSchema,
-  fromMs: instant,
+  fromMs: timestamp,
   /** End of the stage's green as granted so far (`greenUntilMs`) and as planned (`plannedMs`). */
-  greenUntilMs: instant,
-  plannedMs: instant,
+  greenUntilMs: timestamp,
+  plannedMs: timestamp,
   /** Id of the plan that determined `plannedMs`. */
   plan: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
   /** Id of the preemption or transit priority call that the stage serves. */

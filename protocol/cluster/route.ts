@@ -24,7 +24,7 @@ export interface Leg extends Stop {
 }
 
 /** The road network on which routes are planned. */
-export interface Streets {
+export interface RoadNetwork {
   readonly intersections: readonly Intersection[];
   readonly links: readonly Link[];
 }
@@ -42,7 +42,7 @@ export const callId = ({ intersection, group }: Stop): string => {
 };
 
 /** Creates the log command for the preemption call of one leg. */
-export const callOf = ({ arrivalS: _, ...call }: Leg): Command => ({
+export const createPreemptCommand = ({ arrivalS: _, ...call }: Leg): Command => ({
   kind: 'preempt.call',
   ...call,
 });
@@ -51,21 +51,21 @@ export const callOf = ({ arrivalS: _, ...call }: Leg): Command => ({
  * Computes the calls for a route. Each call precedes the vehicle's arrival by the longest time that
  * the intersection may need to change to green.
  */
-export const legsOf = (
-  { intersections, links }: Streets,
+export const planRouteLegs = (
+  { intersections, links }: RoadNetwork,
   route: readonly Stop[],
   forS: number,
 ): Leg[] => {
   let arrivalS: number | null = 0;
   return route.map((stop, k) => {
-    const before = route[k - 1];
+    const previous = route[k - 1];
     const link =
-      before &&
-      links.find(({ from, to }) => from === before.intersection && to === stop.intersection);
-    if (before)
+      previous &&
+      links.find(({ from, to }) => from === previous.intersection && to === stop.intersection);
+    if (previous)
       arrivalS = link && arrivalS !== null ? arrivalS + link.lengthM / link.speedMps : null;
-    const found = intersections.find(({ id }) => id === stop.intersection);
-    const afterS = Math.max(0, (arrivalS ?? 0) - (found ? changeS(found) : 0));
+    const atStop = intersections.find(({ id }) => id === stop.intersection);
+    const afterS = Math.max(0, (arrivalS ?? 0) - (atStop ? computeMaxChangeS(atStop) : 0));
     const waitS = (arrivalS ?? 0) - afterS;
     return {
       ...stop,
@@ -81,5 +81,5 @@ export const legsOf = (
  * Returns the maximum time until any signal group of the intersection can be green, in seconds:
  * twice the largest minimum duration (minimum green plus clearance) of its stages.
  */
-const changeS = (intersection: Intersection): number =>
+const computeMaxChangeS = (intersection: Intersection): number =>
   2 * Math.max(...intersection.stages.map((stage) => stageSecondsMin(intersection, stage)));

@@ -11,7 +11,7 @@ import { type Static, Type } from '../schema.ts';
 /** Maximum number of switches in one day table. */
 const SWITCHES_MAX = 100;
 const TABLE_MAX = 255;
-const table = { minimum: 0, maximum: TABLE_MAX };
+const tableNumberRange = { minimum: 0, maximum: TABLE_MAX };
 
 export const switchSchema = Type.Object({
   minute: Type.Integer({
@@ -30,7 +30,7 @@ export const switchSchema = Type.Object({
 export type Switch = Static<typeof switchSchema>;
 
 export const timetableFields = {
-  week: Type.Array(Type.Integer(table), {
+  week: Type.Array(Type.Integer(tableNumberRange), {
     minItems: 7,
     maxItems: 7,
     description:
@@ -38,7 +38,7 @@ export const timetableFields = {
   }),
   tables: Type.Array(
     Type.Object({
-      number: Type.Integer({ ...table, minimum: 1 }),
+      number: Type.Integer({ ...tableNumberRange, minimum: 1 }),
       switches: Type.Array(switchSchema, { maxItems: SWITCHES_MAX }),
     }),
     { maxItems: TABLE_MAX },

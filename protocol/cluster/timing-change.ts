@@ -30,19 +30,19 @@ import { type Static, Type } from '../schema.ts';
  * Number of earlier cluster configurations that are still accepted, so that nodes that have one can
  * join and receive the current configuration.
  */
-export const FORMER_MAX = 4;
+export const FORMER_CONTRACTS_MAX = 4;
 
 /** Keys that are stored with each timescale and apply to all rights of way on it. */
-export const RIGHT_KEYS = ['clockBoundMsMax', 'clockDriftPpmMax', 'rightHorizonMs'] as const;
+export const RIGHT_OF_WAY_KEYS = ['clockBoundMsMax', 'clockDriftPpmMax', 'rightHorizonMs'] as const;
 
 const name = Type.String({ minLength: 1, maxLength: 64 });
 
 /** The longest lease and largest clock drift that a new leader must assume for earlier leaders. */
-export const longestSchema = Type.Object({
+export const leaseBoundSchema = Type.Object({
   leaseMs: timingSchema.properties.leaseMs,
   clockDriftPpmMax: timingSchema.properties.clockDriftPpmMax,
 });
-export type Longest = Static<typeof longestSchema>;
+export type LeaseBound = Static<typeof leaseBoundSchema>;
 
 export const contractStateSchema = Type.Object(
   {
@@ -53,8 +53,8 @@ export const contractStateSchema = Type.Object(
     version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
     timing: timingSchema,
     /** Earlier configurations, oldest first. */
-    former: Type.Array(timingSchema, { maxItems: FORMER_MAX }),
-    longest: longestSchema,
+    former: Type.Array(timingSchema, { maxItems: FORMER_CONTRACTS_MAX }),
+    longest: leaseBoundSchema,
     /** A change between its two steps: the pending timing, and the nodes that are ready for it. */
     next: Type.Optional(
       Type.Object({
@@ -75,22 +75,22 @@ export const contractStateSchema = Type.Object(
 export type ContractState = Static<typeof contractStateSchema>;
 
 /** Combines two lease bounds by taking the longer lease and the larger drift. */
-export const longer = (a: Longest, b: Longest): Longest => ({
+export const maxLeaseBound = (a: LeaseBound, b: LeaseBound): LeaseBound => ({
   leaseMs: Math.max(a.leaseMs, b.leaseMs),
   clockDriftPpmMax: Math.max(a.clockDriftPpmMax, b.clockDriftPpmMax),
 });
 
-const keysOf = (timing: Timing) => Object.keys(timing).sort() as (keyof Timing)[];
+const sortedKeysOf = (timing: Timing) => Object.keys(timing).sort() as (keyof Timing)[];
 
 /** Lists the keys that differ, each formatted like `beatMs 320 → 400`. */
-export const changesBetween = (from: Timing, to: Timing): string[] =>
-  keysOf(to)
+export const listTimingChanges = (from: Timing, to: Timing): string[] =>
+  sortedKeysOf(to)
     .filter((key) => from[key] !== to[key])
     .map((key) => `${key} ${from[key]} → ${to[key]}`);
 
 /** Describes when the new value of a key takes effect. */
-export const takesEffect = (key: keyof Timing): string => {
-  if ((RIGHT_KEYS as readonly string[]).includes(key)) {
+export const describeEffectiveTime = (key: keyof Timing): string => {
+  if ((RIGHT_OF_WAY_KEYS as readonly string[]).includes(key)) {
     return 'takes effect with the timescale of the next leader';
   }
   return key === 'leaseMs'
@@ -102,16 +102,16 @@ export const takesEffect = (key: keyof Timing): string => {
  * Returns the reasons why a running district may not change from one timing to the other. The
  * result is empty if the change is allowed.
  */
-export const changeProblems = (from: Timing, to: Timing): Problem[] => {
+export const checkTimingChange = (from: Timing, to: Timing): Problem[] => {
   const problems = checkTiming(to);
-  const refuse = (key: keyof Timing, message: string) =>
+  const report = (key: keyof Timing, message: string) =>
     problems.push({ path: ['timing', key], message });
-  if (changesBetween(from, to).length === 0) {
+  if (listTimingChanges(from, to).length === 0) {
     problems.push({ path: ['timing'], message: 'is identical to the timing in effect' });
   }
-  for (const key of RIGHT_KEYS) {
+  for (const key of RIGHT_OF_WAY_KEYS) {
     if (to[key] <= from[key]) continue;
-    refuse(
+    report(
       key,
       `cannot be raised from ${from[key]} to ${to[key]} while the district is running, because a node ` +
         'that has lost its store uses its own district file to wait for earlier rights of way. ' +
@@ -120,18 +120,18 @@ export const changeProblems = (from: Timing, to: Timing): Problem[] => {
     );
   }
   const beatMs = Math.max(from.beatMs, to.beatMs);
-  const mixed = (key: 'heartbeatTimeoutMs' | 'leaderSilenceMs', beats: number) => {
-    const leastMs = Math.min(from[key], to[key]);
-    if (beatMs * beats <= leastMs || from.beatMs === to.beatMs) return;
-    refuse(
+  const checkMixedTimeout = (key: 'heartbeatTimeoutMs' | 'leaderSilenceMs', beats: number) => {
+    const shorterMs = Math.min(from[key], to[key]);
+    if (beatMs * beats <= shorterMs || from.beatMs === to.beatMs) return;
+    report(
       'beatMs',
       `${beats} times the longer heartbeat interval (${beatMs} ms) must not exceed the shorter ${key} ` +
-        `(${leastMs} ms), because nodes switch one at a time: change the values in two steps, ` +
+        `(${shorterMs} ms), because nodes switch one at a time: change the values in two steps, ` +
         'raising the timeout first',
     );
   };
   // If the heartbeat interval is unchanged, validating the new timing is sufficient.
-  mixed('heartbeatTimeoutMs', 4);
-  mixed('leaderSilenceMs', 3);
+  checkMixedTimeout('heartbeatTimeoutMs', 4);
+  checkMixedTimeout('leaderSilenceMs', 3);
   return problems;
 };

@@ -5,9 +5,9 @@
  * a date, then a holiday, then a day of the week, then every day. The schedule for ordinary days
  * therefore needs no exceptions. A holiday does not count as a day of the week.
  */
-import type { FiledPlan } from './plan.ts';
+import type { ConfiguredPlan } from './plan.ts';
 
-export type Hours = NonNullable<FiledPlan['hours']>;
+export type Hours = NonNullable<ConfiguredPlan['hours']>;
 
 /** Names of the days of the week, starting on Sunday. */
 export const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
@@ -24,18 +24,18 @@ export interface Days {
  * Returns the specificity of a day name: 1 for a day of the week, 2 for `holiday` and 3 for a date.
  * Hours without `days` have specificity 0.
  */
-const exactness = (name: string): number => {
+const specificity = (name: string): number => {
   if (WEEKDAYS.includes(name)) return 1;
   return name === HOLIDAY ? 2 : 3;
 };
 
-const exactnessOn = ({ days }: Hours, names: readonly string[]): number | undefined => {
+const specificityOn = ({ days }: Hours, names: readonly string[]): number | undefined => {
   if (!days) return 0;
-  const found = days.filter((day) => names.includes(day)).map(exactness);
+  const found = days.filter((day) => names.includes(day)).map(specificity);
   return found.length === 0 ? undefined : Math.max(...found);
 };
 
-const minutesOf = (time: string): number => {
+const parseMinutes = (time: string): number => {
   const [hours = 0, minutes = 0] = time.split(':').map(Number);
   return hours * 60 + minutes;
 };
@@ -45,30 +45,30 @@ const minutesOf = (time: string): number => {
  * specific the day on which the hours began, the higher the precedence. At equal specificity, hours
  * that began today outrank those that continue from yesterday.
  */
-export const dueBy = (
+export const computePrecedence = (
   hours: Hours,
   minute: number,
   { today, yesterday }: Days,
 ): number | undefined => {
-  const [from, to] = [minutesOf(hours.from), minutesOf(hours.to)];
-  const isLong = to < from;
-  if (minute >= from && (isLong || minute < to)) {
-    const exactness = exactnessOn(hours, today);
-    if (exactness !== undefined) return 2 * exactness + 1;
+  const [from, to] = [parseMinutes(hours.from), parseMinutes(hours.to)];
+  const crossesMidnight = to < from;
+  if (minute >= from && (crossesMidnight || minute < to)) {
+    const specificity = specificityOn(hours, today);
+    if (specificity !== undefined) return 2 * specificity + 1;
   }
-  if (!isLong || minute >= to) return undefined;
-  const exactness = exactnessOn(hours, yesterday);
-  return exactness === undefined ? undefined : 2 * exactness;
+  if (!crossesMidnight || minute >= to) return undefined;
+  const specificity = specificityOn(hours, yesterday);
+  return specificity === undefined ? undefined : 2 * specificity;
 };
 
 /** Returns true if both time ranges can apply at the same minute with equally specific days. */
-export const clash = (a: Hours, b: Hours): boolean => {
-  if (!a.days && !b.days) return haveCommonMinute(a, b);
+export const hoursConflict = (a: Hours, b: Hours): boolean => {
+  if (!a.days && !b.days) return dailyRangesOverlap(a, b);
   const { days = [] } = a;
   return days.some((day) =>
     b.days?.some((other) => {
       const daysLater = daysBetween(day, other);
-      return daysLater !== undefined && spansMeet(a, b, daysLater);
+      return daysLater !== undefined && rangesOverlap(a, b, daysLater);
     }),
   );
 };
@@ -78,8 +78,8 @@ export const clash = (a: Hours, b: Hours): boolean => {
  * further apart or differ in specificity.
  */
 const daysBetween = (day: string, other: string): number | undefined => {
-  if (exactness(day) !== exactness(other)) return undefined;
-  if (exactness(day) === 1) {
+  if (specificity(day) !== specificity(other)) return undefined;
+  if (specificity(day) === 1) {
     const days = (WEEKDAYS.indexOf(other) - WEEKDAYS.indexOf(day) + 7) % 7;
     return days === 6 ? -1 : days > 1 ? undefined : days;
   }
@@ -87,17 +87,17 @@ const daysBetween = (day: string, other: string): number | undefined => {
 };
 
 /** Returns true if the time ranges overlap when `b` starts `daysLater` days after `a`. */
-const spansMeet = (a: Hours, b: Hours, daysLater: number): boolean => {
-  const [ofA, ofB] = [spanOf(a, 0), spanOf(b, daysLater)];
-  return ofA.from < ofB.to && ofB.from < ofA.to;
+const rangesOverlap = (a: Hours, b: Hours, daysLater: number): boolean => {
+  const [rangeA, rangeB] = [toMinuteRange(a, 0), toMinuteRange(b, daysLater)];
+  return rangeA.from < rangeB.to && rangeB.from < rangeA.to;
 };
 
-const spanOf = (hours: Hours, day: number): { from: number; to: number } => {
-  const [from, to] = [minutesOf(hours.from), minutesOf(hours.to)];
+const toMinuteRange = (hours: Hours, day: number): { from: number; to: number } => {
+  const [from, to] = [parseMinutes(hours.from), parseMinutes(hours.to)];
   const begin = from + day * DAY_MINUTES;
   return { from: begin, to: begin + (to < from ? to - from + DAY_MINUTES : to - from) };
 };
 
 /** Returns true if two daily time ranges overlap. */
-const haveCommonMinute = (a: Hours, b: Hours): boolean =>
-  [-1, 0, 1].some((daysLater) => spansMeet(a, b, daysLater));
+const dailyRangesOverlap = (a: Hours, b: Hours): boolean =>
+  [-1, 0, 1].some((daysLater) => rangesOverlap(a, b, daysLater));

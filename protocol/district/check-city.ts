@@ -3,9 +3,9 @@
  * it directly: `greenwave split` divides it into districts.
  */
 import type { Problem } from '../assert.ts';
-import { extended, Type } from '../schema.ts';
+import { extendSchema, Type } from '../schema.ts';
 import { schemaCheck } from '../schema-check.ts';
-import { problemsIn } from './check-district.ts';
+import { findDistrictProblems } from './check-district.ts';
 import {
   CITY_INTERSECTIONS_MAX,
   type DistrictFile,
@@ -16,8 +16,8 @@ import {
 
 const CITY_LINKS_MAX = 200_000;
 
-const shape = schemaCheck(
-  extended(
+const cityValidator = schemaCheck(
+  extendSchema(
     districtSchema,
     {
       expect: Type.Optional(Type.Integer({ minimum: 1, maximum: CITY_INTERSECTIONS_MAX })),
@@ -35,6 +35,6 @@ const shape = schemaCheck(
 export const checkCity = (
   value: unknown,
 ): { city: DistrictFile } | { problems: readonly Problem[] } => {
-  const problems = problemsIn(value, shape);
+  const problems = findDistrictProblems(value, cityValidator);
   return problems.length > 0 ? { problems } : { city: value as DistrictFile };
 };

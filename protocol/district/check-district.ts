@@ -5,7 +5,7 @@
  */
 import type { Problem } from '../assert.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
-import { clash, HOLIDAY } from './calendar.ts';
+import { hoursConflict, HOLIDAY } from './calendar.ts';
 import { checkIntersection, checkPlan, type Path, type Report } from './check-intersection.ts';
 import { reportNumbers } from './check-numbers.ts';
 import {
@@ -16,16 +16,16 @@ import {
   type Link,
   timingFileSchema,
 } from './district.ts';
-import { DAY, HOLIDAY_DATE, HOUR, type Plan, planSchema } from './plan.ts';
+import { DAY_PATTERN, HOLIDAY_PATTERN, TIME_OF_DAY_PATTERN, type Plan, planSchema } from './plan.ts';
 import { nodesOf } from './queries.ts';
-import { timeZoneProblem } from './time-zone.ts';
+import { checkTimeZone } from './time-zone.ts';
 import { checkTiming, lan, type Timing } from './timing.ts';
 import { type District, withDefaults } from './whole-district.ts';
 
-const shape = schemaCheck(districtSchema);
+const districtValidator = schemaCheck(districtSchema);
 
 /** The command that is suggested if a file is too large for one district. */
-export const SPLIT = 'greenwave split CITY.json -o FOLDER';
+export const SPLIT_COMMAND = 'greenwave split CITY.json -o FOLDER';
 
 /**
  * Validates the content of a district file and fills in its defaults. Never throws.
@@ -44,42 +44,42 @@ export const checkDistrict = (
 ): { district: District } | { problems: readonly Problem[] } => {
   const { intersections } = (value ?? {}) as { readonly intersections?: unknown };
   if (Array.isArray(intersections) && intersections.length > INTERSECTIONS_MAX) {
-    const message = `has ${intersections.length} entries, but a district may have at most ${INTERSECTIONS_MAX}; split the city: ${SPLIT}`;
+    const message = `has ${intersections.length} entries, but a district may have at most ${INTERSECTIONS_MAX}; split the city: ${SPLIT_COMMAND}`;
     return { problems: [{ path: ['intersections'], message }] };
   }
-  const problems = problemsIn(value, shape);
+  const problems = findDistrictProblems(value, districtValidator);
   return problems.length > 0 ? { problems } : { district: withDefaults(value as DistrictFile) };
 };
 
 /** Returns all problems of a file whose schema has at least the fields of a district file. */
-export const problemsIn = (value: unknown, form: SchemaCheck): readonly Problem[] => {
-  const { problems, malformed } = form.isValid(value)
+export const findDistrictProblems = (value: unknown, validator: SchemaCheck): readonly Problem[] => {
+  const { problems, malformed } = validator.isValid(value)
     ? { problems: [] as Problem[], malformed: [] as string[] }
-    : shapeProblems(value, form);
+    : findSchemaProblems(value, validator);
   // Values of the wrong type are excluded from the semantic checks.
-  const isSound = (...path: Path) =>
+  const isWellTyped = (...path: Path) =>
     !malformed.some((pointer) => {
-      const place = `/${path.join('/')}`;
+      const target = `/${path.join('/')}`;
       return (
-        pointer === '' || `${place}/`.startsWith(`${pointer}/`) || pointer.startsWith(`${place}/`)
+        pointer === '' || `${target}/`.startsWith(`${pointer}/`) || pointer.startsWith(`${target}/`)
       );
     });
   if (malformed.includes('') || malformed.includes('/intersections')) return problems;
   const file = value as DistrictFile;
   const report: Report = (path, message) => problems.push({ path, message });
   const timing = { ...lan(), ...file.timing };
-  if (isSound('timing')) problems.push(...checkTiming(timing));
-  if (file.timeZone !== undefined && isSound('timeZone')) {
-    const message = timeZoneProblem(file.timeZone);
+  if (isWellTyped('timing')) problems.push(...checkTiming(timing));
+  if (file.timeZone !== undefined && isWellTyped('timeZone')) {
+    const message = checkTimeZone(file.timeZone);
     if (message) report(['timeZone'], message);
   }
-  const sound = file.intersections.map((_, k) => isSound('intersections', k));
-  reportIntersections(file.intersections, sound, report);
-  if (sound.every(Boolean)) {
-    if (isSound('links')) reportLinks(file, report);
-    if (isSound('borders')) reportBorders(file, report);
-    if (isSound('plans')) reportPlans(file, report);
-    reportNumbers({ ...file, plans: isSound('plans') ? (file.plans ?? []) : [] }, report);
+  const wellTyped = file.intersections.map((_, k) => isWellTyped('intersections', k));
+  reportIntersections(file.intersections, wellTyped, report);
+  if (wellTyped.every(Boolean)) {
+    if (isWellTyped('links')) reportLinks(file, report);
+    if (isWellTyped('borders')) reportBorders(file, report);
+    if (isWellTyped('plans')) reportPlans(file, report);
+    reportNumbers({ ...file, plans: isWellTyped('plans') ? (file.plans ?? []) : [] }, report);
   }
   return problems;
 };
@@ -99,7 +99,7 @@ const reportPlans = (
     if (plan.hours.days?.includes(HOLIDAY) && holidays.length === 0) {
       report(['plans', k, 'hours', 'days'], 'includes holiday, but the file lists no `holidays`');
     }
-    const other = plans.findIndex((one) => one.hours && plan.hours && clash(one.hours, plan.hours));
+    const other = plans.findIndex((candidate) => candidate.hours && plan.hours && hoursConflict(candidate.hours, plan.hours));
     if (other >= 0 && other < k) {
       const name = plans[other]?.id ?? '';
       report(
@@ -119,33 +119,33 @@ const reportPlans = (
   });
 };
 
-const planShape = schemaCheck(planSchema);
+const planValidator = schemaCheck(planSchema);
 
 /**
  * Validates a plan against its schema. Returns the plan or all schema violations, and never throws.
  */
-export const readPlan = (value: unknown): { plan: Plan } | { problems: readonly Problem[] } =>
-  planShape.isValid(value) ? { plan: value } : shapeProblems(value, planShape);
+export const validatePlanSchema = (value: unknown): { plan: Plan } | { problems: readonly Problem[] } =>
+  planValidator.isValid(value) ? { plan: value } : findSchemaProblems(value, planValidator);
 
-const timingShape = schemaCheck(timingFileSchema);
+const timingValidator = schemaCheck(timingFileSchema);
 
 /** Validates a timing file against its schema. Returns its timing keys or all schema violations. */
-export const readTiming = (
+export const validateTimingSchema = (
   value: unknown,
 ): { timing: Partial<Timing> } | { problems: readonly Problem[] } =>
-  timingShape.isValid(value)
+  timingValidator.isValid(value)
     ? { timing: value.timing }
-    : { problems: shapeProblems(value, timingShape).problems };
+    : { problems: findSchemaProblems(value, timingValidator).problems };
 
 const reportIntersections = (
   intersections: readonly Intersection[],
-  sound: readonly boolean[],
+  wellTyped: readonly boolean[],
   report: Report,
 ) => {
-  const serves = new Map<string, string>();
+  const intersectionByNode = new Map<string, string>();
   const seen = new Set<string>();
   intersections.forEach((intersection, k) => {
-    if (!sound[k]) return;
+    if (!wellTyped[k]) return;
     if (seen.has(intersection.id))
       report(['intersections', k, 'id'], `duplicate id ${intersection.id}`);
     seen.add(intersection.id);
@@ -153,36 +153,36 @@ const reportIntersections = (
       report(['intersections', k, ...path], message);
     }
     for (const node of nodesOf(intersection)) {
-      const other = serves.get(node);
+      const other = intersectionByNode.get(node);
       if (other !== undefined && other !== intersection.id) {
         report(['intersections', k], `node ${node} already serves ${other}`);
       }
-      serves.set(node, intersection.id);
+      intersectionByNode.set(node, intersection.id);
     }
   });
 };
 
 const reportLinks = ({ links = [], intersections }: DistrictFile, report: Report) => {
-  const known = groupsIn(intersections);
+  const groupsById = indexGroups(intersections);
   links.forEach((link, k) => {
     // The other end may be described in a neighbour's file, because a district can grow one node at
     // a time.
-    if (!known.has(link.from) && !known.has(link.to)) {
+    if (!groupsById.has(link.from) && !groupsById.has(link.to)) {
       report(['links', k], `neither ${link.from} nor ${link.to} is an intersection`);
     }
-    reportEnds(link, known, (path, message) => report(['links', k, ...path], message));
+    reportEnds(link, groupsById, (path, message) => report(['links', k, ...path], message));
   });
 };
 
 const reportBorders = ({ name, borders = [], intersections }: DistrictFile, report: Report) => {
-  const known = groupsIn(intersections);
+  const groupsById = indexGroups(intersections);
   borders.forEach((border, k) => {
     const { from, to, district } = border;
-    if (known.has(from) === known.has(to)) {
-      const wrong = known.has(from) ? 'both' : 'neither';
+    if (groupsById.has(from) === groupsById.has(to)) {
+      const quantifier = groupsById.has(from) ? 'both' : 'neither';
       report(
         ['borders', k],
-        `exactly one end must be in this district, but ${wrong} of ${from} and ${to} ${wrong === 'both' ? 'are' : 'is'}`,
+        `exactly one end must be in this district, but ${quantifier} of ${from} and ${to} ${quantifier === 'both' ? 'are' : 'is'}`,
       );
     }
     if (district === name)
@@ -190,22 +190,22 @@ const reportBorders = ({ name, borders = [], intersections }: DistrictFile, repo
         ['borders', k, 'district'],
         'is the name of this district; specify the neighbouring district',
       );
-    reportEnds(border, known, (path, message) => report(['borders', k, ...path], message));
+    reportEnds(border, groupsById, (path, message) => report(['borders', k, ...path], message));
   });
 };
 
-type KnownGroups = ReadonlyMap<string, ReadonlySet<string>>;
+type GroupsByIntersection = ReadonlyMap<string, ReadonlySet<string>>;
 
-const groupsIn = (intersections: readonly Intersection[]): KnownGroups =>
+const indexGroups = (intersections: readonly Intersection[]): GroupsByIntersection =>
   new Map(intersections.map(({ id, groups }) => [id, new Set(groups.map((group) => group.id))]));
 
-const reportEnds = (link: Link, known: KnownGroups, report: Report) => {
+const reportEnds = (link: Link, groupsById: GroupsByIntersection, report: Report) => {
   for (const [field, end] of [
     ['fromGroups', link.from],
     ['toGroups', link.to],
   ] as const) {
     link[field]?.forEach((group, g) => {
-      if (known.get(end)?.has(group) === false) report([field, g], `${end} has no group ${group}`);
+      if (groupsById.get(end)?.has(group) === false) report([field, g], `${end} has no group ${group}`);
     });
   }
 };
@@ -214,7 +214,7 @@ const reportEnds = (link: Link, known: KnownGroups, report: Report) => {
  * Schema keywords whose violation leaves the value's type intact, so that validation can continue.
  * `maxItems` is excluded, because the end of an oversized array may not have been validated.
  */
-const MILD = new Set([
+const TYPE_PRESERVING_KEYWORDS = new Set([
   'boolean',
   'additionalProperties',
   'minimum',
@@ -234,27 +234,27 @@ const ERRORS_MAX = 1000;
  * Returns the schema errors as readable problems, and the JSON pointers of all values with the
  * wrong type.
  */
-const shapeProblems = (value: unknown, checked: Pick<SchemaCheck, 'errors'> = shape) => {
+const findSchemaProblems = (value: unknown, validator: Pick<SchemaCheck, 'errors'> = districtValidator) => {
   const problems: Problem[] = [];
   const malformed: string[] = [];
   const seen = new Set<string>();
-  const errors = checked.errors(value, ERRORS_MAX);
+  const errors = validator.errors(value, ERRORS_MAX);
   // Validation stops at the error limit, so the rest of the file must be treated as malformed.
   if (errors.length >= ERRORS_MAX) malformed.push('');
   for (const error of errors) {
-    if (!MILD.has(error.keyword)) malformed.push(error.instancePath);
+    if (!TYPE_PRESERVING_KEYWORDS.has(error.keyword)) malformed.push(error.instancePath);
     // An `additionalProperties` error duplicates the errors of the individual unknown keys.
     if (error.keyword === 'additionalProperties') continue;
-    const message = schemaErrorText(error);
+    const message = formatSchemaError(error);
     const text = `${error.instancePath} ${message}`;
-    if (!seen.has(text)) problems.push({ path: pathOf(error.instancePath, value), message });
+    if (!seen.has(text)) problems.push({ path: pointerToPath(error.instancePath, value), message });
     seen.add(text);
   }
   return { problems, malformed };
 };
 
 /** Formats a schema error for operators. */
-export const schemaErrorText = ({
+export const formatSchemaError = ({
   keyword,
   message,
   params,
@@ -267,22 +267,22 @@ export const schemaErrorText = ({
   const { requiredProperties, allowedValues, pattern } = params as Record<string, unknown>;
   if (Array.isArray(requiredProperties)) return `lacks ${requiredProperties.join(', ')}`;
   if (Array.isArray(allowedValues)) return `must be one of ${allowedValues.join(', ')}`;
-  if (pattern === HOUR) return 'must be a time of day, such as 07:30';
-  if (pattern === DAY) return 'must be mon to sun, holiday, or a date such as 12-24 or 2026-12-24';
-  if (pattern === HOLIDAY_DATE) return 'must be a date such as 12-24 or 2026-12-24';
+  if (pattern === TIME_OF_DAY_PATTERN) return 'must be a time of day, such as 07:30';
+  if (pattern === DAY_PATTERN) return 'must be mon to sun, holiday, or a date such as 12-24 or 2026-12-24';
+  if (pattern === HOLIDAY_PATTERN) return 'must be a date such as 12-24 or 2026-12-24';
   if (pattern) return `must match ${String(pattern)}`;
   return message;
 };
 
-const pathOf = (pointer: string, root: unknown): (string | number)[] => {
-  let at: unknown = root;
+const pointerToPath = (pointer: string, root: unknown): (string | number)[] => {
+  let current: unknown = root;
   return pointer
     .split('/')
     .slice(1)
     .map((part) => {
       const name = part.replaceAll('~1', '/').replaceAll('~0', '~');
-      const step = Array.isArray(at) ? Number(name) : name;
-      at = (at as Record<string | number, unknown> | undefined)?.[step];
+      const step = Array.isArray(current) ? Number(name) : name;
+      current = (current as Record<string | number, unknown> | undefined)?.[step];
       return step;
     });
 };

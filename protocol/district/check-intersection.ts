@@ -6,8 +6,8 @@
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection, Stage } from './district.ts';
 import type { IntersectionPlan, Plan } from './plan.ts';
-import { litBy } from './queries.ts';
-import { timetableProblems } from './timetable.ts';
+import { greenGroupsOf } from './queries.ts';
+import { checkTimetable } from './timetable.ts';
 
 export type Path = readonly (string | number)[];
 export type Report = (path: Path, message: string) => void;
@@ -16,13 +16,13 @@ export type Report = (path: Path, message: string) => void;
  * Cache of an id index for each list of intersections. The list in a district's state rarely
  * changes.
  */
-const indexes = new WeakMap<readonly Intersection[], ReadonlyMap<string, Intersection>>();
+const indexCache = new WeakMap<readonly Intersection[], ReadonlyMap<string, Intersection>>();
 
-const byId = (intersections: readonly Intersection[]): ReadonlyMap<string, Intersection> => {
-  const known = indexes.get(intersections);
-  if (known) return known;
+const indexById = (intersections: readonly Intersection[]): ReadonlyMap<string, Intersection> => {
+  const cached = indexCache.get(intersections);
+  if (cached) return cached;
   const index = new Map(intersections.map((intersection) => [intersection.id, intersection]));
-  indexes.set(intersections, index);
+  indexCache.set(intersections, index);
   return index;
 };
 
@@ -37,36 +37,36 @@ const byId = (intersections: readonly Intersection[]): ReadonlyMap<string, Inter
  */
 export const checkPlan = (plan: Plan, intersections: readonly Intersection[]): Problem[] => {
   const problems: Problem[] = [];
-  const known = byId(intersections);
-  repeats(plan.intersections.map(({ id }) => id)).forEach((k) => {
+  const intersectionsById = indexById(intersections);
+  findDuplicateIndexes(plan.intersections.map(({ id }) => id)).forEach((k) => {
     problems.push({ path: ['intersections', k, 'id'], message: 'appears twice in the plan' });
   });
   plan.intersections.forEach((planned, k) => {
     const report: Report = (path, message) =>
       problems.push({ path: ['intersections', k, ...path], message });
-    const intersection = known.get(planned.id);
-    if (intersection) checkPlanned(planned, { intersection, cycleS: plan.cycleS }, report);
+    const intersection = intersectionsById.get(planned.id);
+    if (intersection) checkIntersectionPlan(planned, { intersection, cycleS: plan.cycleS }, report);
     else report(['id'], `no intersection ${planned.id}`);
   });
   return problems;
 };
 
-const checkPlanned = (
+const checkIntersectionPlan = (
   planned: IntersectionPlan,
   { intersection, cycleS }: { readonly intersection: Intersection; readonly cycleS: number },
   report: Report,
 ): void => {
-  repeats(planned.splits.map(({ stage }) => stage)).forEach((s) => {
+  findDuplicateIndexes(planned.splits.map(({ stage }) => stage)).forEach((s) => {
     report(['splits', s, 'stage'], 'appears twice in the plan');
   });
   planned.splits.forEach(({ stage, splitS }, s) => {
     const found = intersection.stages.find(({ id }) => id === stage);
-    const least = found ? stageSecondsMin(intersection, found) : 0;
+    const minimumS = found ? stageSecondsMin(intersection, found) : 0;
     if (!found) report(['splits', s, 'stage'], `no stage ${stage}`);
-    if (splitS < least - 1e-6) {
+    if (splitS < minimumS - 1e-6) {
       report(
         ['splits', s, 'splitS'],
-        `${splitS} s is less than the sum of minimum green, amber and red clearance (${least} s)`,
+        `${splitS} s is less than the sum of minimum green, amber and red clearance (${minimumS} s)`,
       );
     }
   });
@@ -79,28 +79,28 @@ const checkPlanned = (
   }
 };
 
-interface Shortest {
+interface CachedDuration {
   readonly intersection: Intersection;
   readonly seconds: number;
 }
 
 /** Cache of the minimum duration of each stage, which every plan is checked against. */
-const shortest = new WeakMap<Stage, Shortest>();
+const minDurationCache = new WeakMap<Stage, CachedDuration>();
 
 /**
  * Returns the minimum duration of a stage, in seconds: the longest minimum green of its signal
  * groups plus the longest sum of amber and red clearance.
  */
 export const stageSecondsMin = (intersection: Intersection, stage: Stage): number => {
-  const known = shortest.get(stage);
-  if (known?.intersection === intersection) return known.seconds;
-  const seconds = shortestOf(intersection, stage);
-  shortest.set(stage, { intersection, seconds });
+  const cached = minDurationCache.get(stage);
+  if (cached?.intersection === intersection) return cached.seconds;
+  const seconds = computeMinStageS(intersection, stage);
+  minDurationCache.set(stage, { intersection, seconds });
   return seconds;
 };
 
-const shortestOf = (intersection: Intersection, stage: Stage): number => {
-  const lit = new Set(litBy(stage));
+const computeMinStageS = (intersection: Intersection, stage: Stage): number => {
+  const lit = new Set(greenGroupsOf(stage));
   const groups = intersection.groups.filter(({ id }) => lit.has(id));
   const longest = (of: (group: Group) => number) => Math.max(0, ...groups.map(of));
   return (
@@ -134,12 +134,12 @@ export const conflictsOf = (intersection: Pick<Intersection, 'conflicts' | 'yiel
 };
 
 /** Returns the indexes of all names that duplicate an earlier name. */
-export const repeats = (names: readonly string[]): number[] => {
-  const places: number[] = [];
+export const findDuplicateIndexes = (names: readonly string[]): number[] => {
+  const duplicates: number[] = [];
   names.forEach((name, k) => {
-    if (names.indexOf(name) < k) places.push(k);
+    if (names.indexOf(name) < k) duplicates.push(k);
   });
-  return places;
+  return duplicates;
 };
 
 /**
@@ -150,7 +150,7 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
   const problems: Problem[] = [];
   const report: Report = (path, message) => problems.push({ path, message });
   const { groups, node, nodes, conflicts, yields, merges = [], stages } = intersection;
-  const known = new Set(groups.map(({ id }) => id));
+  const groupIds = new Set(groups.map(({ id }) => id));
   if ((node === undefined) === (nodes === undefined)) {
     report(
       [],
@@ -158,12 +158,12 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
     );
   }
   for (const id of Object.keys(nodes ?? {})) {
-    if (!known.has(id)) report(['nodes', id], `no group ${id}`);
+    if (!groupIds.has(id)) report(['nodes', id], `no group ${id}`);
   }
   if (nodes) {
-    for (const id of known) if (!Object.hasOwn(nodes, id)) report(['nodes'], `no node for ${id}`);
+    for (const id of groupIds) if (!Object.hasOwn(nodes, id)) report(['nodes'], `no node for ${id}`);
   }
-  repeats(groups.map(({ id }) => id)).forEach((g) => {
+  findDuplicateIndexes(groups.map(({ id }) => id)).forEach((g) => {
     report(['groups', g, 'id'], `duplicate id ${groups[g]?.id}`);
   });
   groups.forEach(({ kind, minGreenS, maxGreenS, onCall, recall }, g) => {
@@ -178,17 +178,17 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
   });
   for (const [name, pairs] of Object.entries({ conflicts, yields, merges })) {
     pairs.forEach(([a, b], p) => {
-      if (!known.has(a)) report([name, p, 0], `no group ${a}`);
-      if (!known.has(b)) report([name, p, 1], `no group ${b}`);
+      if (!groupIds.has(a)) report([name, p, 0], `no group ${a}`);
+      if (!groupIds.has(b)) report([name, p, 1], `no group ${b}`);
       if (a === b) report([name, p], `${a} is paired with itself`);
     });
   }
-  reportStages(intersection, known, report);
+  reportStages(intersection, groupIds, report);
   reportFlash(intersection, report);
   intersection.programs?.forEach(({ steps, timetable }, p) => {
     // Only the first program is ever run.
     if (timetable && p === 0) {
-      for (const { path, message } of timetableProblems(intersection, timetable)) {
+      for (const { path, message } of checkTimetable(intersection, timetable)) {
         report(['programs', p, 'timetable', ...path], message);
       }
     }
@@ -201,16 +201,16 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
   return problems;
 };
 
-const reportStages = (intersection: Intersection, known: Set<string>, report: Report) => {
+const reportStages = (intersection: Intersection, groupIds: Set<string>, report: Report) => {
   const table = conflictsOf(intersection);
   const { stages, adaptiveStages = [] } = intersection;
   const all = [
     ...stages.map((stage, s) => ({ stage, at: ['stages', s] as Path })),
     ...adaptiveStages.map((stage, s) => ({ stage, at: ['adaptiveStages', s] as Path })),
   ];
-  repeats(all.map(({ stage }) => stage.id)).forEach((s) => {
-    const again = all[s];
-    if (again) report([...again.at, 'id'], `duplicate id ${again.stage.id}`);
+  findDuplicateIndexes(all.map(({ stage }) => stage.id)).forEach((s) => {
+    const duplicate = all[s];
+    if (duplicate) report([...duplicate.at, 'id'], `duplicate id ${duplicate.stage.id}`);
   });
   for (const { stage, at } of all) {
     const lit = [
@@ -223,7 +223,7 @@ const reportStages = (intersection: Intersection, known: Set<string>, report: Re
     ];
     if (lit.length === 0) report(at, 'has no green signal group');
     lit.forEach((a, k) => {
-      if (!known.has(a.id)) report([...at, ...a.path], `no group ${a.id}`);
+      if (!groupIds.has(a.id)) report([...at, ...a.path], `no group ${a.id}`);
       for (const b of lit.slice(0, k)) {
         if (b.id === a.id) {
           report([...at, ...a.path], `${a.id} is listed twice`);

@@ -6,7 +6,7 @@ import type { Path, Report } from './check-intersection.ts';
 import type { NumberedIntersection } from './district.ts';
 import type { Numbered } from './numbers.ts';
 
-interface Given {
+interface AssignedNumber {
   readonly path: Path;
   readonly number: number | undefined;
   /** Id of the item that has the number. */
@@ -14,44 +14,44 @@ interface Given {
 }
 
 export const reportNumbers = ({ intersections, plans = [] }: Numbered, report: Report): void => {
-  reportDoubles(given(intersections, ['intersections'], 'number'), report);
-  reportDoubles(given(plans, ['plans'], 'number'), report);
-  intersections.forEach((one, k) => {
+  reportDuplicates(collectNumbers(intersections, ['intersections'], 'number'), report);
+  reportDuplicates(collectNumbers(plans, ['plans'], 'number'), report);
+  intersections.forEach((item, k) => {
     const at = ['intersections', k];
-    for (const alike of numbersWithin(one)) {
-      reportDoubles(alike, (path, message) => report([...at, ...path], message));
+    for (const numberSpace of listNumberSpaces(item)) {
+      reportDuplicates(numberSpace, (path, message) => report([...at, ...path], message));
     }
   });
 };
 
 type Key = 'number' | 'callNumber' | 'preemptNumber' | 'advanceNumber';
-type Thing = { readonly id: string } & { readonly [K in Key]?: number };
+type NumberedItem = { readonly id: string } & { readonly [K in Key]?: number };
 
-const given = (things: readonly Thing[], at: Path, key: Key): Given[] =>
-  things.map((one, k) => ({ path: [...at, k, key], number: one[key], owner: one.id }));
+const collectNumbers = (items: readonly NumberedItem[], at: Path, key: Key): AssignedNumber[] =>
+  items.map((item, k) => ({ path: [...at, k, key], number: item[key], owner: item.id }));
 
 /**
  * Returns the lists within which an intersection's numbers must be unique. Pedestrian and vehicle
  * groups are listed separately, because a crossing often shares the number of the parallel vehicle
  * group.
  */
-const numbersWithin = ({ groups, lanes = [] }: NumberedIntersection): Given[][] => {
-  const numbers = given(groups, ['groups'], 'number');
-  const isWalk = (_: unknown, k: number) => groups[k]?.kind === 'pedestrian';
+const listNumberSpaces = ({ groups, lanes = [] }: NumberedIntersection): AssignedNumber[][] => {
+  const numbers = collectNumbers(groups, ['groups'], 'number');
+  const isPedestrian = (_: unknown, k: number) => groups[k]?.kind === 'pedestrian';
   return [
-    numbers.filter(isWalk),
-    numbers.filter((one, k) => !isWalk(one, k)),
-    given(groups, ['groups'], 'callNumber'),
-    given(groups, ['groups'], 'preemptNumber'),
+    numbers.filter(isPedestrian),
+    numbers.filter((item, k) => !isPedestrian(item, k)),
+    collectNumbers(groups, ['groups'], 'callNumber'),
+    collectNumbers(groups, ['groups'], 'preemptNumber'),
     lanes.flatMap((_, k) =>
       (['number', 'advanceNumber'] as const).flatMap(
-        (key) => given(lanes, ['lanes'], key)[k] ?? [],
+        (key) => collectNumbers(lanes, ['lanes'], key)[k] ?? [],
       ),
     ),
   ];
 };
 
-const reportDoubles = (all: readonly Given[], report: Report): void => {
+const reportDuplicates = (all: readonly AssignedNumber[], report: Report): void => {
   const owners = new Map<number, string>();
   for (const { path, number, owner } of all) {
     if (number === undefined) continue;

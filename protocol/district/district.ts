@@ -3,7 +3,7 @@
  * links between them, and the cluster configuration. The schema is public: editors use
  * `protocol/schema/district.json` for completion and validation of files that refer to it.
  */
-import { extended, partOf, recordOf, type Static, Type } from '../schema.ts';
+import { extendSchema, partialSchema, recordOf, type Static, Type } from '../schema.ts';
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
 import { INTERSECTION_NUMBER_MAX } from './numbers.ts';
 import { holidaysField, numberedPlanSchema } from './plan.ts';
@@ -32,12 +32,12 @@ export const LANES_MAX = 128;
  * Pattern for names. Names are used as object keys, command-line arguments and directory names, so
  * they must not contain whitespace or path components.
  */
-const PLAIN = '^(?!(__proto__|\\.\\.?)$)[^\\s/\\\\\\u0000-\\u001f\\u007f]+$';
+const NAME_PATTERN = '^(?!(__proto__|\\.\\.?)$)[^\\s/\\\\\\u0000-\\u001f\\u007f]+$';
 
 export const idSchema = Type.String({
   minLength: 1,
   maxLength: 200,
-  pattern: PLAIN,
+  pattern: NAME_PATTERN,
   description: 'A name without spaces or slashes.',
 });
 
@@ -45,7 +45,7 @@ const nodeSchema = (description?: string) =>
   Type.String({
     minLength: 1,
     maxLength: 64,
-    pattern: PLAIN,
+    pattern: NAME_PATTERN,
     ...(description !== undefined && { description }),
   });
 
@@ -346,7 +346,7 @@ export const linkSchema = Type.Object(
  */
 export type Link = Static<typeof linkSchema>;
 
-export const borderSchema = extended(
+export const borderSchema = extendSchema(
   linkSchema,
   {
     district: Type.String({
@@ -369,7 +369,7 @@ export type Border = Static<typeof borderSchema>;
  * `numbers.ts` removes the numbers and names from the descriptions that nodes exchange and compare.
  */
 
-export const numberedGroupSchema = extended(
+export const numberedGroupSchema = extendSchema(
   groupSchema,
   {
     number: numberField(
@@ -385,7 +385,7 @@ export const numberedGroupSchema = extended(
   { additionalProperties: false, title: 'Signal group' },
 );
 
-export const numberedIntersectionSchema = extended(
+export const numberedIntersectionSchema = extendSchema(
   intersectionSchema,
   {
     number: numberField('The intersection’s `DeviceId` in event logs.', INTERSECTION_NUMBER_MAX),
@@ -452,8 +452,8 @@ export const districtSchema = Type.Object(
           'Maximum time for which an operator can force a sensor or an input (`greenwave order`), in hours. Default: 24.',
       }),
     ),
-    timing: Type.Optional(partOf(timingSchema)),
-    discovery: Type.Optional(partOf(discoverySchema)),
+    timing: Type.Optional(partialSchema(timingSchema)),
+    discovery: Type.Optional(partialSchema(discoverySchema)),
   },
   {
     additionalProperties: false,
@@ -471,7 +471,7 @@ export type DistrictFile = Static<typeof districtSchema>;
 export const timingFileSchema = Type.Object(
   {
     $schema: Type.Optional(Type.String()),
-    timing: partOf(timingSchema),
+    timing: partialSchema(timingSchema),
   },
   { additionalProperties: false, title: 'Greenwave timing' },
 );

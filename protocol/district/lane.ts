@@ -1,5 +1,5 @@
 /** The schema of a lane with sensors, including its free-flow speed and saturation flow. */
-import { extended, type Static, Type } from '../schema.ts';
+import { extendSchema, type Static, Type } from '../schema.ts';
 import { NUMBER_MAX } from './numbers.ts';
 
 /**
@@ -52,7 +52,7 @@ export const laneSchema = Type.Object(
 export type Lane = Static<typeof laneSchema>;
 
 /** A lane as written in a district file, including its detector channel numbers. */
-export const numberedLaneSchema = extended(
+export const numberedLaneSchema = extendSchema(
   laneSchema,
   {
     number: numberField('Detector channel of the loop at the stop line.'),

@@ -8,7 +8,7 @@
  * in their numbers and names.
  */
 import type { DistrictFile, Intersection, NumberedIntersection } from './district.ts';
-import type { FiledPlan, NumberedPlan } from './plan.ts';
+import type { ConfiguredPlan, NumberedPlan } from './plan.ts';
 
 /** Highest number of a signal group, an input or a detector channel in field protocols. */
 export const NUMBER_MAX = 255;
@@ -23,23 +23,23 @@ export type Numbered = Pick<DistrictFile, 'intersections' | 'plans'>;
 const LABELS = ['number', 'name', 'callNumber', 'preemptNumber', 'advanceNumber'] as const;
 type Label = (typeof LABELS)[number];
 
-const hasLabel = (one: object): boolean => LABELS.some((label) => label in one);
+const hasLabel = (item: object): boolean => LABELS.some((label) => label in item);
 
-const withoutLabels = <T extends object>(one: T): Omit<T, Label> => {
-  const entries = Object.entries(one).filter(([key]) => !LABELS.some((label) => label === key));
+const withoutLabels = <T extends object>(item: T): Omit<T, Label> => {
+  const entries = Object.entries(item).filter(([key]) => !LABELS.some((label) => label === key));
   return Object.fromEntries(entries) as Omit<T, Label>;
 };
 
 /** Returns true if the file specifies any external numbers or names. */
 export const isNumbered = ({ intersections, plans = [] }: Numbered): boolean =>
   plans.some(hasLabel) ||
-  intersections.some((one) => [one, ...one.groups, ...(one.lanes ?? [])].some(hasLabel));
+  intersections.some((item) => [item, ...item.groups, ...(item.lanes ?? [])].some(hasLabel));
 
 /**
  * Returns the intersection without its external numbers and names, in the form that nodes exchange.
  */
-export const plainIntersection = (filed: NumberedIntersection): Intersection => {
-  const { groups, lanes, ...rest } = withoutLabels(filed);
+export const stripIntersectionLabels = (source: NumberedIntersection): Intersection => {
+  const { groups, lanes, ...rest } = withoutLabels(source);
   return {
     ...rest,
     groups: groups.map(withoutLabels),
@@ -47,7 +47,7 @@ export const plainIntersection = (filed: NumberedIntersection): Intersection => 
   };
 };
 
-export const plainPlan = (filed: NumberedPlan): FiledPlan => withoutLabels(filed);
+export const stripPlanLabels = (source: NumberedPlan): ConfiguredPlan => withoutLabels(source);
 
 /** The external numbers of one intersection. The maps are keyed by signal group id or lane id. */
 export interface IntersectionNumbers {
@@ -73,7 +73,7 @@ export interface DistrictNumbers {
 }
 
 /** Input for assigning numbers: a district that was read from a file or built in code. */
-interface Described {
+interface NumberSource {
   readonly intersections: readonly NumberedIntersection[];
   readonly plans?: readonly NumberedPlan[];
   readonly numbered?: Numbered;
@@ -84,37 +84,37 @@ interface Described {
  * position in its list, or the next free number if that is in use. Numbers are therefore stable as
  * long as new items are appended.
  */
-export const numbersOf = (district: Described): DistrictNumbers => {
+export const numbersOf = (district: NumberSource): DistrictNumbers => {
   const { intersections, plans = [] } = district.numbered ?? district;
-  const devices = numbering(intersections.map(inPlace), INTERSECTION_NUMBER_MAX);
+  const devices = assignNumbers(intersections.map(requestByPosition), INTERSECTION_NUMBER_MAX);
   return {
     intersections: new Map(
-      intersections.map((one, k) => [one.id, numbersAt(one, devices[k] ?? 0)]),
+      intersections.map((item, k) => [item.id, numberIntersection(item, devices[k] ?? 0)]),
     ),
-    plans: byId(plans, numbering(plans.map(inPlace), PLAN_NUMBER_MAX)),
+    plans: byId(plans, assignNumbers(plans.map(requestByPosition), PLAN_NUMBER_MAX)),
   };
 };
 
-const numbersAt = (
+const numberIntersection = (
   { id, name = id, groups, lanes = [] }: NumberedIntersection,
   device: number,
 ): IntersectionNumbers => {
-  const own = numbering(groups.map(inPlace));
-  const like = (given: 'callNumber' | 'preemptNumber') =>
-    byId(groups, numbering(groups.map((group, k) => ({ given: group[given], wish: own[k] ?? 1 }))));
+  const groupNumbers = assignNumbers(groups.map(requestByPosition));
+  const deriveFromGroups = (field: 'callNumber' | 'preemptNumber') =>
+    byId(groups, assignNumbers(groups.map((group, k) => ({ explicit: group[field], preferred: groupNumbers[k] ?? 1 }))));
   // By default, the two loops of a lane get consecutive channels.
-  const loops = numbering(
+  const loops = assignNumbers(
     lanes.flatMap(({ number, advanceNumber }, k) => [
-      { given: number, wish: 2 * k + 1 },
+      { explicit: number, preferred: 2 * k + 1 },
       { given: advanceNumber, wish: 2 * k + 2 },
     ]),
   );
   return {
     device,
     name,
-    groups: byId(groups, own),
-    calls: like('callNumber'),
-    preemptions: like('preemptNumber'),
+    groups: byId(groups, groupNumbers),
+    calls: deriveFromGroups('callNumber'),
+    preemptions: deriveFromGroups('preemptNumber'),
     stopLines: byId(
       lanes,
       loops.filter((_, k) => k % 2 === 0),
@@ -126,49 +126,49 @@ const numbersAt = (
   };
 };
 
-interface Wish {
-  readonly given: number | undefined;
+interface NumberRequest {
+  readonly explicit: number | undefined;
   /** Default number, used if the file specifies none and the number is free. */
-  readonly wish: number;
+  readonly preferred: number;
 }
 
-const inPlace = ({ number }: { readonly number?: number }, place: number): Wish => ({
-  given: number,
-  wish: place + 1,
+const requestByPosition = ({ number }: { readonly number?: number }, index: number): NumberRequest => ({
+  explicit: number,
+  preferred: index + 1,
 });
 
 /**
  * Assigns a number to each request. A result is undefined if there are more requests than numbers.
  */
-const numbering = (wishes: readonly Wish[], most = NUMBER_MAX): (number | undefined)[] => {
-  const taken = new Set(wishes.flatMap(({ given }) => given ?? []));
+const assignNumbers = (requests: readonly NumberRequest[], maximum = NUMBER_MAX): (number | undefined)[] => {
+  const taken = new Set(requests.flatMap(({ explicit }) => explicit ?? []));
   const take = (number: number | undefined) => {
     if (number !== undefined) taken.add(number);
     return number;
   };
-  const found = wishes.map(
-    ({ given, wish }) => given ?? (taken.has(wish) ? undefined : take(wish)),
+  const found = requests.map(
+    ({ explicit, preferred }) => explicit ?? (taken.has(preferred) ? undefined : take(preferred)),
   );
-  return found.map((number, k) => number ?? take(freeFrom(wishes[k]?.wish ?? 1, { taken, most })));
+  return found.map((number, k) => number ?? take(findFreeNumber(requests[k]?.preferred ?? 1, { taken, maximum })));
 };
 
-const freeFrom = (
+const findFreeNumber = (
   first: number,
-  { taken, most }: { taken: ReadonlySet<number>; most: number },
+  { taken, maximum }: { taken: ReadonlySet<number>; maximum: number },
 ): number | undefined => {
-  for (let number = first; number < first + most; number += 1) {
-    const within = ((number - 1) % most) + 1;
-    if (!taken.has(within)) return within;
+  for (let number = first; number < first + maximum; number += 1) {
+    const wrapped = ((number - 1) % maximum) + 1;
+    if (!taken.has(wrapped)) return wrapped;
   }
   return undefined;
 };
 
 const byId = (
-  things: readonly { readonly id: string }[],
+  items: readonly { readonly id: string }[],
   numbers: readonly (number | undefined)[],
 ): Map<string, number> =>
   new Map(
-    things.flatMap(({ id }, k) => {
+    items.flatMap(({ id }, k) => {
       const number = numbers[k];
       return number === undefined ? [] : [[id, number] as const];
     }),
@@ -181,7 +181,7 @@ const LEADER_SUFFIX = /\.t\d+\.\d+$/;
  * Creates a function that returns the external number for a plan id in the log. A plan that the
  * leader computed is not in the file, and gets the highest number.
  */
-export const planNumberIn =
+export const createPlanNumberLookup =
   ({ plans }: Pick<DistrictNumbers, 'plans'>) =>
   (id: string): number =>
     plans.get(id) ?? plans.get(id.replace(LEADER_SUFFIX, '')) ?? PLAN_NUMBER_MAX;

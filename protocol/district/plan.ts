@@ -3,7 +3,7 @@
  * through the log. A plan cannot make the signals unsafe, because minimum greens, clearances and
  * the conflict table are enforced for every stage.
  */
-import { extended, type Static, Type } from '../schema.ts';
+import { extendSchema, type Static, Type } from '../schema.ts';
 import { PLAN_NUMBER_MAX } from './numbers.ts';
 
 const name = Type.String({ minLength: 1, maxLength: 200 });
@@ -54,38 +54,38 @@ export const planSchema = Type.Object(
   { additionalProperties: false, title: 'Plan' },
 );
 /** Pattern for a time of day, such as 07:30. */
-export const HOUR = '^([01]\\d|2[0-3]):[0-5]\\d$';
+export const TIME_OF_DAY_PATTERN = '^([01]\\d|2[0-3]):[0-5]\\d$';
 /** Pattern for a date with or without a year: 2026-12-24 or 12-24. */
-const DATE = '(\\d{4}-)?((0[1-9]|1[0-2])-(0[1-9]|[12]\\d)|(0[13-9]|1[0-2])-30|(0[13578]|1[02])-31)';
+const DATE_PATTERN = '(\\d{4}-)?((0[1-9]|1[0-2])-(0[1-9]|[12]\\d)|(0[13-9]|1[0-2])-30|(0[13578]|1[02])-31)';
 /** Pattern for a day: a day of the week, `holiday`, or a date. */
-export const DAY = `^(mon|tue|wed|thu|fri|sat|sun|holiday|${DATE})$`;
-export const HOLIDAY_DATE = `^${DATE}$`;
+export const DAY_PATTERN = `^(mon|tue|wed|thu|fri|sat|sun|holiday|${DATE_PATTERN})$`;
+export const HOLIDAY_PATTERN = `^${DATE_PATTERN}$`;
 const DAYS_MAX = 400;
 
 export const holidaysField = Type.Optional(
-  Type.Array(Type.String({ pattern: HOLIDAY_DATE }), {
+  Type.Array(Type.String({ pattern: HOLIDAY_PATTERN }), {
     maxItems: DAYS_MAX,
     description:
       'Dates that plans treat as `holiday` instead of as a day of the week. Write 2026-12-24 for one year, or 12-24 for every year.',
   }),
 );
 
-export const filedPlanSchema = extended(
+export const configuredPlanSchema = extendSchema(
   planSchema,
   {
     hours: Type.Optional(
       Type.Object(
         {
           from: Type.String({
-            pattern: HOUR,
+            pattern: TIME_OF_DAY_PATTERN,
             description: 'Start time in the district’s time zone, such as 07:30.',
           }),
           to: Type.String({
-            pattern: HOUR,
+            pattern: TIME_OF_DAY_PATTERN,
             description: 'End time. If it is earlier than `from`, the plan ends on the next day.',
           }),
           days: Type.Optional(
-            Type.Array(Type.String({ pattern: DAY }), {
+            Type.Array(Type.String({ pattern: DAY_PATTERN }), {
               minItems: 1,
               maxItems: DAYS_MAX,
               description:
@@ -104,11 +104,11 @@ export const filedPlanSchema = extended(
   { additionalProperties: false, title: 'Configured plan' },
 );
 /** A plan in a district file. */
-export type FiledPlan = Static<typeof filedPlanSchema>;
+export type ConfiguredPlan = Static<typeof configuredPlanSchema>;
 
 /** A plan as written in a district file, including its external number. */
-export const numberedPlanSchema = extended(
-  filedPlanSchema,
+export const numberedPlanSchema = extendSchema(
+  configuredPlanSchema,
   {
     number: Type.Optional(
       Type.Integer({

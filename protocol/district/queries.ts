@@ -30,19 +30,19 @@ export const intersectionOf = (
   intersections.find((intersection) => nodesOf(intersection).includes(node));
 
 /** Returns the signal groups that have a protected or permissive green in a stage. */
-export const litBy = (stage: Stage): string[] => [...stage.green, ...(stage.permissive ?? [])];
+export const greenGroupsOf = (stage: Stage): string[] => [...stage.green, ...(stage.permissive ?? [])];
 
 /**
  * Returns the signal groups whose protected green in `from` cannot continue as a permissive green
  * in `to`, because a movement that they must yield to starts there. Vehicles that entered under
  * protection may still be in the intersection, so these groups must pass through amber and red.
  */
-export const losingProtection = (
+export const findGroupsLosingProtection = (
   { yields }: Pick<Intersection, 'yields'>,
   from: Stage,
   to: Stage,
 ): string[] => {
-  const lit = litBy(to);
+  const lit = greenGroupsOf(to);
   const isYielding = (group: string, other: string) =>
     yields.some(([a, b]) => a === group && b === other);
   return (to.permissive ?? []).filter(
@@ -65,10 +65,10 @@ export const streetOf = (lane: string): string => lane.replace(/_\d+$/, '');
  * Default limit for forcing a sensor or an input: long enough to have a detector repaired on a
  * working day.
  */
-const FORCED_HOURS = 24;
+const DEFAULT_FORCED_HOURS = 24;
 
 /**
  * Returns the maximum time for which an operator can force a sensor or an input, in milliseconds.
  */
-export const forcedMsMax = ({ forcedHoursMax = FORCED_HOURS }: { forcedHoursMax?: number }) =>
+export const forcedMsMax = ({ forcedHoursMax = DEFAULT_FORCED_HOURS }: { forcedHoursMax?: number }) =>
   forcedHoursMax * 3_600_000;

@@ -4,14 +4,14 @@
  */
 
 /** Returns an error message if `name` is not a valid time zone, otherwise undefined. */
-export const timeZoneProblem = (name: string): string | undefined => {
+export const checkTimeZone = (name: string): string | undefined => {
   if (isTimeZone(name)) return undefined;
-  const place = name.trim().replace(/\s+/g, '_').toLowerCase();
-  const meant = Intl.supportedValuesOf('timeZone').find((zone) =>
-    [zone, zone.split('/').at(-1)].some((one) => one?.toLowerCase() === place),
+  const normalised = name.trim().replace(/\s+/g, '_').toLowerCase();
+  const suggestion = Intl.supportedValuesOf('timeZone').find((zone) =>
+    [zone, zone.split('/').at(-1)].some((candidate) => candidate?.toLowerCase() === normalised),
   );
-  const remedy = meant
-    ? `did you mean ${meant}?`
+  const remedy = suggestion
+    ? `did you mean ${suggestion}?`
     : 'use a name such as Europe/Berlin, or omit it to use the time zone of the leader’s host';
   return `${JSON.stringify(name)} is not an IANA time zone; ${remedy}`;
 };

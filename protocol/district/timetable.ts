@@ -16,18 +16,18 @@ export const RED_S_MIN = 0.25;
 /** Tolerance for comparing times, which are rounded to the millisecond. */
 const ROUNDING_S = 0.002;
 
-export interface Part {
+export interface GreenPart {
   readonly permissive: boolean;
   readonly fromS: number;
   readonly untilS: number;
 }
 
 /** An uninterrupted green, parts of which may be permissive. */
-export interface Run {
+export interface GreenRun {
   readonly group: string;
   readonly fromS: number;
   readonly untilS: number;
-  readonly parts: readonly Part[];
+  readonly parts: readonly GreenPart[];
   readonly amberS: number;
   /** Duration of red-amber before the green. Zero if the preceding red is too short for it. */
   readonly redAmberS: number;
@@ -36,25 +36,25 @@ export interface Run {
 }
 
 /** Returns the uninterrupted greens of a signal group, sorted by start time. */
-export const runsOf = (
+export const computeGreenRuns = (
   { cycleS, greens }: Timetable,
   { id, amberS, redAmberS = 0 }: Group,
-): Run[] => {
+): GreenRun[] => {
   const rows = [...(greens[id] ?? [])].sort((a, b) => a.fromS - b.fromS);
   type Row = (typeof rows)[number];
-  const meets = (a: Row, b: Row) => {
+  const isAdjacent = (a: Row, b: Row) => {
     const gapS = mod(b.fromS - a.untilS + ROUNDING_S, cycleS);
     return gapS <= 2 * ROUNDING_S;
   };
-  const before = (k: number) => rows.at(k - 1) as Row;
-  const starts = rows.flatMap((row, k) => (meets(before(k), row) ? [] : [k]));
+  const previousRow = (k: number) => rows.at(k - 1) as Row;
+  const starts = rows.flatMap((row, k) => (isAdjacent(previousRow(k), row) ? [] : [k]));
   const isEndless = starts.length === 0 && rows.length > 0;
-  const runs = (isEndless ? [0] : starts).map((start, k, all): Run => {
+  const runs = (isEndless ? [0] : starts).map((start, k, all): GreenRun => {
     const next = isEndless ? rows.length : (all[k + 1] ?? (all[0] ?? 0) + rows.length);
     const own = Array.from({ length: next - start }, (_, n) => rows[(start + n) % rows.length]);
     const { fromS } = own[0] as Row;
     let atS = fromS;
-    const parts = (own as Row[]).map((row): Part => {
+    const parts = (own as Row[]).map((row): GreenPart => {
       const part = { permissive: row.permissive ?? false, fromS: atS, untilS: 0 };
       atS += row.untilS - row.fromS;
       return { ...part, untilS: atS };
@@ -64,7 +64,7 @@ export const runsOf = (
     return { group: id, fromS, untilS: atS, parts, ...after, isEndless };
   });
   return runs.map((run, k) => {
-    const last = runs.at(k - 1) as Run;
+    const last = runs.at(k - 1) as GreenRun;
     const redS = mod(run.fromS - last.untilS, cycleS) - last.amberS;
     const hasRoom = !isEndless && redS >= redAmberS + RED_S_MIN - ROUNDING_S;
     return hasRoom ? { ...run, redAmberS } : run;
@@ -72,43 +72,43 @@ export const runsOf = (
 };
 
 type Report = (group: string, message: string) => void;
-type Described = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
+type ConflictDescription = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
 
 /**
  * Returns the reasons why the lamps could not follow a timetable. The result is empty if the
  * timetable is valid.
  */
-export const timetableProblems = (
-  { groups, conflicts, yields }: Described,
+export const checkTimetable = (
+  { groups, conflicts, yields }: ConflictDescription,
   timetable: Timetable,
 ): Problem[] => {
   const problems: Problem[] = [];
   const report: Report = (group, message) =>
     problems.push({ path: ['greens', group], message: `${group} ${message}` });
-  const known = new Map(groups.map((group) => [group.id, group]));
+  const groupsById = new Map(groups.map((group) => [group.id, group]));
   for (const id of Object.keys(timetable.greens)) {
-    if (!known.has(id)) problems.push({ path: ['greens', id], message: `no group ${id}` });
+    if (!groupsById.has(id)) problems.push({ path: ['greens', id], message: `no group ${id}` });
   }
-  const runs = new Map(groups.map((group) => [group.id, runsOf(timetable, group)]));
+  const runs = new Map(groups.map((group) => [group.id, computeGreenRuns(timetable, group)]));
   for (const group of groups) {
     reportTimes(group, runs.get(group.id) ?? [], { cycleS: timetable.cycleS, report });
   }
-  const says = new Set(yields.map(([a, b]) => `${a} ${b}`));
+  const yieldingPairs = new Set(yields.map(([a, b]) => `${a} ${b}`));
   const pairs = new Map(
     [...conflicts, ...yields].map(([a, b]) => [a < b ? `${a} ${b}` : `${b} ${a}`, [a, b] as const]),
   );
   for (const [a, b] of pairs.values()) {
-    const [first, second] = [known.get(a), known.get(b)];
+    const [first, second] = [groupsById.get(a), groupsById.get(b)];
     if (!first || !second) continue;
     for (const [one, other] of [[first, second] as const, [second, first] as const]) {
-      const meeting: Meeting = {
+      const pair: ConflictPair = {
         one,
         other,
         cycleS: timetable.cycleS,
-        gives: [says.has(`${one.id} ${other.id}`), says.has(`${other.id} ${one.id}`)],
+        mayYield: [yieldingPairs.has(`${one.id} ${other.id}`), yieldingPairs.has(`${other.id} ${one.id}`)],
       };
-      const clash = clashOf(meeting, runs.get(one.id) ?? [], runs.get(other.id) ?? []);
-      if (clash) report(one.id, clash);
+      const conflict = findConflict(pair, runs.get(one.id) ?? [], runs.get(other.id) ?? []);
+      if (conflict) report(one.id, conflict);
     }
   }
   return problems;
@@ -116,7 +116,7 @@ export const timetableProblems = (
 
 const reportTimes = (
   { minGreenS, amberS }: Group,
-  runs: readonly Run[],
+  runs: readonly GreenRun[],
   { cycleS, report }: { readonly cycleS: number; readonly report: Report },
 ): void => {
   runs.forEach((run, k) => {
@@ -143,11 +143,11 @@ const reportTimes = (
   });
 };
 
-interface Meeting {
+interface ConflictPair {
   readonly one: Group;
   readonly other: Group;
   /** Whether `one` yields to `other` during a permissive green, and vice versa. */
-  readonly gives: readonly [boolean, boolean];
+  readonly mayYield: readonly [boolean, boolean];
   readonly cycleS: number;
 }
 
@@ -155,25 +155,25 @@ interface Meeting {
  * Returns an error message if `other` starts or is lit while `one` is lit or has not cleared, or if
  * `other` starts after `one` loses its protection without amber.
  */
-const clashOf = (
-  { one, other, gives: [gives, isGiven], cycleS }: Meeting,
-  ones: readonly Run[],
-  others: readonly Run[],
+const findConflict = (
+  { one, other, mayYield: [oneYields, otherYields], cycleS }: ConflictPair,
+  ownRuns: readonly GreenRun[],
+  otherRuns: readonly GreenRun[],
 ): string | undefined => {
-  const clash = (mine: Part, its: Part) =>
-    !(gives && mine.permissive) && !(isGiven && its.permissive);
-  for (const run of ones) {
-    const mine = claimsOf(run, one);
-    for (const its of others.flatMap(startsOf)) {
-      const found = mine.find((claim) => clash(claim, its) && overlap(claim, its, cycleS));
+  const isConflict = (own: GreenPart, theirs: GreenPart) =>
+    !(oneYields && own.permissive) && !(otherYields && theirs.permissive);
+  for (const run of ownRuns) {
+    const own = listOccupiedIntervals(run, one);
+    for (const theirs of otherRuns.flatMap(listLitIntervals)) {
+      const found = own.find((claim) => isConflict(claim, theirs) && overlap(claim, theirs, cycleS));
       if (found)
-        return `is lit or has not cleared at ${mod(its.fromS, cycleS)} s, when the conflicting group ${other.id} is lit`;
-      const turned = run.parts.find(
+        return `is lit or has not cleared at ${mod(theirs.fromS, cycleS)} s, when the conflicting group ${other.id} is lit`;
+      const permissivePart = run.parts.find(
         (part, k) => part.permissive && run.parts[k - 1]?.permissive === false,
       );
-      if (!turned || !clash({ ...turned, permissive: false }, its)) continue;
-      const startS = mod(its.fromS - turned.fromS + ROUNDING_S, cycleS);
-      if (startS < run.untilS - turned.fromS) {
+      if (!permissivePart || !isConflict({ ...permissivePart, permissive: false }, theirs)) continue;
+      const startS = mod(theirs.fromS - permissivePart.fromS + ROUNDING_S, cycleS);
+      if (startS < run.untilS - permissivePart.fromS) {
         return `changes from protected to permissive without amber when ${other.id} starts`;
       }
     }
@@ -185,7 +185,7 @@ const clashOf = (
  * Returns the intervals in which a run occupies the intersection: its greens, with the last one
  * extended by amber and red clearance.
  */
-const claimsOf = ({ parts, amberS, isEndless }: Run, { redClearanceS }: Group): Part[] =>
+const listOccupiedIntervals = ({ parts, amberS, isEndless }: GreenRun, { redClearanceS }: Group): GreenPart[] =>
   parts.map((part, k) =>
     k < parts.length - 1 || isEndless
       ? part
@@ -193,7 +193,7 @@ const claimsOf = ({ parts, amberS, isEndless }: Run, { redClearanceS }: Group): 
   );
 
 /** Returns the intervals in which a run is lit, from the start of red-amber to the end of amber. */
-const startsOf = ({ parts, amberS, redAmberS, isEndless }: Run): Part[] =>
+const listLitIntervals = ({ parts, amberS, redAmberS, isEndless }: GreenRun): GreenPart[] =>
   parts.map((part, k) => ({
     ...part,
     fromS: part.fromS - (k === 0 ? redAmberS : 0),
@@ -201,7 +201,7 @@ const startsOf = ({ parts, amberS, redAmberS, isEndless }: Run): Part[] =>
   }));
 
 /** Returns true if two intervals of a cycle overlap by more than the rounding tolerance. */
-const overlap = (a: Part, b: Part, cycleS: number): boolean =>
+const overlap = (a: GreenPart, b: GreenPart, cycleS: number): boolean =>
   mod(b.fromS - a.fromS, cycleS) < a.untilS - a.fromS - ROUNDING_S ||
   mod(a.fromS - b.fromS, cycleS) < b.untilS - b.fromS - ROUNDING_S;
 

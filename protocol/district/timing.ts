@@ -165,57 +165,57 @@ export const loopback = (): Timing => lan();
  */
 export const checkTiming = (timing: Timing): Problem[] => {
   const problems: Problem[] = [];
-  const demand = (holds: boolean, key: keyof Timing, message: string) => {
-    if (!holds) problems.push({ path: ['timing', key], message: `${message} (is ${timing[key]})` });
+  const ensure = (condition: boolean, key: keyof Timing, message: string) => {
+    if (!condition) problems.push({ path: ['timing', key], message: `${message} (is ${timing[key]})` });
   };
   const { heartbeatTimeoutMs, electionTimeoutMs, probeTimeoutMs } = timing;
-  demand(
+  ensure(
     timing.beatMs * 4 <= heartbeatTimeoutMs,
     'beatMs',
     'must not exceed a quarter of heartbeatTimeoutMs',
   );
-  demand(
+  ensure(
     probeTimeoutMs * 2 <= heartbeatTimeoutMs / 2,
     'probeTimeoutMs',
     'must not exceed a quarter of heartbeatTimeoutMs, so that a direct and an indirect probe fit into half of it',
   );
-  demand(
+  ensure(
     timing.leaderSilenceMs >= timing.beatMs * 3,
     'leaderSilenceMs',
     'must be at least 3 × beatMs, or one lost heartbeat makes the leader step down',
   );
-  demand(
+  ensure(
     timing.leaderSilenceMs <= heartbeatTimeoutMs,
     'leaderSilenceMs',
     'must not exceed heartbeatTimeoutMs',
   );
-  demand(
+  ensure(
     timing.placeSpacingMs * 7 + timing.leaderSilenceMs <= electionTimeoutMs,
     'placeSpacingMs',
     '7 × placeSpacingMs + leaderSilenceMs must not exceed electionTimeoutMs',
   );
-  demand(
+  ensure(
     timing.joinAnnounceMs * 2 <= timing.discoveryMs,
     'joinAnnounceMs',
     'must not exceed half of discoveryMs, so that at least 2 announcements are sent',
   );
-  demand(
+  ensure(
     timing.leaseMs <= timing.leaderSilenceMs,
     'leaseMs',
     'must not exceed leaderSilenceMs, or a partitioned leader’s read lease outlasts its leadership',
   );
   const electionsMs = heartbeatTimeoutMs + 2 * electionTimeoutMs;
-  demand(
+  ensure(
     timing.rightHorizonMs >= 2 * electionsMs,
     'rightHorizonMs',
     `must be at least ${2 * electionsMs}, or signals stay red during a leader election`,
   );
-  demand(
+  ensure(
     (timing.rightHorizonMs * 2 * timing.clockDriftPpmMax) / 1e6 < timing.clockBoundMsMax / 2,
     'clockBoundMsMax',
     `must be more than twice the ${(timing.rightHorizonMs * 2 * timing.clockDriftPpmMax) / 1e6} ms by which clocks may drift apart with rightHorizonMs ${timing.rightHorizonMs}`,
   );
-  demand(
+  ensure(
     timing.retryMs < timing.leaseMs,
     'retryMs',
     'must be less than leaseMs, or a lease round expires before it can be retried',
@@ -234,17 +234,17 @@ export const contractDigest = (contract: Contract): string => digestOf(contract)
  * 321 there`.
  */
 export const contractDifferences = (here: unknown, there: unknown): string[] => {
-  const flat = (value: unknown, prefix = ''): [string, unknown][] =>
+  const flatten = (value: unknown, prefix = ''): [string, unknown][] =>
     value !== null && typeof value === 'object'
       ? Object.entries(value).flatMap(([key, inner]) =>
-          flat(inner, prefix ? `${prefix}.${key}` : key),
+          flatten(inner, prefix ? `${prefix}.${key}` : key),
         )
       : [[prefix, value]];
-  const ours = new Map(flat(here));
-  const theirs = new Map(flat(there));
-  const text = (value: unknown) => (value === undefined ? 'absent' : JSON.stringify(value));
+  const ours = new Map(flatten(here));
+  const theirs = new Map(flatten(there));
+  const formatValue = (value: unknown) => (value === undefined ? 'absent' : JSON.stringify(value));
   return [...new Set([...ours.keys(), ...theirs.keys()])]
-    .filter((key) => text(ours.get(key)) !== text(theirs.get(key)))
+    .filter((key) => formatValue(ours.get(key)) !== formatValue(theirs.get(key)))
     .sort()
-    .map((key) => `${key}: ${text(ours.get(key))} here, ${text(theirs.get(key))} there`);
+    .map((key) => `${key}: ${formatValue(ours.get(key))} here, ${formatValue(theirs.get(key))} there`);
 };

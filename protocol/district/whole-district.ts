@@ -4,8 +4,8 @@
  * here, without validation.
  */
 import type { Border, DistrictFile, Intersection, Link } from './district.ts';
-import { isNumbered, type Numbered, plainIntersection, plainPlan } from './numbers.ts';
-import type { FiledPlan } from './plan.ts';
+import { isNumbered, type Numbered, stripIntersectionLabels, stripPlanLabels } from './numbers.ts';
+import type { ConfiguredPlan } from './plan.ts';
 import { type Discovery, discoveryDefault, lan, type Timing } from './timing.ts';
 
 /**
@@ -19,7 +19,7 @@ export interface District {
   readonly links: readonly Link[];
   /** Streets to and from other districts. */
   readonly borders?: readonly Border[];
-  readonly plans: readonly FiledPlan[];
+  readonly plans: readonly ConfiguredPlan[];
   /**
    * IANA time zone for the hours of plans. If absent, the local time of the leader's host applies.
    */
@@ -57,10 +57,10 @@ export const withDefaults = (file: DistrictFile): District => {
   return {
     name,
     ...(expect !== undefined && { expect }),
-    intersections: numbered ? intersections.map(plainIntersection) : intersections,
+    intersections: numbered ? intersections.map(stripIntersectionLabels) : intersections,
     links,
     ...(borders && { borders }),
-    plans: numbered ? plans.map(plainPlan) : plans,
+    plans: numbered ? plans.map(stripPlanLabels) : plans,
     ...(numbered && { numbered }),
     ...(timeZone !== undefined && { timeZone }),
     ...(holidays !== undefined && { holidays }),

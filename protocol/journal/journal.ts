@@ -7,7 +7,7 @@ import { type AlarmChange, alarmFields } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
 import { type Fact, facts } from '../cluster/event.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
-import { type RoadsTold, roadsFields, type TrafficTold, trafficFields } from './traffic-lines.ts';
+import { type RoadsRecord, roadsFields, type TrafficRecord, trafficFields } from './traffic-lines.ts';
 
 /** Returns the id of a message, which is unique among all messages of its sender. */
 export const messageId = (incarnation: number, counter: number): string =>
@@ -17,7 +17,7 @@ export const messageId = (incarnation: number, counter: number): string =>
  * Local events that get no `fact` line, because they have their own line kind or are of no use to
  * readers.
  */
-export const UNTOLD: ReadonlySet<string> = new Set([
+export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'wire.said',
   'wire.repeated',
   'wire.refused',
@@ -52,12 +52,12 @@ const cause = Type.Optional(
 
 const factSchema = Type.Union(
   Object.entries(facts)
-    .filter(([type]) => !UNTOLD.has(type))
+    .filter(([type]) => !UNJOURNALED_FACTS.has(type))
     .map(([type, schema]) => Type.Object({ type: Type.Literal(type), ...schema.properties })),
 );
 
 /** Node status fields that an observer derives from messages. */
-const seenFields = {
+const observedFields = {
   incarnation: Type.Optional(count),
   group: Type.Optional(text),
   leader: Type.Optional(text),
@@ -70,9 +70,9 @@ const seenFields = {
   mode: Type.Optional(text),
   plan: Type.Optional(text),
 };
-const seenSchema = Type.Object(seenFields);
+const observedSchema = Type.Object(observedFields);
 /** The status of a node, as an observer derives it from the node's messages. */
-export type Seen = Static<typeof seenSchema>;
+export type ObservedNodeStatus = Static<typeof observedSchema>;
 
 export const journalTable = {
   /**
@@ -190,7 +190,7 @@ export const journalTable = {
     kind: Type.Literal('seen'),
     by: Type.String({ description: 'The observer that derived this status from messages.' }),
     standing: Type.Enum(['there', 'gone']),
-    ...seenFields,
+    ...observedFields,
   }),
   /**
    * The road network of the simulated traffic. Written once, before the first `traffic` line, with
@@ -216,14 +216,14 @@ export const journalTable = {
 
 export const journalSchema = Type.Union(Object.values(journalTable), { title: 'Journal line' });
 
-type Common = { t: number; node: string };
-type Carried = { type: string; peer: string; id: string; bytes: number };
-type Caused = { cause?: string };
+type CommonFields = { t: number; node: string };
+type MessageFields = { type: string; peer: string; id: string; bytes: number };
+type CauseField = { cause?: string };
 /**
  * One line of the journal, discriminated by `kind`. `t` is the time in milliseconds, and `node` is
  * the node that the line refers to. `docs/journal.md` describes each kind.
  */
-export type JournalLine = Common &
+export type JournalLine = CommonFields &
   (
     | {
         kind: 'lamps';
@@ -232,10 +232,10 @@ export type JournalLine = Common &
         lamps: Record<string, Static<typeof lampSchema>>;
         byOrder?: boolean;
       }
-    | ({ kind: 'fact'; event: Fact; groupMs?: number } & Caused)
-    | ({ kind: 'heard' | 'repeated' } & Carried)
-    | ({ kind: 'said'; contents?: object } & Carried & Caused)
-    | ({ kind: 'state'; machine: string; value: unknown } & Caused)
+    | ({ kind: 'fact'; event: Fact; groupMs?: number } & CauseField)
+    | ({ kind: 'heard' | 'repeated' } & MessageFields)
+    | ({ kind: 'said'; contents?: object } & MessageFields & CauseField)
+    | ({ kind: 'state'; machine: string; value: unknown } & CauseField)
     | { kind: 'refused'; reason: string; code?: string; peer?: string }
     | { kind: 'error'; message: string }
     | ({ kind: 'alarm' } & Omit<AlarmChange, 'node'>)
@@ -245,8 +245,8 @@ export type JournalLine = Common &
         pid?: number;
         how?: string;
       }
-    | ({ kind: 'seen'; by: string; standing: 'there' | 'gone' } & Seen)
-    | ({ kind: 'roads' } & RoadsTold)
-    | ({ kind: 'traffic' } & TrafficTold)
+    | ({ kind: 'seen'; by: string; standing: 'there' | 'gone' } & ObservedNodeStatus)
+    | ({ kind: 'roads' } & RoadsRecord)
+    | ({ kind: 'traffic' } & TrafficRecord)
     | { kind: 'summary'; unsafe: number; seconds: number }
   );

@@ -12,7 +12,7 @@ import { type Static, Type } from '../schema.ts';
 const count = Type.Integer({ minimum: 0 });
 
 /** Number of array elements per vehicle in `vehicles`: id, lane, and position in decimetres. */
-export const VEHICLE_NUMBERS = 3;
+export const VALUES_PER_VEHICLE = 3;
 
 export const roadSchema = Type.Object(
   {
@@ -40,7 +40,7 @@ export const roadSchema = Type.Object(
   },
   { additionalProperties: false, title: 'Road' },
 );
-export type RoadTold = Static<typeof roadSchema>;
+export type RoadRecord = Static<typeof roadSchema>;
 
 export const roadsFields = {
   ordinaryPerHour: Type.Number({
@@ -83,7 +83,7 @@ export const trafficFields = {
     }),
   ),
 };
-const roadsTold = Type.Object(roadsFields);
-const trafficTold = Type.Object(trafficFields);
-export type RoadsTold = Static<typeof roadsTold>;
-export type TrafficTold = Static<typeof trafficTold>;
+const roadsRecordSchema = Type.Object(roadsFields);
+const trafficRecordSchema = Type.Object(trafficFields);
+export type RoadsRecord = Static<typeof roadsRecordSchema>;
+export type TrafficRecord = Static<typeof trafficRecordSchema>;

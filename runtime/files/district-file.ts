@@ -11,26 +11,26 @@ import {
   parseTree,
   printParseErrorCode,
 } from 'jsonc-parser';
-import { type Problem, pathText } from '../../protocol/assert.ts';
-import { checkDistrict, SPLIT } from '../../protocol/district/check-district.ts';
+import { type Problem, formatProblemPath } from '../../protocol/assert.ts';
+import { checkDistrict, SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { decodeText, EncodingError } from '../../protocol/input-text.ts';
-import { installed } from './installation.ts';
+import { resolvePackagePath } from './installation.ts';
 import { MissingFileError, OperatorError } from './operator-error.ts';
-import { readFailure } from './system-errors.ts';
+import { formatReadError } from './system-errors.ts';
 
 /** The path of the example district that ships with the package. */
-export const shippedDistrict = installed('districts/arterial.json');
+export const shippedDistrict = resolvePackagePath('districts/arterial.json');
 
 /** Converts a file system error from reading `file` into an `OperatorError`. */
-export const unreadable = (file: string, error: unknown): OperatorError => {
-  const message = readFailure(file, error);
+export const unreadableFileError = (file: string, error: unknown): OperatorError => {
+  const message = formatReadError(file, error);
   const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
   return isMissing ? new MissingFileError(file, message) : new OperatorError(message);
 };
 
 /** A parsed JSON file, with a formatter for its validation problems. */
-export interface Parsed {
+export interface ParsedFile {
   readonly value: unknown;
   /** Formats each problem with its line and column in the file. */
   readonly list: (problems: readonly Problem[]) => string[];
@@ -48,42 +48,42 @@ const CITY_BYTES_MAX = 512 * 1024 * 1024 - 32;
  * Reads a JSON file. Throws an `OperatorError` with the position of the first syntax error.
  * Comments and trailing commas are accepted, because editors allow them in configuration files.
  */
-export const parseFile = (file: string, kind: string): Parsed => {
+export const parseFile = (file: string, kind: string): ParsedFile => {
   let bytes: Uint8Array;
   try {
     const { size } = statSync(file);
     if (size > (kind === 'city' ? CITY_BYTES_MAX : FILE_BYTES_MAX)) {
       const remedy =
-        kind === 'district' ? `; if it describes a city, split it first: ${SPLIT}` : '';
+        kind === 'district' ? `; if it describes a city, split it first: ${SPLIT_COMMAND}` : '';
       throw new OperatorError(`${file} is too large for a ${kind} file (${size} bytes)${remedy}`);
     }
     bytes = readFileSync(file);
   } catch (error) {
     if (error instanceof OperatorError) throw error;
-    throw unreadable(file, error);
+    throw unreadableFileError(file, error);
   }
   return parseBytes(file, bytes, kind);
 };
 
 /** Like `parseFile`, for file contents that have already been read. */
-export const parseBytes = (file: string, bytes: Uint8Array, kind: string): Parsed => {
-  const text = textIn(file, bytes);
+export const parseBytes = (file: string, bytes: Uint8Array, kind: string): ParsedFile => {
+  const text = decodeFileText(file, bytes);
   // Try `JSON.parse` first: a syntax tree with positions takes ten times the time and memory.
-  const plain = plainJson(text);
-  const isLong = text.length > FILE_BYTES_MAX;
-  if (isLong && !('value' in plain)) {
-    throw new OperatorError(`${file} is not valid JSON: ${plain.mistake}`);
+  const plain = parseStrictJson(text);
+  const isLarge = text.length > FILE_BYTES_MAX;
+  if (isLarge && !('value' in plain)) {
+    throw new OperatorError(`${file} is not valid JSON: ${plain.error}`);
   }
-  const tree = 'value' in plain ? undefined : treeIn(file, text, kind);
+  const tree = 'value' in plain ? undefined : parseValidTree(file, text, kind);
   return {
-    value: 'value' in plain ? plain.value : tree && contentOf(tree),
+    value: 'value' in plain ? plain.value : tree && nodeToValue(tree),
     list: (problems) => {
-      if (isLong) return problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
-      const root = tree ?? treeIn(file, text, kind);
-      const lines = linesOf(text);
+      if (isLarge) return problems.map(({ path, message }) => `  ${formatProblemPath(path)}: ${message}`);
+      const root = tree ?? parseValidTree(file, text, kind);
+      const lines = indexLines(text);
       return problems.map(({ path, message }) => {
-        const { offset } = nearest(root, path);
-        return `  ${file}:${lines.place(offset)} ${pathText(path)}: ${message}`;
+        const { offset } = findNearestNode(root, path);
+        return `  ${file}:${lines.positionOf(offset)} ${formatProblemPath(path)}: ${message}`;
       });
     },
   };
@@ -92,27 +92,27 @@ export const parseBytes = (file: string, bytes: Uint8Array, kind: string): Parse
 /**
  * Parses strict JSON, without comments or trailing commas. Returns the value or an error message.
  */
-const plainJson = (text: string): { readonly value: unknown } | { readonly mistake: string } => {
+const parseStrictJson = (text: string): { readonly value: unknown } | { readonly error: string } => {
   try {
     return { value: JSON.parse(text) };
   } catch (error) {
-    return { mistake: (error as Error).message };
+    return { error: (error as Error).message };
   }
 };
 
 /** Parses the text into a syntax tree. Throws an `OperatorError` for the first syntax error. */
-const treeIn = (file: string, text: string, kind: string): Node => {
+const parseValidTree = (file: string, text: string, kind: string): Node => {
   const errors: ParseError[] = [];
-  const tree = treeOf(file, text, errors);
+  const tree = parseSyntaxTree(file, text, errors);
   if (errors.length === 0 && tree) return tree;
   const [first] = errors;
   if (text.trim() === '' || !first)
     throw new OperatorError(`${file} is not a ${kind} file: it is empty`);
-  const place = `${file}:${linesOf(text).place(first.offset)}`;
-  throw new OperatorError(`${place} is not valid JSON: ${syntaxText(first, text)}`);
+  const position = `${file}:${indexLines(text).positionOf(first.offset)}`;
+  throw new OperatorError(`${position} is not valid JSON: ${describeSyntaxError(first, text)}`);
 };
 
-const textIn = (file: string, bytes: Uint8Array): string => {
+const decodeFileText = (file: string, bytes: Uint8Array): string => {
   try {
     return decodeText(bytes);
   } catch (error) {
@@ -124,11 +124,11 @@ const textIn = (file: string, bytes: Uint8Array): string => {
  * Converts a syntax tree node to its value. The parser's own `getNodeValue` is not used, because it
  * allows prototype pollution through a `__proto__` key.
  */
-const contentOf = ({ type, children = [], value }: Node): unknown => {
-  if (type === 'array') return children.map(contentOf);
+const nodeToValue = ({ type, children = [], value }: Node): unknown => {
+  if (type === 'array') return children.map(nodeToValue);
   if (type !== 'object') return value;
   const entries = children.flatMap(({ children: [key, content] = [] }) =>
-    key && content ? [[key.value, contentOf(content)] as const] : [],
+    key && content ? [[key.value, nodeToValue(content)] as const] : [],
   );
   return Object.fromEntries(entries);
 };
@@ -168,25 +168,25 @@ const MISTYPED: readonly (readonly [RegExp, string])[] = [
  * Describes a syntax error. The message quotes only punctuation from the file, so it cannot leak a
  * secret.
  */
-const syntaxText = ({ error, offset }: ParseError, text: string): string => {
-  const mistyped = MISTYPED.find(([sign]) => sign.test(text.slice(offset)));
+const describeSyntaxError = ({ error, offset }: ParseError, text: string): string => {
+  const mistyped = MISTYPED.find(([pattern]) => pattern.test(text.slice(offset)));
   if (mistyped) return mistyped[1];
   if (/\d,$/.test(text.slice(0, offset)) && /^\d/.test(text.slice(offset))) {
     return 'numbers must use a decimal point, not a comma';
   }
   const code = printParseErrorCode(error);
-  const what = MISSING_TOKEN[code];
-  if (what === undefined) return SYNTAX[code] ?? `syntax error (${code})`;
+  const missingToken = MISSING_TOKEN[code];
+  if (missingToken === undefined) return SYNTAX[code] ?? `syntax error (${code})`;
   const next = text.slice(offset).trimStart()[0];
-  if (next === undefined) return `${what} before the end of the file`;
-  return /[[\]{}:,]/.test(next) ? `${what} before "${next}"` : what;
+  if (next === undefined) return `${missingToken} before the end of the file`;
+  return /[[\]{}:,]/.test(next) ? `${missingToken} before "${next}"` : missingToken;
 };
 
 /**
  * Runs the parser. It is recursive, so very deep nesting overflows the stack, which is reported as
  * an `OperatorError`.
  */
-const treeOf = (file: string, text: string, errors: ParseError[]): Node | undefined => {
+const parseSyntaxTree = (file: string, text: string, errors: ParseError[]): Node | undefined => {
   try {
     return parseTree(text, errors, { allowTrailingComma: true });
   } catch (error) {
@@ -199,11 +199,11 @@ const treeOf = (file: string, text: string, errors: ParseError[]): Node | undefi
 const PROBLEMS_SHOWN_MAX = 40;
 
 /** Creates a single error that lists the problems of a file. */
-export const problemsError = (file: string, list: readonly string[], end: string) => {
+export const problemsError = (file: string, list: readonly string[], consequence: string) => {
   const count = list.length === 1 ? '1 problem' : `${list.length} problems`;
   const shown = list.slice(0, PROBLEMS_SHOWN_MAX);
   const more = list.length > shown.length ? [`  and ${list.length - shown.length} more`] : [];
-  return new OperatorError(`${file} has ${count}; ${end}:\n${[...shown, ...more].join('\n')}`);
+  return new OperatorError(`${file} has ${count}; ${consequence}:\n${[...shown, ...more].join('\n')}`);
 };
 
 /**
@@ -228,7 +228,7 @@ export const readDistrict = (file: string): District => {
 };
 
 /** Returns the syntax tree node at `path`, or its closest ancestor that exists in the file. */
-const nearest = (tree: Node, path: readonly (string | number)[]): Node => {
+const findNearestNode = (tree: Node, path: readonly (string | number)[]): Node => {
   for (let length = path.length; length > 0; length--) {
     const found = findNodeAtLocation(tree, path.slice(0, length));
     if (found)
@@ -237,11 +237,11 @@ const nearest = (tree: Node, path: readonly (string | number)[]): Node => {
   return tree;
 };
 
-const linesOf = (text: string) => {
+const indexLines = (text: string) => {
   const breaks = text.matchAll(/\r\n|\r|\n/g);
   const starts = [0, ...[...breaks].map(({ index, 0: { length } }) => index + length)];
   return {
-    place: (offset: number) => {
+    positionOf: (offset: number) => {
       const line = starts.findLastIndex((start) => start <= offset);
       return `${line + 1}:${offset - (starts[line] ?? 0) + 1}`;
     },

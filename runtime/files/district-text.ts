@@ -5,26 +5,26 @@
 const LINE_MAX = 100;
 
 /** Formats a district as JSON, with two-space indentation and a trailing newline. */
-export const districtText = (district: object): string => [...districtPieces(district)].join('');
+export const formatDistrict = (district: object): string => [...formatDistrictChunks(district)].join('');
 
 /**
  * Yields the formatted district in chunks, because a city file can exceed the maximum string
  * length.
  */
-export function* districtPieces(district: object): Generator<string> {
-  let before = '{';
-  for (const [key, value] of present(district)) {
+export function* formatDistrictChunks(district: object): Generator<string> {
+  let separator = '{';
+  for (const [key, value] of definedEntries(district)) {
     const label = `${JSON.stringify(key)}: `;
-    yield `${before}\n  ${label}`;
-    before = ',';
-    const room = LINE_MAX - '  '.length - label.length;
-    if (!Array.isArray(value) || flatText(value, room).length < room) {
-      yield lines(value, '  ', label.length);
+    yield `${separator}\n  ${label}`;
+    separator = ',';
+    const width = LINE_MAX - '  '.length - label.length;
+    if (!Array.isArray(value) || formatInline(value, width).length < width) {
+      yield formatValue(value, '  ', label.length);
       continue;
     }
     yield '[\n';
     for (const [k, item] of value.entries()) {
-      yield `    ${lines(item, '    ', 0)}${k < value.length - 1 ? ',' : ''}\n`;
+      yield `    ${formatValue(item, '    ', 0)}${k < value.length - 1 ? ',' : ''}\n`;
     }
     yield '  ]';
   }
@@ -35,37 +35,37 @@ export function* districtPieces(district: object): Generator<string> {
  * Formats a value on one or more lines. `usedColumns` is the number of characters that precede the
  * value on its first line, excluding the indentation.
  */
-const lines = (value: unknown, indent: string, taken: number): string => {
-  const room = LINE_MAX - indent.length - taken;
-  const flat = flatText(value, room);
-  if (value === null || typeof value !== 'object' || flat.length < room) return flat;
+const formatValue = (value: unknown, indent: string, usedColumns: number): string => {
+  const width = LINE_MAX - indent.length - usedColumns;
+  const flat = formatInline(value, width);
+  if (value === null || typeof value !== 'object' || flat.length < width) return flat;
   const inner = `${indent}  `;
   if (Array.isArray(value)) {
-    const items = value.map((item) => `${inner}${lines(item, inner, 0)}`);
+    const items = value.map((item) => `${inner}${formatValue(item, inner, 0)}`);
     return `[\n${items.join(',\n')}\n${indent}]`;
   }
-  const entries = present(value).map(([key, item]) => {
+  const entries = definedEntries(value).map(([key, item]) => {
     const label = `${JSON.stringify(key)}: `;
-    return `${inner}${label}${lines(item, inner, label.length)}`;
+    return `${inner}${label}${formatValue(item, inner, label.length)}`;
   });
   return `{\n${entries.join(',\n')}\n${indent}}`;
 };
 
 /** Formats a value on a single line. Stops early once an array or object exceeds `width`. */
-const flatText = (value: unknown, room: number): string => {
+const formatInline = (value: unknown, width: number): string => {
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
   const isList = Array.isArray(value);
   let text = isList ? '[' : '{ ';
-  let between = '';
-  for (const [key, item] of isList ? value.entries() : present(value)) {
-    if (text.length >= room) return text;
-    text += `${between}${isList ? '' : `${JSON.stringify(key)}: `}`;
-    text += flatText(item, room - text.length);
-    between = ', ';
+  let separator = '';
+  for (const [key, item] of isList ? value.entries() : definedEntries(value)) {
+    if (text.length >= width) return text;
+    text += `${separator}${isList ? '' : `${JSON.stringify(key)}: `}`;
+    text += formatInline(item, width - text.length);
+    separator = ', ';
   }
   if (isList) return `${text}]`;
-  return between === '' ? '{}' : `${text} }`;
+  return separator === '' ? '{}' : `${text} }`;
 };
 
-const present = (value: object): [string, unknown][] =>
+const definedEntries = (value: object): [string, unknown][] =>
   Object.entries(value).filter(([, item]) => item !== undefined);

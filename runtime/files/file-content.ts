@@ -1,13 +1,13 @@
 /** Reads a file whose path is given in an option. */
 import { readFileSync } from 'node:fs';
 import { OperatorError } from './operator-error.ts';
-import { causeOf } from './system-errors.ts';
+import { describeCause } from './system-errors.ts';
 
 /** Returns the contents of a file. Throws an `OperatorError` with the path if it cannot be read. */
-export const contentOf = (file: string): Buffer => {
+export const readInputFile = (file: string): Buffer => {
   try {
     return readFileSync(file);
   } catch (error) {
-    throw new OperatorError(`${file} cannot be read: ${causeOf(error)}`);
+    throw new OperatorError(`${file} cannot be read: ${describeCause(error)}`);
   }
 };

@@ -12,4 +12,4 @@ const findPackageRoot = (file: string): string => {
 const root = findPackageRoot(fileURLToPath(import.meta.url));
 
 /** Resolves a path relative to the package root, such as `docs/commands.md`. */
-export const installed = (path: string): string => join(root, path);
+export const resolvePackagePath = (path: string): string => join(root, path);

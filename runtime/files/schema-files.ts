@@ -9,7 +9,7 @@ import { planSchema } from '../../protocol/district/plan.ts';
 import { journalSchema } from '../../protocol/journal/journal.ts';
 import { Type } from '../../protocol/schema.ts';
 
-const descriptionOf = (type: MessageType, scope: string): string => {
+const describeMessage = (type: MessageType, scope: string): string => {
   const { from, to, when } = messageTable[type];
   return `Scope: ${scope}. From ${from} to ${to}. ${when}`;
 };
@@ -18,14 +18,14 @@ const messageSchema = Type.Union(
   Object.entries(messages).map(([type, { payload, scope }]) =>
     Type.Object(
       { ...headerSchema.properties, type: Type.Literal(type), payload },
-      { title: type, description: descriptionOf(type as MessageType, scope) },
+      { title: type, description: describeMessage(type as MessageType, scope) },
     ),
   ),
   { title: 'Greenwave message' },
 );
 
 /** Returns the text of every published schema, keyed by file name. */
-export const schemaFiles = (): Map<string, string> => {
+export const buildSchemaFiles = (): Map<string, string> => {
   const schemas: Record<string, object> = {
     district: districtSchema,
     plan: planSchema,

@@ -37,36 +37,36 @@ const PORT_CAUSES: Readonly<Record<string, string>> = {
 };
 
 /** Returns a readable description of the cause of a system error. */
-export const causeOf = (error: unknown): string => {
+export const describeCause = (error: unknown): string => {
   const { code, message } = error as NodeJS.ErrnoException;
   return CAUSES[code ?? ''] ?? code ?? message;
 };
 
 /** Formats the message for a file that could not be read. */
-export const readFailure = (file: string, error: unknown): string => {
+export const formatReadError = (file: string, error: unknown): string => {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'ENOENT') return `${file} does not exist`;
   if (code === 'EISDIR') return `${file} is a directory, not a file`;
-  return `${file} cannot be read: ${causeOf(error)}`;
+  return `${file} cannot be read: ${describeCause(error)}`;
 };
 
 /** Formats the message for a file or directory that could not be written. */
-export const writeFailure = (file: string, error: unknown): string =>
-  `${file} cannot be written: ${causeOf(error)}`;
+export const formatWriteError = (file: string, error: unknown): string =>
+  `${file} cannot be written: ${describeCause(error)}`;
 
 /**
  * Formats the message for a system error on a file, directory or listening port that the operator
  * specified. Returns undefined for all other errors.
  */
-export const placeFailure = (error: unknown): string | undefined => {
+export const formatSystemError = (error: unknown): string | undefined => {
   const { code, syscall, path, port } = error as NodeJS.ErrnoException & { port?: number };
   if (syscall === 'listen' && port !== undefined) {
     return `port ${port} ${PORT_CAUSES[code ?? ''] ?? `cannot be used (${code})`}; choose another port`;
   }
   if (path === undefined || CAUSES[code ?? ''] === undefined) return undefined;
   return ['scandir', 'read', 'stat', 'lstat'].includes(syscall ?? '')
-    ? readFailure(path, error)
-    : writeFailure(path, error);
+    ? formatReadError(path, error)
+    : formatWriteError(path, error);
 };
 
 /**
@@ -97,20 +97,20 @@ export const makeWritableFolder = (folder: string, mode?: number): void => {
  * Like `makeWritableFolder`, but returns an error message instead of throwing. Used to warn at
  * startup about directories that are written only after a failure.
  */
-export const folderTrouble = (folder: string, mode?: number): string | undefined => {
+export const checkWritableFolder = (folder: string, mode?: number): string | undefined => {
   try {
     makeWritableFolder(folder, mode);
     return undefined;
   } catch (error) {
-    return writeFailure(folder, error);
+    return formatWriteError(folder, error);
   }
 };
 
 /** Throws if a file is not writable. An existing file is left unchanged. */
 export const assertWritableFile = (file: string): void => {
-  const found = statSync(file, { throwIfNoEntry: false });
+  const stats = statSync(file, { throwIfNoEntry: false });
   // Do not open a named pipe: its reader would see the close as end of file.
-  if (found?.isFIFO()) return;
+  if (stats?.isFIFO()) return;
   closeSync(openSync(file, 'a'));
-  if (!found) rmSync(file);
+  if (!stats) rmSync(file);
 };

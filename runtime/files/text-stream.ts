@@ -50,16 +50,16 @@ export async function* streamBytes(file: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-async function* decompress(stored: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const { value: head, done } = await stored.next();
+async function* decompress(chunks: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const { value: head, done } = await chunks.next();
   if (done) return;
-  const whole = async function* () {
+  const allChunks = async function* () {
     yield head;
-    yield* { [Symbol.asyncIterator]: () => stored };
+    yield* { [Symbol.asyncIterator]: () => chunks };
   };
   // The pipeline's callback can ignore errors, because iterating its last stream throws them.
-  if (isCompressed(head)) yield* pipeline(whole, createUnzip(), () => {});
-  else yield* whole();
+  if (isCompressed(head)) yield* pipeline(allChunks, createUnzip(), () => {});
+  else yield* allChunks();
 }
 
 /** Detects a gzip (RFC 1952) or zlib (RFC 1950) header. XML cannot start with either. */

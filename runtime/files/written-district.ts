@@ -2,45 +2,45 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { districtPieces } from './district-text.ts';
-import { installed } from './installation.ts';
+import { formatDistrictChunks } from './district-text.ts';
+import { resolvePackagePath } from './installation.ts';
 import { OperatorError } from './operator-error.ts';
-import { writeFailure } from './system-errors.ts';
+import { formatWriteError } from './system-errors.ts';
 
 /** Number of characters to buffer before each write. */
-const CHARACTERS = 1_000_000;
+const BUFFER_CHARS = 1_000_000;
 
 /** Writes a district file. Throws an `OperatorError` if the file cannot be written. */
 export const writeDistrict = (file: string, district: DistrictFile): void =>
-  writing(file, () => {
-    const target = openSync(file, 'w');
+  withWriteErrors(file, () => {
+    const fd = openSync(file, 'w');
     try {
       let text = '';
-      for (const piece of districtPieces(district)) {
-        text += piece;
-        if (text.length < CHARACTERS) continue;
-        writeFileSync(target, text);
+      for (const chunk of formatDistrictChunks(district)) {
+        text += chunk;
+        if (text.length < BUFFER_CHARS) continue;
+        writeFileSync(fd, text);
         text = '';
       }
-      writeFileSync(target, text);
+      writeFileSync(fd, text);
     } finally {
-      closeSync(target);
+      closeSync(fd);
     }
   });
 
 /**
  * Runs `write`, and converts any failure into an `OperatorError` that gives the path and the cause.
  */
-export const writing = (file: string, act: () => void): void => {
+export const withWriteErrors = (file: string, write: () => void): void => {
   try {
-    act();
+    write();
   } catch (error) {
-    throw new OperatorError(writeFailure(file, error));
+    throw new OperatorError(formatWriteError(file, error));
   }
 };
 
 /** Returns the path of the installed district schema relative to `file`, for use by editors. */
-export const schemaFrom = (file: string): string => {
-  const schema = installed('protocol/schema/district.json');
+export const relativeSchemaPath = (file: string): string => {
+  const schema = resolvePackagePath('protocol/schema/district.json');
   return relative(dirname(resolve(file)), schema).replaceAll('\\', '/');
 };

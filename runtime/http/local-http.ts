@@ -7,12 +7,12 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 /** Maximum time for a client to send its request. */
-const REQUEST_MS_MAX = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 
 export const requestTimeouts = {
-  requestTimeout: REQUEST_MS_MAX,
-  headersTimeout: REQUEST_MS_MAX,
-  connectionsCheckingInterval: REQUEST_MS_MAX / 5,
+  requestTimeout: REQUEST_TIMEOUT_MS,
+  headersTimeout: REQUEST_TIMEOUT_MS,
+  connectionsCheckingInterval: REQUEST_TIMEOUT_MS / 5,
 };
 
 const HEADERS = {
@@ -27,13 +27,13 @@ const HEADERS = {
  * Listens on the first free port among `tries` consecutive ports starting at `first`. Returns the
  * port, or undefined if all are in use.
  */
-export const listenFrom = async (
+export const listenOnFreePort = async (
   server: Server,
   host: string,
   { first, tries }: { readonly first: number; readonly tries: number },
 ): Promise<number | undefined> => {
   for (let port = first; port < first + tries; port += 1) {
-    const isOurs = await new Promise<boolean>((resolve, reject) => {
+    const isListening = await new Promise<boolean>((resolve, reject) => {
       server.once('error', (error: NodeJS.ErrnoException) =>
         error.code === 'EADDRINUSE' ? resolve(false) : reject(error),
       );
@@ -41,7 +41,7 @@ export const listenFrom = async (
     });
     server.removeAllListeners('error');
     const address = server.address();
-    if (isOurs && typeof address === 'object' && address) return address.port;
+    if (isListening && typeof address === 'object' && address) return address.port;
   }
   return undefined;
 };
@@ -50,7 +50,7 @@ export const listenFrom = async (
  * Returns the status code and reason for rejecting a request, or undefined if it is acceptable.
  * `hosts` lists the valid `Host` headers of this server, which prevents DNS rebinding attacks.
  */
-export const rejectionOf = (
+export const checkRequest = (
   { method, headers: { host = '' } }: IncomingMessage,
   hosts: readonly string[],
 ): readonly [code: number, reason: string] | undefined => {
@@ -59,7 +59,7 @@ export const rejectionOf = (
 };
 
 /** Sends a text response. Node.js omits the body for a HEAD request. */
-export const answerText = (
+export const sendText = (
   response: ServerResponse,
   code: number,
   text: string,
@@ -68,13 +68,13 @@ export const answerText = (
   response.writeHead(code, { ...HEADERS, 'content-type': type }).end(text);
 };
 
-export const refuse = (response: ServerResponse, code: number, why: string): void =>
-  answerText(response, code, `${why}\n`);
+export const sendRejection = (response: ServerResponse, code: number, reason: string): void =>
+  sendText(response, code, `${reason}\n`);
 
 /** Rejects a WebSocket upgrade request with status 403. */
-export const refuseUpgrade = (socket: Duplex, why: string): void => {
+export const rejectUpgrade = (socket: Duplex, reason: string): void => {
   const lines = Object.entries({ connection: 'close', ...HEADERS }).map(
     ([name, value]) => `${name}: ${value}\r\n`,
   );
-  socket.end(`HTTP/1.1 403 Forbidden\r\n${lines.join('')}\r\n${why}\n`);
+  socket.end(`HTTP/1.1 403 Forbidden\r\n${lines.join('')}\r\n${reason}\n`);
 };

@@ -1,13 +1,13 @@
 /** The public result of an import, and the steps that the SUMO and Synchro importers share. */
 import { basename } from 'node:path';
-import { pathText } from '../../protocol/assert.ts';
+import { formatProblemPath } from '../../protocol/assert.ts';
 import { checkCity } from '../../protocol/district/check-city.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
-import { unreadable } from '../files/district-file.ts';
+import { unreadableFileError } from '../files/district-file.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { TextFileError } from '../files/text-stream.ts';
-import type { Import, Warning } from './imported-district.ts';
+import type { ImportedDistrict, Warning } from './imported-district.ts';
 
 /** A warning about something that an import changed or omitted. */
 export interface ImportWarning {
@@ -46,10 +46,10 @@ export const toImportWarning = ({ place, message }: Warning): ImportWarning => (
 });
 
 /** Validates the district imported from `file`. Throws an `OperatorError` that lists all problems. */
-export const validateImport = (file: string, { district, warnings }: Import): ImportResult => {
+export const validateImport = (file: string, { district, warnings }: ImportedDistrict): ImportResult => {
   const result = isCity(district) ? checkCity(district) : checkDistrict(district);
   if ('problems' in result) {
-    const list = result.problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
+    const list = result.problems.map(({ path, message }) => `  ${formatProblemPath(path)}: ${message}`);
     throw new OperatorError(`the district imported from ${file} is invalid:\n${list.join('\n')}`);
   }
   return { district, warnings: warnings.map(toImportWarning) };
@@ -71,6 +71,6 @@ export const withImportErrors = async <T>(
     if ([TextFileError, ...parserErrors].some((kind) => error instanceof kind)) {
       throw new OperatorError(`${file}: ${error.message}; nothing was imported`);
     }
-    throw 'code' in error ? unreadable(file, error) : error;
+    throw 'code' in error ? unreadableFileError(file, error) : error;
   }
 };

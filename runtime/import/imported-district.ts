@@ -13,12 +13,12 @@ export interface Warning {
   readonly message: string;
 }
 
-export interface Import {
+export interface ImportedDistrict {
   readonly district: DistrictFile;
   readonly warnings: readonly Warning[];
 }
 
-export interface Named {
+export interface DistrictNameOptions {
   readonly name: string;
 }
 
@@ -26,8 +26,8 @@ export interface Named {
  * Builds the district file. For a city, `expect` (the node count) is omitted, because `greenwave
  * split` sets it for each district.
  */
-export const importedDistrict = (
-  { name }: Named,
+export const buildImportedDistrict = (
+  { name }: DistrictNameOptions,
   { intersections, links }: Required<Pick<DistrictFile, 'intersections' | 'links'>>,
 ): DistrictFile => {
   const isCity = intersections.length > INTERSECTIONS_MAX;

@@ -4,7 +4,7 @@
  */
 import { appendFile, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeFolder, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
+import { createDirectory, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 
 export type DiskJob =
   /** Reads a latch file. The result is the reason for the latch. */
@@ -31,7 +31,7 @@ export type DiskJob =
   | { readonly kind: 'find'; readonly file: string; readonly bytesMax: number };
 
 /** The metadata and contents of a file. `base64` is empty if the file exceeds the size limit. */
-export interface FoundFile {
+export interface FileSnapshot {
   readonly isFile: boolean;
   readonly mode: number;
   readonly size: number;
@@ -43,30 +43,30 @@ export const REPORTS_MAX = 20;
 /** The mode of the crash report directory: accessible to its owner only. */
 export const REPORTS_MODE = 0o700;
 
-let last: Promise<unknown> = Promise.resolve();
-let lastAppended: Promise<unknown> = Promise.resolve();
+let mainQueue: Promise<unknown> = Promise.resolve();
+let appendQueue: Promise<unknown> = Promise.resolve();
 
 /**
  * Runs a disk job. Jobs run in submission order, so the most recent latch state is written last
  * even if the disk stalls. There are two exceptions: `find` is read-only and runs immediately, and
  * `append` has its own queue so that it never delays a latch.
  */
-export const perform = (job: DiskJob): Promise<string | undefined> => {
-  if (job.kind === 'find') return find(job.file, job.bytesMax);
+export const runDiskJob = (job: DiskJob): Promise<string | undefined> => {
+  if (job.kind === 'find') return readSnapshot(job.file, job.bytesMax);
   if (job.kind === 'append') {
-    const appended = lastAppended.then(() => append(job));
-    lastAppended = appended.catch(() => {});
+    const appended = appendQueue.then(() => append(job));
+    appendQueue = appended.catch(() => {});
     return appended;
   }
-  const result = last.then(() => performNow(job));
-  last = result.catch(() => {});
+  const result = mainQueue.then(() => runJobNow(job));
+  mainQueue = result.catch(() => {});
   return result;
 };
 
 /** Resolves when all queued writes have completed or failed. */
-export const allWritten = (): Promise<unknown> => Promise.all([last, lastAppended]);
+export const flushDiskJobs = (): Promise<unknown> => Promise.all([mainQueue, appendQueue]);
 
-const performNow = async (
+const runJobNow = async (
   job: Exclude<DiskJob, { kind: 'find' | 'append' }>,
 ): Promise<string | undefined> => {
   if (job.kind === 'readLatch') return readLatch(job.file);
@@ -76,11 +76,11 @@ const performNow = async (
 };
 
 const storeReport = async (folder: string, name: string, text: string): Promise<string> => {
-  await makeFolder(folder, REPORTS_MODE);
+  await createDirectory(folder, REPORTS_MODE);
   // Report names begin with a timestamp, so they sort by age.
-  const reports = (await readdir(folder)).filter((one) => /^crash-[0-9TZ-]+\.json$/.test(one));
-  for (const one of reports.sort().slice(0, 1 - REPORTS_MAX)) {
-    await rm(join(folder, one), { force: true });
+  const reports = (await readdir(folder)).filter((entry) => /^crash-[0-9TZ-]+\.json$/.test(entry));
+  for (const entry of reports.sort().slice(0, 1 - REPORTS_MAX)) {
+    await rm(join(folder, entry), { force: true });
   }
   const path = join(folder, name);
   await writeFile(path, text, { mode: 0o600, flag: 'wx' });
@@ -92,9 +92,9 @@ const append = async ({
   text,
   bytesMax,
 }: Extract<DiskJob, { kind: 'append' }>): Promise<undefined> => {
-  await makeFolder(dirname(file));
+  await createDirectory(dirname(file));
   const size = await stat(file).then(
-    (found) => found.size,
+    (stats) => stats.size,
     () => 0,
   );
   if (size + text.length > bytesMax) await rename(file, `${file}.old`);
@@ -102,14 +102,14 @@ const append = async ({
   return undefined;
 };
 
-const find = async (file: string, bytesMax: number): Promise<string> => {
-  const opened = await open(file, 'r');
+const readSnapshot = async (file: string, bytesMax: number): Promise<string> => {
+  const handle = await open(file, 'r');
   try {
-    const stat = await opened.stat();
+    const stat = await handle.stat();
     const [isFile, { mode, size }] = [stat.isFile(), stat];
-    const base64 = isFile && size <= bytesMax ? await opened.readFile('base64') : '';
-    return JSON.stringify({ isFile, mode, size, base64 } satisfies FoundFile);
+    const base64 = isFile && size <= bytesMax ? await handle.readFile('base64') : '';
+    return JSON.stringify({ isFile, mode, size, base64 } satisfies FileSnapshot);
   } finally {
-    await opened.close();
+    await handle.close();
   }
 };

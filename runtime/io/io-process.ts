@@ -18,7 +18,7 @@ import { fileURLToPath } from 'node:url';
 import type { DiskJob } from './disk-job.ts';
 
 /** Delay before restarting an I/O process that has exited. */
-const PAUSE_MS = 1_000;
+const RESTART_DELAY_MS = 1_000;
 
 const PROGRAM = fileURLToPath(new URL('./io-program.js', import.meta.url));
 
@@ -26,58 +26,58 @@ const PROGRAM = fileURLToPath(new URL('./io-program.js', import.meta.url));
 const [OUT, ERR, JOBS] = [0, 3, 4] as const;
 
 /** An output stream whose `write` never blocks. */
-export interface Outlet {
+export interface OutputSink {
   /** Number of buffered bytes. Infinite while the I/O process is not running. */
   readonly writableLength: number;
   /** Number of times the I/O process has exited. Each exit may have lost buffered text. */
-  readonly breaks: number;
+  readonly exitCount: number;
   write(text: string): void;
 }
 
 /** The response to a disk job, sent as one line of JSON. */
-export interface Answer {
+export interface JobResponse {
   readonly id: number;
   readonly result?: string | undefined;
   readonly error?: { readonly message: string; readonly code?: string | undefined };
 }
 
-interface OpenJob {
+interface PendingJob {
   readonly job: DiskJob;
-  readonly answered: (answer: Answer) => void;
+  readonly onResponse: (response: JobResponse) => void;
 }
 
 /**
  * With `inherit`, the I/O process writes this process's standard output and standard error. With
  * `ignore`, it only runs disk jobs, and output is written directly.
  */
-type Output = 'inherit' | 'ignore';
+type OutputMode = 'inherit' | 'ignore';
 
 export class IoProcess {
-  readonly out: Outlet = this.#outlet(OUT);
-  readonly err: Outlet = this.#outlet(ERR);
-  readonly output: Output;
-  readonly #jobs = new Map<number, OpenJob>();
+  readonly out: OutputSink = this.#createSink(OUT);
+  readonly err: OutputSink = this.#createSink(ERR);
+  readonly output: OutputMode;
+  readonly #jobs = new Map<number, PendingJob>();
   #child: ChildProcess | undefined;
   #lastId = 0;
-  #breaks = 0;
+  #exitCount = 0;
   #isEnding = false;
 
-  constructor(output: Output) {
+  constructor(output: OutputMode) {
     this.output = output;
     this.#start();
   }
 
   /** Submits a disk job, and settles when it completes or fails. There is no timeout. */
-  ask(job: DiskJob): Promise<string | undefined> {
+  submit(job: DiskJob): Promise<string | undefined> {
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve, reject) => {
-      const answered = ({ result, error }: Answer) => {
+      const onResponse = ({ result, error }: JobResponse) => {
         this.#jobs.delete(id);
         if (error) reject(Object.assign(new Error(error.message), { code: error.code }));
         else resolve(result);
       };
-      this.#jobs.set(id, { job, answered });
+      this.#jobs.set(id, { job, onResponse });
       this.#send(id, job);
     });
   }
@@ -86,16 +86,16 @@ export class IoProcess {
    * Closes the connection to the I/O process. Resolves when all output is written, or after
    * `timeoutMs`. The I/O process keeps writing any remaining output for a few seconds.
    */
-  async end(mostMs: number): Promise<void> {
+  async end(timeoutMs: number): Promise<void> {
     this.#isEnding = true;
     const child = this.#child;
     if (!child) return;
     const sockets = socketsOf(child);
     for (const socket of sockets) socket.end();
     await new Promise<void>((resolve) => {
-      const limit = setTimeout(resolve, mostMs);
+      const timer = setTimeout(resolve, timeoutMs);
       child.once('exit', () => {
-        clearTimeout(limit);
+        clearTimeout(timer);
         resolve();
       });
     });
@@ -121,11 +121,11 @@ export class IoProcess {
     }
     child.once('exit', () => this.#replace(child));
     child.once('error', () => this.#replace(child));
-    const answers = socketOf(child, JOBS);
-    if (!answers) return;
-    createInterface({ input: answers }).on('line', (line) => {
-      const answer = JSON.parse(line) as Answer;
-      this.#jobs.get(answer.id)?.answered(answer);
+    const responses = socketOf(child, JOBS);
+    if (!responses) return;
+    createInterface({ input: responses }).on('line', (line) => {
+      const response = JSON.parse(line) as JobResponse;
+      this.#jobs.get(response.id)?.onResponse(response);
     });
     for (const [id, { job }] of this.#jobs) this.#send(id, job);
   }
@@ -133,23 +133,23 @@ export class IoProcess {
   #replace(child: ChildProcess): void {
     if (this.#child !== child) return;
     this.#child = undefined;
-    this.#breaks += 1;
-    if (!this.#isEnding) setTimeout(() => this.#start(), PAUSE_MS).unref();
+    this.#exitCount += 1;
+    if (!this.#isEnding) setTimeout(() => this.#start(), RESTART_DELAY_MS).unref();
   }
 
   #send(id: number, job: DiskJob): void {
     socketOf(this.#child, JOBS)?.write(`${JSON.stringify({ id, job })}\n`);
   }
 
-  #outlet(fd: number): Outlet {
+  #createSink(fd: number): OutputSink {
     const socket = () => socketOf(this.#child, fd);
-    const breaks = () => this.#breaks;
+    const exitCount = () => this.#exitCount;
     return {
       get writableLength() {
         return socket()?.writableLength ?? Number.POSITIVE_INFINITY;
       },
-      get breaks() {
-        return breaks();
+      get exitCount() {
+        return exitCount();
       },
       write: (text) => void socket()?.write(text),
     };
@@ -165,21 +165,21 @@ const socketOf = (child: ChildProcess | undefined, fd: number): Socket | undefin
 const socketsOf = (child: ChildProcess): Socket[] =>
   [OUT, ERR, JOBS].flatMap((fd) => socketOf(child, fd) ?? []);
 
-const opened: IoProcess[] = [];
+const ioProcesses: IoProcess[] = [];
 
 /**
  * Returns an I/O process that supports the given output mode, and starts one if necessary. Returns
  * undefined if `io-program.js` is missing, which happens when Greenwave is bundled into a single
  * file.
  */
-export const openIo = (output: Output): IoProcess | undefined => {
+export const openIo = (output: OutputMode): IoProcess | undefined => {
   if (!existsSync(PROGRAM)) return undefined;
-  const found = opened.find((one) => output === 'ignore' || one.output === output);
-  if (found) return found;
+  const existing = ioProcesses.find((candidate) => output === 'ignore' || candidate.output === output);
+  if (existing) return existing;
   const io = new IoProcess(output);
-  opened.push(io);
+  ioProcesses.push(io);
   return io;
 };
 
 /** Returns the I/O process that runs disk jobs, if one has been started. */
-export const openedIo = (): IoProcess | undefined => opened[0];
+export const getIoProcess = (): IoProcess | undefined => ioProcesses[0];

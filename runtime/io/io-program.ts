@@ -20,28 +20,28 @@ import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { promisify } from 'node:util';
-import { allWritten, type DiskJob, perform } from './disk-job.ts';
-import type { Answer } from './io-process.ts';
+import { flushDiskJobs, type DiskJob, runDiskJob } from './disk-job.ts';
+import type { JobResponse } from './io-process.ts';
 
 /** Delay before a failed write is retried. */
-const AGAIN_MS = 50;
+const RETRY_DELAY_MS = 50;
 /** Maximum time that this process keeps running after its parent has exited. */
-const ALONE_MS_MAX = 5_000;
-const LOOK_MS = 250;
+const ORPHAN_TIMEOUT_MS = 5_000;
+const POLL_INTERVAL_MS = 250;
 const NEWLINE = 10;
 
-const owner = Number(process.argv[2]);
-const isAlone = () => process.ppid !== owner;
+const parentPid = Number(process.argv[2]);
+const isOrphaned = () => process.ppid !== parentPid;
 
 const writeAll = async (to: number, bytes: Buffer): Promise<void> => {
-  for (let at = 0; at < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length; ) {
     try {
       // Write from the thread pool, because a write to a paused terminal blocks.
-      const { bytesWritten } = await promisify(write)(to, bytes, at);
-      at += bytesWritten;
+      const { bytesWritten } = await promisify(write)(to, bytes, offset);
+      offset += bytesWritten;
     } catch (error) {
-      if (isAlone() && (error as NodeJS.ErrnoException).code === 'EPIPE') return;
-      await wait(AGAIN_MS);
+      if (isOrphaned() && (error as NodeJS.ErrnoException).code === 'EPIPE') return;
+      await wait(RETRY_DELAY_MS);
     }
   }
 };
@@ -55,15 +55,15 @@ const copy = async (from: number, to: number): Promise<void> => {
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of new Socket({ fd: from })) {
     const bytes = Buffer.concat([rest, chunk as Buffer]);
-    const end = isTerminal ? bytes.length : bytes.lastIndexOf(NEWLINE) + 1;
-    rest = bytes.subarray(end);
-    await writeAll(to, bytes.subarray(0, end));
+    const writeEnd = isTerminal ? bytes.length : bytes.lastIndexOf(NEWLINE) + 1;
+    rest = bytes.subarray(writeEnd);
+    await writeAll(to, bytes.subarray(0, writeEnd));
   }
   await writeAll(to, rest);
 };
 
-const answerTo = (id: number, job: DiskJob): Promise<Answer> =>
-  perform(job).then(
+const runJob = (id: number, job: DiskJob): Promise<JobResponse> =>
+  runDiskJob(job).then(
     (result) => ({ id, result }),
     ({ message, code }) => ({ id, error: { message, code } }),
   );
@@ -71,15 +71,15 @@ const answerTo = (id: number, job: DiskJob): Promise<Answer> =>
 /**
  * Serves disk jobs. Resolves when the parent has disconnected and all its writes have completed.
  */
-const doJobs = async (fd: number): Promise<void> => {
+const serveJobs = async (fd: number): Promise<void> => {
   const socket = new Socket({ fd });
   socket.on('error', () => {}); // An error means that the parent process has exited.
   createInterface({ input: socket }).on('line', async (line) => {
     const { id, job } = JSON.parse(line) as { id: number; job: DiskJob };
-    socket.write(`${JSON.stringify(await answerTo(id, job))}\n`);
+    socket.write(`${JSON.stringify(await runJob(id, job))}\n`);
   });
   await new Promise((resolve) => socket.once('close', resolve));
-  await allWritten();
+  await flushDiskJobs();
 };
 
 // Ignore stop signals. A service manager signals all processes of a service at once, but the parent
@@ -87,13 +87,13 @@ const doJobs = async (fd: number): Promise<void> => {
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => {});
 
 /** Exits through SIGKILL, because a normal exit would wait for hung I/O. */
-const end = () => process.kill(process.pid, 'SIGKILL');
+const exit = () => process.kill(process.pid, 'SIGKILL');
 
-let aloneMs = 0;
+let orphanedMs = 0;
 setInterval(() => {
-  if (isAlone()) aloneMs += LOOK_MS;
-  if (aloneMs > ALONE_MS_MAX) end();
-}, LOOK_MS).unref();
+  if (isOrphaned()) orphanedMs += POLL_INTERVAL_MS;
+  if (orphanedMs > ORPHAN_TIMEOUT_MS) exit();
+}, POLL_INTERVAL_MS).unref();
 
-await Promise.all([copy(0, 1), copy(3, 2), doJobs(4)]);
-end();
+await Promise.all([copy(0, 1), copy(3, 2), serveJobs(4)]);
+exit();

@@ -7,10 +7,10 @@ import { fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { isatty } from 'node:tty';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type IoProcess, type Outlet, openIo } from './io-process.ts';
+import { type IoProcess, type OutputSink, openIo } from './io-process.ts';
 
 /** Maximum number of bytes buffered for a slow reader. Further lines are dropped. */
-const WAITING_BYTES_MAX = 4 * 1024 * 1024;
+const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
 
 let log: IoProcess | undefined;
 
@@ -23,34 +23,34 @@ export const openLog = (): void => {
   log = openIo('inherit');
   if (!log) return;
   process.removeAllListeners('warning');
-  process.on('warning', ({ name, message }) => complain(`${name}: ${message}`));
+  process.on('warning', ({ name, message }) => printError(`${name}: ${message}`));
 };
 
 /** Maximum time that a command waits for its output to be flushed before it exits. */
-const END_MS_MAX = 2_000;
+const FLUSH_TIMEOUT_MS = 2_000;
 
 /** Flushes pending output, waiting at most `timeoutMs`. Nothing can be printed afterwards. */
-export const endLog = async (mostMs = END_MS_MAX): Promise<void> => log?.end(mostMs);
+export const closeLog = async (timeoutMs = FLUSH_TIMEOUT_MS): Promise<void> => log?.end(timeoutMs);
 
-let printError: ((line: string) => void) | undefined;
+let errorPrinter: ((line: string) => void) | undefined;
 
 /** Prints a line to standard error. Does not block once `openLog` has been called. */
-export const complain = (line: string): void => {
-  if (log) printError ??= livePrinter(textNotice, log.err);
-  if (printError) printError(line);
+export const printError = (line: string): void => {
+  if (log) errorPrinter ??= createLivePrinter(textNotice, log.err);
+  if (errorPrinter) errorPrinter(line);
   else process.stderr.write(`${line}\n`);
 };
 
 /** Formats the notice that reports dropped lines. */
-type MissingNotice = (lines: string, why: string) => string;
+type DropNotice = (lines: string, reason: string) => string;
 
-const textNotice: MissingNotice = (lines, why) => `… ${lines} were dropped: ${why}`;
+const textNotice: DropNotice = (lines, reason) => `… ${lines} were dropped: ${reason}`;
 
 /** Formats the notice about dropped lines as a journal line. */
 export const journalNotice =
-  (node: () => string): MissingNotice =>
-  (lines, why) => {
-    const message = `${lines} of this journal were dropped: ${why}`;
+  (node: () => string): DropNotice =>
+  (lines, reason) => {
+    const message = `${lines} of this journal were dropped: ${reason}`;
     return JSON.stringify({ t: Date.now(), node: node(), kind: 'error', message });
   };
 
@@ -59,31 +59,31 @@ export const journalNotice =
  * dropped to keep memory bounded. A notice with the number of dropped lines is printed when the
  * reader catches up.
  */
-export const livePrinter = (
-  missing: MissingNotice = textNotice,
-  outlet: Outlet = standardOutlet(),
+export const createLivePrinter = (
+  formatNotice: DropNotice = textNotice,
+  sink: OutputSink = createStdoutSink(),
 ): ((line: string) => void) => {
-  let lost = 0;
-  let { breaks } = outlet;
+  let droppedCount = 0;
+  let { exitCount } = sink;
   return (line) => {
     // After dropping lines, resume only when half of the buffer is free, so that the output does
     // not alternate between notices and single lines.
-    const most = lost === 0 ? WAITING_BYTES_MAX : WAITING_BYTES_MAX / 2;
-    if (outlet.writableLength > most) {
-      lost += 1;
+    const limitBytes = droppedCount === 0 ? BUFFERED_BYTES_MAX : BUFFERED_BYTES_MAX / 2;
+    if (sink.writableLength > limitBytes) {
+      droppedCount += 1;
       return;
     }
-    if (outlet.breaks > breaks) {
-      outlet.write(`${missing('some lines', 'the I/O process exited')}\n`);
+    if (sink.exitCount > exitCount) {
+      sink.write(`${formatNotice('some lines', 'the I/O process exited')}\n`);
     }
-    if (lost > 0) outlet.write(`${missing(`${lost} lines`, 'the reader was too slow')}\n`);
-    lost = 0;
-    breaks = outlet.breaks;
-    outlet.write(`${line}\n`);
+    if (droppedCount > 0) sink.write(`${formatNotice(`${droppedCount} lines`, 'the reader was too slow')}\n`);
+    droppedCount = 0;
+    exitCount = sink.exitCount;
+    sink.write(`${line}\n`);
   };
 };
 
-let printText: ((line: string) => void) | undefined;
+let linePrinter: ((line: string) => void) | undefined;
 
 /**
  * Prints a line to standard output without blocking, even if the terminal is paused or the pipe is
@@ -97,8 +97,8 @@ let printText: ((line: string) => void) | undefined;
  * ```
  */
 export const printLine = (line: string): void => {
-  printText ??= livePrinter();
-  printText(line);
+  linePrinter ??= createLivePrinter();
+  linePrinter(line);
 };
 
 /**
@@ -107,7 +107,7 @@ export const printLine = (line: string): void => {
  */
 export const liveJsonPrinter = (): ((line: JournalLine) => void) => {
   let node = '';
-  const print = livePrinter(journalNotice(() => node));
+  const print = createLivePrinter(journalNotice(() => node));
   return (line) => {
     node = line.node;
     print(JSON.stringify(line));
@@ -117,16 +117,16 @@ export const liveJsonPrinter = (): ((line: JournalLine) => void) => {
 /**
  * Returns a sink for standard output. It uses the I/O process unless direct writes cannot block.
  */
-const standardOutlet = (): Outlet => {
-  if (![1, 2].every(isPrompt)) openLog();
-  return log?.out ?? directOutlet();
+const createStdoutSink = (): OutputSink => {
+  if (![1, 2].every(isNonBlocking)) openLog();
+  return log?.out ?? createDirectSink();
 };
 
 /**
  * Returns true if Node.js never blocks when writing to `fd`, which holds for sockets and for
  * character devices other than terminals.
  */
-const isPrompt = (fd: number): boolean => {
+const isNonBlocking = (fd: number): boolean => {
   const stat = fstatSync(fd);
   return stat.isSocket() || (stat.isCharacterDevice() && !isatty(fd));
 };
@@ -135,19 +135,19 @@ const isPrompt = (fd: number): boolean => {
  * Creates a sink that writes directly to standard output, and discards all text once the reader has
  * closed the stream.
  */
-const directOutlet = (): Outlet => {
+const createDirectSink = (): OutputSink => {
   const { stdout } = process;
-  let isRead = true;
+  let hasReader = true;
   stdout.on('error', () => {
-    isRead = false;
+    hasReader = false;
   });
   return {
     get writableLength() {
       return stdout.writableLength;
     },
-    breaks: 0,
+    exitCount: 0,
     write: (text) => {
-      if (isRead) stdout.write(text);
+      if (hasReader) stdout.write(text);
     },
   };
 };
@@ -155,7 +155,7 @@ const directOutlet = (): Outlet => {
 /** A non-blocking terminal stream for output that is redrawn in place. */
 export class Screen extends Writable {
   readonly isTTY = true;
-  readonly #outlet = standardOutlet();
+  readonly #sink = createStdoutSink();
 
   get columns(): number {
     return process.stdout.columns;
@@ -170,11 +170,11 @@ export class Screen extends Writable {
    * while the terminal is paused.
    */
   get isReady(): boolean {
-    return this.#outlet.writableLength === 0;
+    return this.#sink.writableLength === 0;
   }
 
   override _write(text: unknown, _: string, done: () => void): void {
-    this.#outlet.write(String(text));
+    this.#sink.write(String(text));
     done();
   }
 }

@@ -3,26 +3,26 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { installed } from '../files/installation.ts';
+import { resolvePackagePath } from '../files/installation.ts';
 import { onSupervisorLost } from './supervised.ts';
 
 /**
  * Creates a function that prints lines to standard output. After the reader closes the stream,
  * lines are discarded and the process keeps running.
  */
-export const printer = (): ((line: string) => void) => {
-  let isRead = true;
+export const createPrinter = (): ((line: string) => void) => {
+  let hasReader = true;
   process.stdout.on('error', () => {
-    isRead = false;
+    hasReader = false;
   });
   return (line) => {
-    if (isRead) process.stdout.write(`${line}\n`);
+    if (hasReader) process.stdout.write(`${line}\n`);
   };
 };
 
 /** Creates a function that prints journal lines as JSON. */
-export const jsonPrinter = (): ((line: JournalLine) => void) => {
-  const print = printer();
+export const createJsonPrinter = (): ((line: JournalLine) => void) => {
+  const print = createPrinter();
   return (line) => print(JSON.stringify(line));
 };
 
@@ -32,22 +32,22 @@ export const jsonPrinter = (): ((line: JournalLine) => void) => {
  */
 export const onStopSignal = (stop: () => void): void => {
   let isStopping = false;
-  const signalled = () => {
+  const onSignal = () => {
     if (isStopping) process.exit(1);
     isStopping = true;
     stop();
   };
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, signalled);
-  onSupervisorLost(() => isStopping || signalled());
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, onSignal);
+  onSupervisorLost(() => isStopping || onSignal());
 };
 
 /**
  * Resolves on the first stop signal. Call it before printing anything that may prompt a user to
  * send a signal, because a signal without a handler kills the process.
  */
-export const stopSignal = (): Promise<void> => new Promise((resolve) => onStopSignal(resolve));
+export const waitForStopSignal = (): Promise<void> => new Promise((resolve) => onStopSignal(resolve));
 
-const program = installed('dist/bin/greenwave.js');
+const program = resolvePackagePath('dist/bin/greenwave.js');
 
 /** Spawns another `greenwave` command in a child process. `flags` are Node.js options. */
 export const startGreenwave = (

@@ -6,26 +6,26 @@
  */
 import type { ChildProcess } from 'node:child_process';
 
-const MARK = 'GREENWAVE_SUPERVISED';
-const RELEASE = 'begin';
+const SUPERVISED_VARIABLE = 'GREENWAVE_SUPERVISED';
+const START_MESSAGE = 'begin';
 
 /**
  * Returns the environment for a child process that must exit together with this process. The child
  * also needs an IPC channel (`ipc`).
  */
-export const supervisedEnvironment = (): NodeJS.ProcessEnv => ({ ...process.env, [MARK]: '1' });
+export const supervisedEnvironment = (): NodeJS.ProcessEnv => ({ ...process.env, [SUPERVISED_VARIABLE]: '1' });
 
 /**
  * Calls `onLost` when the supervising `greenwave up` process exits. Does nothing if this process is
  * not supervised.
  */
-export const onSupervisorLost = (lost: () => void): void => {
-  if (process.env[MARK] === undefined) return;
+export const onSupervisorLost = (onLost: () => void): void => {
+  if (process.env[SUPERVISED_VARIABLE] === undefined) return;
   if (!process.connected) {
-    lost();
+    onLost();
     return;
   }
-  process.once('disconnect', lost);
+  process.once('disconnect', onLost);
   // The IPC channel must not keep the process alive.
   process.channel?.unref();
 };
@@ -35,7 +35,7 @@ export const onSupervisorLost = (lost: () => void): void => {
  * has already exited.
  */
 export const releaseChild = (child: ChildProcess | undefined): void => {
-  if (child?.connected) child.send(RELEASE, () => {});
+  if (child?.connected) child.send(START_MESSAGE, () => {});
 };
 
 /**
@@ -43,14 +43,14 @@ export const releaseChild = (child: ChildProcess | undefined): void => {
  * `stopped` resolves first. IPC messages that arrive in the meantime reach only the listeners that
  * are already registered.
  */
-export const isReleased = async (stopped: Promise<unknown>): Promise<boolean> => {
-  if (process.env[MARK] === undefined) return true;
+export const waitForRelease = async (stopped: Promise<unknown>): Promise<boolean> => {
+  if (process.env[SUPERVISED_VARIABLE] === undefined) return true;
   const released = new Promise<boolean>((resolve) => {
-    process.on('message', (word) => word === RELEASE && resolve(true));
+    process.on('message', (message) => message === START_MESSAGE && resolve(true));
   });
   // Reference the IPC channel while waiting, because nothing else keeps the process alive yet.
   process.channel?.ref();
-  const answer = await Promise.race([stopped.then(() => false), released]);
+  const isReleased = await Promise.race([stopped.then(() => false), released]);
   process.channel?.unref();
-  return answer;
+  return isReleased;
 };

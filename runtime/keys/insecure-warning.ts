@@ -1,9 +1,9 @@
 /** The warning for commands that use a shared network without authentication. */
 
 import pc from 'picocolors';
-import { INSECURE, isInsecure, type KeyOptions } from './keyring.ts';
+import { INSECURE_WARNING, isInsecure, type KeyOptions } from './keyring.ts';
 
 /** Prints a warning on standard error if unauthenticated hosts could join the district. */
 export const warnIfInsecure = (address: string, options: KeyOptions): void => {
-  if (isInsecure(address, options)) process.stderr.write(`${pc.yellow(INSECURE)}\n`);
+  if (isInsecure(address, options)) process.stderr.write(`${pc.yellow(INSECURE_WARNING)}\n`);
 };

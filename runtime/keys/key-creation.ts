@@ -13,11 +13,11 @@ import {
 import { OperatorError } from '../files/operator-error.ts';
 import {
   createKeyFile,
-  limitedKeyFile,
+  buildLimitedKeyFile,
   newDistrictKey,
   newOperatorKey,
   readKeyFile,
-  takenError,
+  keyFileExistsError,
 } from './key-file.ts';
 
 export interface CreatedKeys {
@@ -26,24 +26,24 @@ export interface CreatedKeys {
 }
 
 /** Creates the node key file and, if `withOperator` is true, the operator key file. */
-export const makeKeys = (file: string, withOperator: boolean): CreatedKeys => {
+export const createKeys = (file: string, withOperator: boolean): CreatedKeys => {
   const district = [newDistrictKey('seal')];
   const key = district[0]?.id ?? '';
   if (!withOperator) {
     createKeyFile(file, { about: 'Key file for nodes and operators.', district });
     return { files: [file], key };
   }
-  const { public: verifies, private: signs } = newOperatorKey();
+  const { public: publicKey, private: privateKey } = newOperatorKey();
   const operatorFile = operatorFileOf(file);
-  for (const one of [file, operatorFile]) {
-    if (existsSync(one)) throw takenError(one);
+  for (const path of [file, operatorFile]) {
+    if (existsSync(path)) throw keyFileExistsError(path);
   }
   createKeyFile(operatorFile, {
     about: 'Operator key file. Nodes do not need it.',
     district,
-    operator: { public: verifies, private: signs },
+    operator: { public: publicKey, private: privateKey },
   });
-  createKeyFile(file, { about: 'Node key file.', district, operator: { public: verifies } });
+  createKeyFile(file, { about: 'Node key file.', district, operator: { public: publicKey } });
   return { files: [file, operatorFile], key };
 };
 
@@ -57,16 +57,16 @@ export const operatorFileOf = (file: string): string => {
  * Creates a key file that is limited to the given commands and intersections. An empty
  * `intersections` list allows all intersections.
  */
-export const makeLimitedKey = (
-  operators: string,
+export const createLimitedKey = (
+  operatorKeyFile: string,
   file: string,
   { commands, intersections }: { commands: LimitedCommand[]; intersections: string[] },
 ): OperatorLimits => {
   if (intersections.length > LIMITED_INTERSECTIONS_MAX) {
-    const most = `a key can be limited to at most ${LIMITED_INTERSECTIONS_MAX} intersections`;
-    throw new OperatorError(`${most}: create several keys, or one key for all intersections`);
+    const limitText = `a key can be limited to at most ${LIMITED_INTERSECTIONS_MAX} intersections`;
+    throw new OperatorError(`${limitText}: create several keys, or one key for all intersections`);
   }
   const limits = { commands, ...(intersections.length > 0 && { intersections }) };
-  createKeyFile(file, limitedKeyFile(readKeyFile(operators), limits));
+  createKeyFile(file, buildLimitedKeyFile(readKeyFile(operatorKeyFile), limits));
   return limits;
 };

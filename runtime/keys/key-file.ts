@@ -30,22 +30,22 @@ import {
 import { isatty } from 'node:tty';
 import type { Problem } from '../../protocol/assert.ts';
 import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
-import { schemaErrorText } from '../../protocol/district/check-district.ts';
+import { formatSchemaError } from '../../protocol/district/check-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { type KeySet, keyIdOf, SECRET_BYTES } from '../../transport/keyring.ts';
-import { newGrant, readGrant } from '../../transport/operator-grant.ts';
-import { parseBytes, problemsError, unreadable } from '../files/district-file.ts';
+import { type KeySet, deriveKeyId, SECRET_BYTES } from '../../transport/keyring.ts';
+import { createGrant, readGrant } from '../../transport/operator-grant.ts';
+import { parseBytes, problemsError, unreadableFileError } from '../files/district-file.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { writeFailure } from '../files/system-errors.ts';
-import type { Found } from '../io/disk.ts';
-import type { FoundFile } from '../io/disk-job.ts';
+import { formatWriteError } from '../files/system-errors.ts';
+import type { FileReadResult } from '../io/disk.ts';
+import type { FileSnapshot } from '../io/disk-job.ts';
 
 /** Maximum size of a key file. Real key files are far smaller. */
-export const FILE_BYTES_MAX = 16_384;
+export const KEY_FILE_BYTES_MAX = 16_384;
 /** The mode of new key files: readable and writable by the owner only. */
 const MODE = 0o600;
-const OTHERS = 0o077;
+const GROUP_AND_OTHER_BITS = 0o077;
 
 const secret = Type.String({ pattern: '^[A-Za-z0-9_-]{43}$' });
 const keySchema = Type.Object(
@@ -83,7 +83,7 @@ const check = schemaCheck(fileSchema);
 /** Generates a new shared secret for a district. */
 export const newDistrictKey = (use: DistrictKey['use']): DistrictKey => {
   const bytes = randomBytes(SECRET_BYTES);
-  return { id: keyIdOf(bytes), use, secret: bytes.toString('base64url') };
+  return { id: deriveKeyId(bytes), use, secret: bytes.toString('base64url') };
 };
 
 /** Generates a new Ed25519 operator key pair. */
@@ -96,7 +96,7 @@ export const newOperatorKey = (): { readonly public: string; readonly private: s
  * Builds a key file whose holder can issue commands only within `limits`. Throws an `OperatorError`
  * unless `from` is the unrestricted operator key file.
  */
-export const limitedKeyFile = (from: KeyFile, limits: OperatorLimits): KeyFile => {
+export const buildLimitedKeyFile = (from: KeyFile, limits: OperatorLimits): KeyFile => {
   const { operator, district } = from;
   if (operator?.private === undefined || operator.grant !== undefined) {
     throw new OperatorError(
@@ -104,12 +104,12 @@ export const limitedKeyFile = (from: KeyFile, limits: OperatorLimits): KeyFile =
         'specify that file (usually NAME.operator.key)',
     );
   }
-  const { public: key, private: signs } = newOperatorKey();
-  const grant = newGrant(privateOf(operator.private), { key, limits });
+  const { public: key, private: privateKey } = newOperatorKey();
+  const grant = createGrant(importPrivateKey(operator.private), { key, limits });
   return {
     about: 'Limited operator key file. Nodes do not need it.',
     district,
-    operator: { public: operator.public, private: signs, grant },
+    operator: { public: operator.public, private: privateKey, grant },
   };
 };
 
@@ -120,54 +120,54 @@ export const limitedKeyFile = (from: KeyFile, limits: OperatorLimits): KeyFile =
  */
 export const readKeyFile = (name: string): KeyFile => {
   const file = name === '-' ? 'standard input' : name;
-  return keysIn(file, bytesOf(name, file));
+  return parseKeyFile(file, readKeyBytes(name, file));
 };
 
 /** Like `readKeyFile`, for a file that the I/O process has already read. */
-export const foundKeyFile = (file: string, found: Found): KeyFile => {
-  if ('code' in found) throw unreadable(file, found);
+export const parseKeyFileSnapshot = (file: string, found: FileReadResult): KeyFile => {
+  if ('code' in found) throw unreadableFileError(file, found);
   assertKeyFile(file, found);
-  return keysIn(file, Buffer.from(found.base64, 'base64'));
+  return parseKeyFile(file, Buffer.from(found.base64, 'base64'));
 };
 
-const keysIn = (file: string, bytes: Uint8Array): KeyFile => {
+const parseKeyFile = (file: string, bytes: Uint8Array): KeyFile => {
   const { value, list } = parseBytes(file, bytes, 'key');
-  const problems = problemsOf(value);
+  const problems = validateKeyFile(value);
   if (problems.length > 0) throw problemsError(file, list(problems), 'no keys were loaded');
   return value as KeyFile;
 };
 
 /** Converts the contents of a key file to the key set of a keyring. */
-export const keySetOf = ({ district, operator }: KeyFile): KeySet => {
+export const toKeySet = ({ district, operator }: KeyFile): KeySet => {
   return {
     district: district.map(({ secret: text, use }) => ({
       secret: Buffer.from(text, 'base64url'),
       isSealing: use === 'seal',
     })),
-    ...(operator && { operatorPublic: publicKeyOf(operator.public) }),
+    ...(operator && { operatorPublic: importPublicKey(operator.public) }),
     ...(operator?.private !== undefined && {
-      operatorPrivate: privateOf(operator.private),
+      operatorPrivate: importPrivateKey(operator.private),
     }),
     ...(operator?.grant !== undefined && { grant: operator.grant }),
   };
 };
 
-const bytesOf = (name: string, file: string): Uint8Array => {
-  if (name === '-') return bytesIn(0, file);
+const readKeyBytes = (name: string, file: string): Uint8Array => {
+  if (name === '-') return readDescriptor(0, file);
   let fd: number;
   try {
     fd = openSync(name, 'r');
   } catch (error) {
-    throw unreadable(file, error);
+    throw unreadableFileError(file, error);
   }
   try {
-    return bytesIn(fd, file);
+    return readDescriptor(fd, file);
   } finally {
     closeSync(fd);
   }
 };
 
-const bytesIn = (fd: number, file: string): Uint8Array => {
+const readDescriptor = (fd: number, file: string): Uint8Array => {
   // Check the open descriptor rather than the path, because the file may have been replaced since
   // it was opened.
   const stat = fstatSync(fd);
@@ -189,29 +189,29 @@ const bytesIn = (fd: number, file: string): Uint8Array => {
  */
 const assertKeyFile = (
   file: string,
-  { isFile, mode, size }: Pick<FoundFile, 'isFile' | 'mode' | 'size'>,
+  { isFile, mode, size }: Pick<FileSnapshot, 'isFile' | 'mode' | 'size'>,
 ): void => {
   if (!isFile) throw new OperatorError(`${file} is not a regular file`);
-  if (process.platform !== 'win32' && (mode & OTHERS) !== 0) {
+  if (process.platform !== 'win32' && (mode & GROUP_AND_OTHER_BITS) !== 0) {
     const octal = (mode & 0o777).toString(8);
     throw new OperatorError(
       `${file} is accessible to other users (mode ${octal}); run chmod 600 ${file}, and create ` +
         'new keys if anyone else may have read it',
     );
   }
-  if (size > FILE_BYTES_MAX) {
+  if (size > KEY_FILE_BYTES_MAX) {
     throw new OperatorError(`${file} is too large for a key file (${size} bytes)`);
   }
 };
 
-const problemsOf = (value: unknown): Problem[] => {
+const validateKeyFile = (value: unknown): Problem[] => {
   if (!check.isValid(value)) {
     return check
       .errors(value)
       .filter(({ keyword }) => keyword !== 'additionalProperties')
       .map((error) => ({
-        path: error.instancePath.split('/').slice(1).map(placeOf),
-        message: schemaErrorText(error),
+        path: error.instancePath.split('/').slice(1).map(parsePathSegment),
+        message: formatSchemaError(error),
       }));
   }
   const { district, operator } = value;
@@ -219,48 +219,48 @@ const problemsOf = (value: unknown): Problem[] => {
   if (district.filter(({ use }) => use === 'seal').length !== 1) {
     problems.push({ path: ['district'], message: 'exactly one key must have "use": "seal"' });
   }
-  for (const [place, { id, secret: text }] of district.entries()) {
-    if (keyIdOf(Buffer.from(text, 'base64url')) === id) continue;
+  for (const [index, { id, secret: text }] of district.entries()) {
+    if (deriveKeyId(Buffer.from(text, 'base64url')) === id) continue;
     problems.push({
-      path: ['district', place, 'id'],
+      path: ['district', index, 'id'],
       message: 'does not match the secret: either the id or the secret was modified',
     });
   }
   if (new Set(district.map(({ id }) => id)).size < district.length) {
     problems.push({ path: ['district'], message: 'contains the same key twice' });
   }
-  if (operator?.private !== undefined && publicOf(operator.private) !== verifierOf(operator)) {
+  if (operator?.private !== undefined && derivePublicKey(operator.private) !== expectedPublicKey(operator)) {
     problems.push({ path: ['operator'], message: 'the public and private keys do not match' });
   }
   return problems;
 };
 
-const placeOf = (part: string): string | number => (/^\d+$/.test(part) ? Number(part) : part);
+const parsePathSegment = (part: string): string | number => (/^\d+$/.test(part) ? Number(part) : part);
 
 /**
  * Returns the public key that must match the file's private key: the operator public key or, for a
  * limited key, the key in its grant.
  */
-const verifierOf = ({ public: operators, grant }: Operator): string | undefined =>
+const expectedPublicKey = ({ public: operatorPublic, grant }: Operator): string | undefined =>
   grant === undefined
-    ? operators
-    : readGrant(grant, publicKeyOf(operators))?.key.export({ format: 'jwk' }).x;
+    ? operatorPublic
+    : readGrant(grant, importPublicKey(operatorPublic))?.key.export({ format: 'jwk' }).x;
 
-const publicKeyOf = (x: string): KeyObject =>
+const importPublicKey = (x: string): KeyObject =>
   createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
 
 /** Imports a raw Ed25519 private key. Any 32 bytes are a valid key. */
-const privateOf = (d: string): KeyObject => {
+const importPrivateKey = (d: string): KeyObject => {
   // The PKCS #8 DER prefix of an Ed25519 private key (RFC 8410, section 7).
   const head = Buffer.from('302e020100300506032b657004220420', 'hex');
   const der = Buffer.concat([head, Buffer.from(d, 'base64url')]);
   return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
 };
 
-const publicOf = (d: string): string | undefined =>
-  createPublicKey(privateOf(d)).export({ format: 'jwk' }).x;
+const derivePublicKey = (d: string): string | undefined =>
+  createPublicKey(importPrivateKey(d)).export({ format: 'jwk' }).x;
 
-export const takenError = (file: string): OperatorError =>
+export const keyFileExistsError = (file: string): OperatorError =>
   new OperatorError(`${file} already exists; key files are never overwritten`);
 
 /** Creates a key file. Throws an `OperatorError` if it already exists or cannot be written. */
@@ -269,8 +269,8 @@ export const createKeyFile = (file: string, content: KeyFile): void => {
     write(file, content);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') throw takenError(file);
-    throw new OperatorError(writeFailure(file, error));
+    if (code === 'EEXIST') throw keyFileExistsError(file);
+    throw new OperatorError(formatWriteError(file, error));
   }
 };
 
@@ -284,21 +284,21 @@ interface NewContent {
  * changed.
  */
 export const replaceKeyFiles = (contents: readonly NewContent[]): void => {
-  const drafts: [string, string][] = [];
+  const tempFiles: [string, string][] = [];
   let current = '';
   try {
     for (const { file, content } of contents) {
       current = file;
       const path = realpathSync(file);
-      const draft = `${path}.new`;
-      rmSync(draft, { force: true });
-      write(draft, content, statSync(path));
-      drafts.push([draft, path]);
+      const tempPath = `${path}.new`;
+      rmSync(tempPath, { force: true });
+      write(tempPath, content, statSync(path));
+      tempFiles.push([tempPath, path]);
     }
-    for (const [draft, path] of drafts) renameSync(draft, path);
+    for (const [tempPath, path] of tempFiles) renameSync(tempPath, path);
   } catch (error) {
-    for (const [draft] of drafts) rmSync(draft, { force: true });
-    throw new OperatorError(writeFailure(current, error));
+    for (const [tempPath] of tempFiles) rmSync(tempPath, { force: true });
+    throw new OperatorError(formatWriteError(current, error));
   }
 };
 

@@ -23,40 +23,40 @@ export interface RotationResult {
 /**
  * Performs the next rotation step in all key files. If any file cannot be read, none is changed.
  */
-export const rotate = (files: readonly string[]): RotationResult => {
+export const rotateKeys = (files: readonly string[]): RotationResult => {
   const contents = files.map((file) => ({ file, content: readKeyFile(file) }));
   const [first] = contents;
   if (!first) throw new OperatorError('no key file was specified');
   for (const { file, content } of contents) {
-    if (keysText(content) === keysText(first.content)) continue;
+    if (serialiseKeys(content) === serialiseKeys(first.content)) continue;
     throw new OperatorError(
-      `${file} and ${first.file} contain different keys${hasSameOperators(content, first.content) ? remedyOf(first, file) : ' and belong to different districts'}`,
+      `${file} and ${first.file} contain different keys${hasSameOperators(content, first.content) ? formatRepairAdvice(first, file) : ' and belong to different districts'}`,
     );
   }
   assertComplete(contents);
-  const { step, district } = nextOf(first.content);
+  const { step, district } = computeNextStep(first.content);
   replaceKeyFiles(
     contents.map(({ file, content }) => ({ file, content: { ...content, district } })),
   );
-  const of = (use: DistrictKey['use']) =>
+  const idsByUse = (use: DistrictKey['use']) =>
     district.filter((key) => key.use === use).map(({ id }) => id);
-  return { step, files, seals: of('seal')[0] ?? '', accepts: of('accept') };
+  return { step, files, seals: idsByUse('seal')[0] ?? '', accepts: idsByUse('accept') };
 };
 
 /**
  * Copies the district keys from `newest` into the other files. A rotation never changes the
  * operator key pair, so this is enough to repair an operator key file.
  */
-export const repair = (newest: string, files: readonly string[]): void => {
-  const right = readKeyFile(newest);
+export const repairKeys = (newest: string, files: readonly string[]): void => {
+  const reference = readKeyFile(newest);
   const contents = files.map((file) => ({ file, content: readKeyFile(file) }));
-  const foreign = contents.find(({ content }) => !hasSameOperators(content, right));
-  if (foreign) {
+  const mismatched = contents.find(({ content }) => !hasSameOperators(content, reference));
+  if (mismatched) {
     throw new OperatorError(
-      `${foreign.file} has a different operator key from ${newest}: it belongs to another district`,
+      `${mismatched.file} has a different operator key from ${newest}: it belongs to another district`,
     );
   }
-  const { district } = right;
+  const { district } = reference;
   replaceKeyFiles(
     contents.map(({ file, content }) => ({ file, content: { ...content, district } })),
   );
@@ -66,8 +66,8 @@ export const repair = (newest: string, files: readonly string[]): void => {
  * Suggests the `key repair` command. It assumes that the operator key file missed the step, because
  * nodes that missed one would have dropped out of the district.
  */
-const remedyOf = (first: { file: string; content: KeyFile }, other: string): string => {
-  const order = isOperators(first.content) ? [other, first.file] : [first.file, other];
+const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: string): string => {
+  const order = isOperatorKeyFile(first.content) ? [other, first.file] : [first.file, other];
   return (
     ': one of them missed a rotation step. List the file that the nodes use first: ' +
     `greenwave key repair ${order.join(' ')}`
@@ -78,7 +78,7 @@ const remedyOf = (first: { file: string; content: KeyFile }, other: string): str
  * Returns true for the unrestricted operator key file. A limited key does not count, because
  * rotating it alone would still lock operators out.
  */
-const isOperators = ({ operator }: KeyFile): boolean =>
+const isOperatorKeyFile = ({ operator }: KeyFile): boolean =>
   operator?.private !== undefined && operator.grant === undefined;
 
 const hasSameOperators = (some: KeyFile, other: KeyFile): boolean =>
@@ -89,7 +89,7 @@ const hasSameOperators = (some: KeyFile, other: KeyFile): boolean =>
  * district keys, and operators would be locked out.
  */
 const assertComplete = (contents: readonly { file: string; content: KeyFile }[]): void => {
-  const operators = contents.filter(({ content }) => isOperators(content));
+  const operators = contents.filter(({ content }) => isOperatorKeyFile(content));
   const [first] = contents;
   if (!first?.content.operator || operators.length > 0) return;
   const missing = operatorFileOf(first.file);
@@ -100,22 +100,22 @@ const assertComplete = (contents: readonly { file: string; content: KeyFile }[])
   );
 };
 
-const keysText = ({ district }: KeyFile): string =>
+const serialiseKeys = ({ district }: KeyFile): string =>
   JSON.stringify(district.map(({ id, use, secret }) => [id, use, secret]));
 
 /**
  * Computes the next rotation step. The new key is always listed last, so the position of the `seal`
  * key identifies the current step.
  */
-const nextOf = ({ district }: KeyFile): { step: 1 | 2 | 3; district: DistrictKey[] } => {
-  const [former, latter] = district as [DistrictKey, DistrictKey?];
-  if (!latter) return { step: 1, district: [former, newDistrictKey('accept')] };
-  if (latter.use === 'seal') return { step: 3, district: [latter] };
+const computeNextStep = ({ district }: KeyFile): { step: 1 | 2 | 3; district: DistrictKey[] } => {
+  const [oldKey, newKey] = district as [DistrictKey, DistrictKey?];
+  if (!newKey) return { step: 1, district: [oldKey, newDistrictKey('accept')] };
+  if (newKey.use === 'seal') return { step: 3, district: [newKey] };
   return {
     step: 2,
     district: [
-      { ...former, use: 'accept' },
-      { ...latter, use: 'seal' },
+      { ...oldKey, use: 'accept' },
+      { ...newKey, use: 'seal' },
     ],
   };
 };

@@ -5,7 +5,7 @@
 import { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
-import { FILE_BYTES_MAX, foundKeyFile, keySetOf, readKeyFile } from './key-file.ts';
+import { KEY_FILE_BYTES_MAX, parseKeyFileSnapshot, toKeySet, readKeyFile } from './key-file.ts';
 
 /** Options for authenticating messages. */
 export interface KeyOptions {
@@ -19,11 +19,11 @@ export interface KeyOptions {
  * Loads the keyring if a key file is specified. Intended for commands that act only on this host,
  * where a key is optional.
  */
-export const namedKeyring = (district: string, { keyFile }: KeyOptions): Keyring | undefined =>
-  keyFile === undefined ? undefined : new Keyring(district, keySetOf(readKeyFile(keyFile)));
+export const loadOptionalKeyring = (district: string, { keyFile }: KeyOptions): Keyring | undefined =>
+  keyFile === undefined ? undefined : new Keyring(district, toKeySet(readKeyFile(keyFile)));
 
 /** The warning for a district that runs without keys on a shared network. */
-export const INSECURE =
+export const INSECURE_WARNING =
   'WARNING: no keys (--insecure): anyone on this network can read messages, send commands and impersonate nodes';
 
 const isLoopback = (address: string): boolean => address.startsWith('127.');
@@ -36,14 +36,14 @@ export const isInsecure = (address: string, { keyFile }: KeyOptions): boolean =>
  * Loads the keyring for a district, or returns undefined if no key is required. Throws an
  * `OperatorError` if a required key is missing or the key file is invalid.
  */
-export const keyringOf = (
+export const loadKeyring = (
   district: string,
   address: string,
   { keyFile, insecure }: KeyOptions,
 ): Keyring | undefined => {
   if (keyFile !== undefined) {
     if (insecure) throw new OperatorError('--key-file and --insecure are mutually exclusive');
-    return namedKeyring(district, { keyFile });
+    return loadOptionalKeyring(district, { keyFile });
   }
   if (insecure || isLoopback(address)) return undefined;
   throw new OperatorError(
@@ -57,14 +57,14 @@ export const keyringOf = (
  * Like `loadKeyring`, for long-running processes: reloads the key file when it changes, and passes
  * the result to `report`.
  */
-export const followedKeyring = (
+export const loadAndWatchKeyring = (
   district: string,
   address: string,
   options: KeyOptions,
-  tell: (message: string) => void,
+  report: (message: string) => void,
 ): Keyring | undefined => {
-  const keyring = keyringOf(district, address, options);
-  if (keyring && options.keyFile !== undefined) followKeyFile(keyring, options.keyFile, tell);
+  const keyring = loadKeyring(district, address, options);
+  if (keyring && options.keyFile !== undefined) watchKeyFile(keyring, options.keyFile, report);
   return keyring;
 };
 
@@ -99,24 +99,24 @@ export const assertUnlimited = (keyring: Keyring | undefined, keys: KeyOptions):
  * result to `report`. An invalid file leaves the keyring unchanged. Returns a function that stops
  * watching.
  */
-export const followKeyFile = (
+export const watchKeyFile = (
   keyring: Keyring,
   file: string,
-  tell: (message: string) => void,
+  report: (message: string) => void,
 ): (() => void) => {
   if (file === '-') return () => {};
-  let taken = JSON.stringify(readKeyFile(file));
-  return watchFile(file, FILE_BYTES_MAX, (found) => {
+  let loaded = JSON.stringify(readKeyFile(file));
+  return watchFile(file, KEY_FILE_BYTES_MAX, (found) => {
     try {
-      const content = foundKeyFile(file, found);
-      if (JSON.stringify(content) === taken) return;
-      keyring.replace(keySetOf(content));
-      taken = JSON.stringify(content);
+      const content = parseKeyFileSnapshot(file, found);
+      if (JSON.stringify(content) === loaded) return;
+      keyring.replace(toKeySet(content));
+      loaded = JSON.stringify(content);
       const keys = content.district.map(({ id, use }) => `${id} (${use})`).join(', ');
-      tell(`reloaded the keys from ${file}: ${keys}`);
+      report(`reloaded the keys from ${file}: ${keys}`);
     } catch (error) {
-      taken = '';
-      tell(`key reload failed, keeping the current keys: ${(error as Error).message}`);
+      loaded = '';
+      report(`key reload failed, keeping the current keys: ${(error as Error).message}`);
     }
   });
 };

@@ -1,7 +1,7 @@
 /**
  * Acknowledges an active alarm, and collects confirmations from the nodes on which it is active.
  */
-import type { HeardAs } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { DistrictClient } from './district-client.ts';
 
 /** The acknowledgement is a datagram and may be lost, so it is retried until the timeout. */
@@ -28,7 +28,7 @@ export class AlarmAcknowledgement {
   /** Records confirmations. Pass this function as the client's `onEvent`. */
   record = (event: { readonly type: string }): void => {
     if (event.type !== 'node.alarms') return;
-    const { from, alarms } = event as HeardAs<'node.alarms'>;
+    const { from, alarms } = event as InboundMessageOf<'node.alarms'>;
     for (const { alarm, about = from, by } of alarms) {
       if (about !== this.#about || by !== this.#by) continue;
       this.#confirmed.set(alarm, (this.#confirmed.get(alarm) ?? new Set()).add(from));

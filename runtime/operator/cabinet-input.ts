@@ -4,18 +4,18 @@
  */
 import { connect } from 'node:net';
 import { cabinetSocket } from '../../cabinet/address.ts';
-import { hearLines } from '../../cabinet/lines.ts';
+import { readSocketLines } from '../../cabinet/lines.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import {
   type LampsInput,
-  lineOf,
-  readLineFromDriver,
+  serialiseLampLine,
+  parseLineFromDriver,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 /** Timeout for the lamp driver's response. */
-const ANSWER_MS_MAX = 3_000;
+const RESPONSE_TIMEOUT_MS = 3_000;
 
 interface InputRequest {
   readonly district: District;
@@ -38,18 +38,18 @@ export const setCabinetInput = ({
   const path = cabinetSocket(district, input.intersection);
   return new Promise((resolve, reject) => {
     const socket = connect({ path });
-    let sinceMs = performance.now();
+    let startMs = performance.now();
     const end = (finish: () => void) => {
-      clearTimeout(limit);
+      clearTimeout(timer);
       socket.destroy();
       finish();
     };
     const fail = (message: string) => end(() => reject(new OperatorError(message)));
-    let limit = setTimeout(
+    let timer = setTimeout(
       () => fail(`the lamp driver at ${path} is not responding`),
-      ANSWER_MS_MAX,
+      RESPONSE_TIMEOUT_MS,
     );
-    let isTaken = false;
+    let isAccepted = false;
     socket.on('error', ({ message }) =>
       fail(
         `no lamp driver for ${input.intersection} is running on this host (${message}). ` +
@@ -60,19 +60,19 @@ export const setCabinetInput = ({
       fail(`the lamp driver of ${input.intersection} closed the connection`),
     );
     socket.on('connect', () => {
-      sinceMs = performance.now();
-      socket.write(lineOf({ type: 'lamps.input', ...input }));
+      startMs = performance.now();
+      socket.write(serialiseLampLine({ type: 'lamps.input', ...input }));
     });
-    hearLines(socket, (text) => {
-      const line = readLineFromDriver(text);
+    readSocketLines(socket, (text) => {
+      const line = parseLineFromDriver(text);
       if (line?.type === 'lamps.refused') fail(line.reason);
       if (line?.type !== 'lamps.showing') return;
-      if (!isTaken) {
-        isTaken = true;
-        clearTimeout(limit);
-        limit = setTimeout(() => end(() => resolve(null)), limitMs);
+      if (!isAccepted) {
+        isAccepted = true;
+        clearTimeout(timer);
+        timer = setTimeout(() => end(() => resolve(null)), limitMs);
       }
-      if (isDone(line.lamps)) end(() => resolve(performance.now() - sinceMs));
+      if (isDone(line.lamps)) end(() => resolve(performance.now() - startMs));
     });
   });
 };

@@ -4,18 +4,18 @@
  */
 
 import { connect } from 'node:net';
-import { cabinetSocket, isAnswered } from '../../cabinet/address.ts';
+import { cabinetSocket, isListening } from '../../cabinet/address.ts';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
-import { hearLines } from '../../cabinet/lines.ts';
-import { clearWord, lineOf, readLineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { readSocketLines } from '../../cabinet/lines.ts';
+import { formatClearChallenge, serialiseLampLine, parseLineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
-import { assertUnlimited, type KeyOptions, namedKeyring } from '../keys/keyring.ts';
+import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
 
 /** Timeout for the lamp driver's response. */
-const ANSWER_MS_MAX = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 
 export interface ClearOptions extends KeyOptions {
   /** The Unix socket of the lamp driver. Defaults to the intersection's own socket. */
@@ -45,51 +45,51 @@ export const clearLatch = async (
   options: ClearOptions,
 ): Promise<ClearResult> => {
   const path = options.socket ?? cabinetSocket(district, id);
-  const keyring = namedKeyring(district.name, options);
+  const keyring = loadOptionalKeyring(district.name, options);
   assertUnlimited(keyring, options);
-  if (await isAnswered(path)) return askDriver(path, id, keyring);
-  const kept = latchFile(options.latch ?? latchFolder(district), id);
-  const reason = await readLatch(kept);
+  if (await isListening(path)) return requestClear(path, id, keyring);
+  const latchPath = latchFile(options.latch ?? latchFolder(district), id);
+  const reason = await readLatch(latchPath);
   if (reason === undefined) {
-    const looked = `no lamp driver for ${id} is listening at ${path}, and the latch file ${kept} does not exist`;
-    throw new OperatorError(`${looked}; use the same --socket or --latch as the driver`);
+    const notFound = `no lamp driver for ${id} is listening at ${path}, and the latch file ${latchPath} does not exist`;
+    throw new OperatorError(`${notFound}; use the same --socket or --latch as the driver`);
   }
   const common = { intersection: id, isRunning: false, reason };
-  return writeLatch(kept, undefined).then(
+  return writeLatch(latchPath, undefined).then(
     () => ({ ...common, isCleared: true }),
     ({ message }: Error) => {
-      const refused = `${kept} cannot be removed: ${message}`;
+      const refused = `${latchPath} cannot be removed: ${message}`;
       return { ...common, isCleared: false, refused };
     },
   );
 };
 
-const askDriver = (path: string, intersection: string, keyring?: Keyring): Promise<ClearResult> =>
+const requestClear = (path: string, intersection: string, keyring?: Keyring): Promise<ClearResult> =>
   new Promise((resolve) => {
     const socket = connect({ path });
-    const end = (what: Omit<ClearResult, 'intersection' | 'isRunning'>) => {
+    const end = (result: Omit<ClearResult, 'intersection' | 'isRunning'>) => {
       socket.destroy();
-      resolve({ intersection, isRunning: true, ...what });
+      resolve({ intersection, isRunning: true, ...result });
     };
     const fail = (refused: string) => end({ reason: null, isCleared: false, refused });
     const remedy = 'its process may be suspended; restart it, then clear the latch again';
-    socket.setTimeout(ANSWER_MS_MAX, () => fail(`the lamp driver is not responding; ${remedy}`));
+    socket.setTimeout(RESPONSE_TIMEOUT_MS, () => fail(`the lamp driver is not responding; ${remedy}`));
     socket.on('error', ({ message }) => fail(`the lamp driver is not responding: ${message}`));
     socket.on('close', () => fail('the lamp driver closed the connection'));
-    hearLines(socket, (text) => {
-      const line = readLineFromDriver(text);
+    readSocketLines(socket, (text) => {
+      const line = parseLineFromDriver(text);
       if (line?.type === 'lamps.refused') fail(line.reason);
       if (line?.type === 'lamps.prove') {
         if (!keyring?.isOperator)
           fail('clearing a latch requires the operator key: pass it with --key-file');
-        else prove(keyring.signed(clearWord(intersection, line.nonce)));
+        else sendProof(keyring.signText(formatClearChallenge(intersection, line.nonce)));
       }
       if (line?.type !== 'lamps.cleared') return;
       const { reason = null, refused } = line;
       const isCleared = reason !== null && refused === undefined;
       end({ reason, isCleared, ...(refused !== undefined && { refused }) });
     });
-    const prove = (proof: string) =>
-      socket.write(lineOf({ type: 'lamps.clear', intersection, proof }));
-    socket.write(lineOf({ type: 'lamps.clear', intersection }));
+    const sendProof = (proof: string) =>
+      socket.write(serialiseLampLine({ type: 'lamps.clear', intersection, proof }));
+    socket.write(serialiseLampLine({ type: 'lamps.clear', intersection }));
   });

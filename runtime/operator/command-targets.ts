@@ -3,7 +3,7 @@
  * district's replicated state.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { type Leg, legsOf, type Stop } from '../../protocol/cluster/route.ts';
+import { type Leg, planRouteLegs, type Stop } from '../../protocol/cluster/route.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
@@ -16,12 +16,12 @@ export const requireGroup = (
   intersection: string,
   group: string,
 ): void => {
-  const known = members.flatMap((member) => member.intersection ?? []);
-  const found = known.find(({ id }) => id === intersection);
+  const intersections = members.flatMap((member) => member.intersection ?? []);
+  const found = intersections.find(({ id }) => id === intersection);
   if (!found) {
-    const there = [...new Set(known.map(({ id }) => id))].sort();
+    const ids = [...new Set(intersections.map(({ id }) => id))].sort();
     throw new OperatorError(
-      `unknown intersection ${intersection}; the district has ${there.join(', ')}`,
+      `unknown intersection ${intersection}; the district has ${ids.join(', ')}`,
     );
   }
   const groups = found.groups.map(({ id }) => id);
@@ -48,7 +48,7 @@ export const servingNodes = (state: State): { node: string; intersection: string
  * Parses a route such as `I1:G1,I2:G2`. Each stop is split at its last colon, so signal group ids
  * cannot contain a colon.
  */
-export const readRoute = (text: string): Stop[] =>
+export const parseRoute = (text: string): Stop[] =>
   text.split(',').map((part) => {
     const at = part.lastIndexOf(':');
     const [intersection, group] = [part.slice(0, Math.max(0, at)), part.slice(at + 1)];
@@ -62,11 +62,11 @@ export const readRoute = (text: string): Stop[] =>
  * Computes the legs of a route. Throws an `OperatorError` that lists the valid choices if a stop is
  * unknown.
  */
-export const agreedLegs = ({ members }: State, route: readonly Stop[], forS: number): Leg[] => {
+export const resolveLegs = ({ members }: State, route: readonly Stop[], forS: number): Leg[] => {
   for (const { intersection, group } of route) requireGroup({ members }, intersection, group);
   const streets = {
     intersections: members.flatMap(({ intersection }) => intersection ?? []),
     links: members.flatMap(({ links }) => links),
   };
-  return legsOf(streets, route, forS);
+  return planRouteLegs(streets, route, forS);
 };

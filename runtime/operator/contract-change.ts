@@ -3,12 +3,12 @@
  * measures when each node was ready and when it switched.
  */
 
-import type { HeardAs } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command as Agreed, State } from '../../protocol/cluster/log-commands.ts';
 import {
-  changeProblems,
-  changesBetween,
-  takesEffect,
+  checkTimingChange,
+  listTimingChanges,
+  describeEffectiveTime,
 } from '../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { contractDigest, type Timing } from '../../protocol/district/timing.ts';
@@ -16,16 +16,16 @@ import { OperatorError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import type { ProposedContract } from './contract-file.ts';
 import type { Committed } from './district-client.ts';
-import { type Joining, type Observer, OtherContractError, withObserver } from './observer.ts';
+import { type JoinOptions, type Observer, ContractMismatchError, withObserver } from './observer.ts';
 
 /**
  * Time limits for the nodes to become ready, and then to announce themselves with the new
  * configuration. The second limit grows with the cluster size, so the constant is its minimum.
  */
-const READY_MS_MAX = 60_000;
-const FOLLOW_MS_MIN = 10_000;
+const READY_TIMEOUT_MS = 60_000;
+const ANNOUNCE_TIMEOUT_MS_MIN = 10_000;
 /** Number of announcement intervals to wait for each node, because announcements can be lost. */
-const MISSED_MAX = 2;
+const ANNOUNCE_ROUNDS = 2;
 
 /**
  * The time from the command until a node was ready, and until it announced the new configuration.
@@ -62,43 +62,43 @@ export type ContractStep =
  */
 export const changeContract = (
   proposed: ProposedContract,
-  joining: Joining,
+  joinOptions: JoinOptions,
   onStep: (step: ContractStep) => void,
 ): Promise<ContractResult> =>
-  observeInForce(proposed, joining, (observer) => change(observer, proposed, onStep));
+  withActiveContract(proposed, joinOptions, (observer) => applyChange(observer, proposed, onStep));
 
 /** Joins the district and withdraws its pending change. Throws an `OperatorError` if there is none. */
 export const withdrawContract = (
   proposed: ProposedContract,
-  joining: Joining,
-): Promise<ContractResult> => observeInForce(proposed, joining, withdraw);
+  joinOptions: JoinOptions,
+): Promise<ContractResult> => withActiveContract(proposed, joinOptions, withdraw);
 
 /**
  * Runs `action` as an observer. The operator's file may differ from the active configuration; in
  * that case this function takes the active timing from the district's rejection and joins again.
  */
-const observeInForce = async <T>(
+const withActiveContract = async <T>(
   { district }: ProposedContract,
-  options: Joining,
-  act: (observer: Observer) => Promise<T>,
+  options: JoinOptions,
+  action: (observer: Observer) => Promise<T>,
 ): Promise<T> => {
   try {
-    return await withObserver(district, options, act);
+    return await withObserver(district, options, action);
   } catch (error) {
-    if (!(error instanceof OtherContractError)) throw error;
+    if (!(error instanceof ContractMismatchError)) throw error;
     const { timing, discovery } = error.contract;
     if (digestOf(discovery) !== digestOf(district.discovery)) throw error;
-    return withObserver({ ...district, timing }, options, act);
+    return withObserver({ ...district, timing }, options, action);
   }
 };
 
-interface InForce {
+interface ActiveContract {
   readonly state: State;
   readonly timing: Timing;
   readonly next: Timing | undefined;
 }
 
-const contractInForce = (observer: Observer): InForce => {
+const getActiveContract = (observer: Observer): ActiveContract => {
   const state = observer.state();
   const own = observer.node.stateOf('contract')?.context as { timing: Timing };
   const { timing = own.timing, next } = state.contract ?? {};
@@ -106,44 +106,44 @@ const contractInForce = (observer: Observer): InForce => {
 };
 
 const withdraw = async (observer: Observer): Promise<ContractResult> => {
-  const { timing, next } = contractInForce(observer);
+  const { timing, next } = getActiveContract(observer);
   if (!next) throw new OperatorError('no contract change is pending');
   await observer.commit({ kind: 'contract.withdraw', next: digestOf(next) });
-  const changes = changesBetween(timing, next).map((text) => ({ text, when: 'withdrawn' }));
+  const changes = listTimingChanges(timing, next).map((text) => ({ text, when: 'withdrawn' }));
   return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
 };
 
 /** The progress of a configuration change. Timestamps come from `performance.now`. */
 interface ChangeProgress {
   readonly ready: Map<string, number>;
-  readonly follows: Map<string, number>;
-  over?: { readonly atMs: number; readonly absent: readonly string[] };
+  readonly announced: Map<string, number>;
+  switched?: { readonly atMs: number; readonly absent: readonly string[] };
   /** Set if another operator has withdrawn the change. */
   isWithdrawn?: true;
 }
 
-const change = async (
+const applyChange = async (
   observer: Observer,
-  { from, refusal, district: { discovery } }: ProposedContract,
+  { applyTo, createError, district: { discovery } }: ProposedContract,
   onStep: (step: ContractStep) => void,
 ): Promise<ContractResult> => {
-  const { state, timing, next } = contractInForce(observer);
-  const to = from(timing);
+  const { state, timing, next } = getActiveContract(observer);
+  const to = applyTo(timing);
   const isResumed = next !== undefined && digestOf(next) === digestOf(to);
   const keys = (Object.keys(to) as (keyof Timing)[]).filter((key) => to[key] !== timing[key]);
   const changes = keys.map((key) => ({
     text: `${key} ${timing[key]} → ${to[key]}`,
-    when: takesEffect(key),
+    when: describeEffectiveTime(key),
   }));
   if (keys.length === 0 && !next) {
     return { outcome: 'same', changes, nodes: [], absent: [], timing };
   }
-  const problems = isResumed ? [] : changeProblems(timing, to);
-  if (problems.length > 0) throw refusal(problems);
+  const problems = isResumed ? [] : checkTimingChange(timing, to);
+  if (problems.length > 0) throw createError(problems);
   onStep({ kind: 'validated', changes });
-  const progress: ChangeProgress = { ready: new Map(), follows: new Map() };
+  const progress: ChangeProgress = { ready: new Map(), announced: new Map() };
   for (const { node } of state.contract?.next?.ready ?? []) progress.ready.set(node, 0);
-  const sinceMs = performance.now();
+  const startMs = performance.now();
   const waitUntil = trackChange(observer, {
     progress,
     digest: contractDigest({ timing: to, discovery }),
@@ -154,26 +154,26 @@ const change = async (
     const committed = await observer.commit({ kind: 'contract.prepare', from: timing, to });
     onStep({ kind: 'prepared', ...committed });
   }
-  const since = (atMs: number | undefined) =>
-    atMs === undefined ? null : Math.max(0, atMs - sinceMs);
-  await waitUntil(() => progress.over !== undefined || progress.isWithdrawn === true, READY_MS_MAX);
+  const elapsedUntil = (atMs: number | undefined) =>
+    atMs === undefined ? null : Math.max(0, atMs - startMs);
+  await waitUntil(() => progress.switched !== undefined || progress.isWithdrawn === true, READY_TIMEOUT_MS);
   if (progress.isWithdrawn) return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
-  if (progress.over) {
-    const { atMs, absent } = progress.over;
-    onStep({ kind: 'switched', ms: atMs - sinceMs, absent });
+  if (progress.switched) {
+    const { atMs, absent } = progress.switched;
+    onStep({ kind: 'switched', ms: atMs - startMs, absent });
   }
   const members = (observer.state().members ?? []).map(({ node }) => node);
-  const absent = progress.over?.absent ?? [];
-  const here = members.filter((node) => !absent.includes(node));
-  const isSeen = () => here.every((node) => progress.follows.has(node));
-  const rounds = MISSED_MAX * to.announceMs * Math.max(1, members.length / 4);
-  if (progress.over) await waitUntil(isSeen, Math.max(FOLLOW_MS_MIN, rounds));
+  const absent = progress.switched?.absent ?? [];
+  const present = members.filter((node) => !absent.includes(node));
+  const haveAllAnnounced = () => present.every((node) => progress.announced.has(node));
+  const announceTimeoutMs = ANNOUNCE_ROUNDS * to.announceMs * Math.max(1, members.length / 4);
+  if (progress.switched) await waitUntil(haveAllAnnounced, Math.max(ANNOUNCE_TIMEOUT_MS_MIN, announceTimeoutMs));
   const nodes = members.map((node): NodeResult => {
-    const readyMs = since(progress.ready.get(node));
-    return { node, readyMs, inEffectMs: since(progress.follows.get(node)) };
+    const readyMs = elapsedUntil(progress.ready.get(node));
+    return { node, readyMs, inEffectMs: elapsedUntil(progress.announced.get(node)) };
   });
-  const outcome = progress.over ? (isSeen() ? 'changed' : 'unseen') : 'half-way';
-  return { outcome, changes, nodes, absent, timing: progress.over ? to : timing };
+  const outcome = progress.switched ? (haveAllAnnounced() ? 'changed' : 'unseen') : 'half-way';
+  return { outcome, changes, nodes, absent, timing: progress.switched ? to : timing };
 };
 
 interface ExpectedContract {
@@ -188,37 +188,37 @@ interface ExpectedContract {
  */
 const trackChange = (observer: Observer, { progress, digest, to }: ExpectedContract) => {
   const next = digestOf(to);
-  let look: () => void = () => {};
-  const take = (command: Agreed) => {
+  let check: () => void = () => {};
+  const onCommitted = (command: Agreed) => {
     const atMs = performance.now();
     if (command.kind === 'contract.ready' && command.next === next) {
       if (!progress.ready.has(command.node)) progress.ready.set(command.node, atMs);
     }
     if (command.kind === 'contract.switch' && command.next === next) {
-      progress.over ??= { atMs, absent: command.absent };
+      progress.switched ??= { atMs, absent: command.absent };
     }
     if (command.kind === 'contract.withdraw' && command.next === next) progress.isWithdrawn = true;
   };
   observer.node.watch((event) => {
-    if (event.type === 'replica.committed') take(event.command);
+    if (event.type === 'replica.committed') onCommitted(event.command);
     const { type } = event as { type: string };
     if (type === 'membership.announce') {
-      const { from, contract } = event as unknown as HeardAs<'membership.announce'>;
-      if (contract === digest && !progress.follows.has(from)) {
-        progress.follows.set(from, performance.now());
+      const { from, contract } = event as unknown as InboundMessageOf<'membership.announce'>;
+      if (contract === digest && !progress.announced.has(from)) {
+        progress.announced.set(from, performance.now());
       }
     }
-    look();
+    check();
   });
-  return (is: () => boolean, limitMs: number): Promise<void> =>
+  return (condition: () => boolean, limitMs: number): Promise<void> =>
     new Promise((resolve) => {
-      const limit = setTimeout(resolve, limitMs);
+      const timer = setTimeout(resolve, limitMs);
       const end = () => {
-        clearTimeout(limit);
+        clearTimeout(timer);
         resolve();
       };
       onStopSignal(end);
-      look = () => is() && end();
-      look();
+      check = () => condition() && end();
+      check();
     });
 };

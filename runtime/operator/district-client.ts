@@ -4,11 +4,11 @@
  * district's NATS gateway (`integrations/nats/client/remote-access.ts`). The command line selects
  * one.
  */
-import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 
-export type LampStatus = HeardAs<'phases.tell'>;
+export type LampStatus = InboundMessageOf<'phases.tell'>;
 
 /** The log position and latency of a committed command. */
 export interface Committed {
@@ -36,7 +36,7 @@ export interface DistrictClient {
   /** Calls `listener` for each newly committed command, with the state before that command. */
   onCommit(listener: (command: Command, before: State) => void): void;
   /** Subscribes to the nodes' lamp status reports, and calls `listener` for each report. */
-  onLampStatus(listener: (tell: LampStatus) => void): void;
+  onLampStatus(listener: (status: LampStatus) => void): void;
   /**
    * Sends one request for the nodes' orders and lamp states. The nodes then report changes for
    * `forMs`.

@@ -4,15 +4,15 @@
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
-import { arrivalsOf, phiAfter } from '../../machines/membership/phi-accrual.ts';
-import { alarmRows, type SharedAlarm } from '../../protocol/alarm-rows.ts';
-import type { HeardAs } from '../../protocol/cluster/event.ts';
+import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
+import { mergeAlarms, type MergedAlarm } from '../../protocol/alarm-rows.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
-import type { HeardNodes, ReceivedStatus } from './heard-nodes.ts';
+import type { ReceivedStatuses, ReceivedStatus } from './heard-nodes.ts';
 
 export interface NodeStatus {
   readonly node: string;
@@ -56,26 +56,26 @@ export interface ClusterStatus {
 export interface DistrictStatus {
   readonly groups: readonly ClusterStatus[];
   readonly nodes: readonly NodeStatus[];
-  readonly alarms: readonly SharedAlarm[];
+  readonly alarms: readonly MergedAlarm[];
   readonly orders: readonly Order[];
   readonly forecasts: readonly NodeForecast[];
 }
 
 /** Summarises the received messages. If `only` is given, other districts are omitted. */
-export const computeStatus = (known: HeardNodes, only: District | undefined): DistrictStatus => {
+export const computeStatus = (received: ReceivedStatuses, only: District | undefined): DistrictStatus => {
   const { beatMs } = only?.timing ?? lan();
-  const nodes = statusOf(known.nodes, beatMs).filter(
+  const nodes = computeNodeStatuses(received.nodes, beatMs).filter(
     (node) => !only || node.district === null || node.district === only.name,
   );
-  const reports = [...known.alarms.values()].filter((one) => !only || one.district === only.name);
+  const reports = [...received.alarms.values()].filter((entry) => !only || entry.district === only.name);
   return {
-    groups: clustersOf(nodes),
+    groups: summariseClusters(nodes),
     nodes,
-    alarms: alarmRows(
+    alarms: mergeAlarms(
       reports.flatMap(({ from: node, alarms }) => alarms.map((alarm) => ({ ...alarm, node }))),
     ),
-    orders: ordersOf(reports),
-    forecasts: forecastsOf(known.forecasts.values(), only),
+    orders: collectOrders(reports),
+    forecasts: collectForecasts(received.forecasts.values(), only),
   };
 };
 
@@ -86,27 +86,27 @@ export const computeStatus = (known: HeardNodes, only: District | undefined): Di
 export const isIsolated = ({ nodes }: DistrictStatus): boolean =>
   nodes.length <= 1 && nodes.every(({ group }) => group === '');
 
-const statusOf = (witnessed: ReadonlyMap<string, ReceivedStatus>, beatMs: number): NodeStatus[] => {
+const computeNodeStatuses = (received: ReadonlyMap<string, ReceivedStatus>, beatMs: number): NodeStatus[] => {
   const now = performance.now();
-  return [...witnessed]
+  return [...received]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([node, { announce, beat, lastAt, intervalsMs }]) => {
-      const arrivals = arrivalsOf(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
+      const arrivals = computeIntervalStats(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
       // In a large district only leaders broadcast heartbeats, so fall back to the announcement for
       // the other nodes.
-      const word = beat ?? announce;
-      const leader = word?.leader ?? null;
+      const message = beat ?? announce;
+      const leader = message?.leader ?? null;
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
       return {
         node,
         district: announce?.district ?? null,
-        group: word?.group ?? '',
+        group: message?.group ?? '',
         intersection: announce?.intersection?.id ?? null,
         address: announce ? `${announce.host}:${announce.port}` : null,
-        incarnation: word?.incarnation ?? 0,
-        role: word && word.group !== '' ? role : 'no group',
+        incarnation: message?.incarnation ?? 0,
+        role: message && message.group !== '' ? role : 'no group',
         leader,
-        term: word?.term ?? 0,
+        term: message?.term ?? 0,
         commit: beat?.commit ?? 0,
         phi: beat ? Math.max(0, Math.round(phiAfter(now - lastAt, arrivals) * 10) / 10) : 0,
         contract: announce?.contract ?? null,
@@ -115,7 +115,7 @@ const statusOf = (witnessed: ReadonlyMap<string, ReceivedStatus>, beatMs: number
     });
 };
 
-const clustersOf = (nodes: readonly NodeStatus[]): ClusterStatus[] =>
+const summariseClusters = (nodes: readonly NodeStatus[]): ClusterStatus[] =>
   [...new Set(nodes.map(({ group }) => group))].sort().map((group) => {
     const members = nodes.filter((node) => node.group === group);
     const term = Math.max(...members.map((node) => node.term));
@@ -141,22 +141,22 @@ const nodesByContract = (members: readonly NodeStatus[], key: 'contract' | 'next
   return Object.fromEntries(
     digests.map((digest) => [
       digest,
-      members.flatMap((one) => (one[key] === digest ? one.node : [])),
+      members.flatMap((entry) => (entry[key] === digest ? entry.node : [])),
     ]),
   );
 };
 
-const forecastsOf = (
-  told: Iterable<HeardAs<'node.forecast'>>,
-  named: District | undefined,
+const collectForecasts = (
+  reports: Iterable<InboundMessageOf<'node.forecast'>>,
+  only: District | undefined,
 ): NodeForecast[] => {
   const now = realClock.now();
-  return [...told]
-    .filter(({ district }) => !named || district === named.name)
+  return [...reports]
+    .filter(({ district }) => !only || district === only.name)
     .map(({ from: node, intersection, groups, at }) => ({
       node,
       intersection,
-      groups: afterMs(groups, now - at),
+      groups: advanceForecast(groups, now - at),
     }))
     .sort((a, b) => (a.node < b.node ? -1 : 1));
 };
@@ -165,9 +165,9 @@ const forecastsOf = (
  * Returns the active operator orders without duplicates. All nodes of a shared intersection report
  * the same orders.
  */
-const ordersOf = (told: readonly { readonly orders?: readonly Order[] }[]): Order[] => [
+const collectOrders = (reports: readonly { readonly orders?: readonly Order[] }[]): Order[] => [
   ...new Map(
-    told.flatMap(({ orders = [] }) => orders).map((order) => [canonicalJson(order), order]),
+    reports.flatMap(({ orders = [] }) => orders).map((order) => [canonicalJson(order), order]),
   ).values(),
 ];
 
@@ -175,17 +175,17 @@ const ordersOf = (told: readonly { readonly orders?: readonly Order[] }[]): Orde
  * Adjusts the relative times of a forecast for the `ms` milliseconds that have elapsed since it was
  * made.
  */
-export const afterMs = (groups: readonly GroupForecast[], ms: number): GroupForecast[] => {
-  const later = (inMs: number) => Math.max(0, inMs - Math.round(ms));
-  const laterChange = ({ earliestMs, latestMs, likelyMs, ...rest }: ExpectedChange) => ({
+export const advanceForecast = (groups: readonly GroupForecast[], ms: number): GroupForecast[] => {
+  const shift = (inMs: number) => Math.max(0, inMs - Math.round(ms));
+  const shiftChange = ({ earliestMs, latestMs, likelyMs, ...rest }: ExpectedChange) => ({
     ...rest,
-    earliestMs: later(earliestMs),
-    ...(latestMs !== undefined && { latestMs: later(latestMs) }),
-    ...(likelyMs !== undefined && { likelyMs: later(likelyMs) }),
+    earliestMs: shift(earliestMs),
+    ...(latestMs !== undefined && { latestMs: shift(latestMs) }),
+    ...(likelyMs !== undefined && { likelyMs: shift(likelyMs) }),
   });
-  return groups.map(({ greenStart, greenEnd, ...known }) => ({
-    ...known,
-    ...(greenStart && { greenStart: laterChange(greenStart) }),
-    ...(greenEnd && { greenEnd: laterChange(greenEnd) }),
+  return groups.map(({ greenStart, greenEnd, ...unchanged }) => ({
+    ...unchanged,
+    ...(greenStart && { greenStart: shiftChange(greenStart) }),
+    ...(greenEnd && { greenEnd: shiftChange(greenEnd) }),
   }));
 };

@@ -5,17 +5,17 @@
  */
 
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
-import { blockingNodes } from '../../machines/shared-intersection/preemptions.ts';
+import { findBlockingNodes } from '../../machines/shared-intersection/preemptions.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { callOf, type Leg } from '../../protocol/cluster/route.ts';
+import { createPreemptCommand, type Leg } from '../../protocol/cluster/route.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import { servingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
 
 /** Timeout for the lamps to turn green. */
-export const GREEN_MS_MAX = 120_000;
+export const GREEN_TIMEOUT_MS = 120_000;
 /** Time to wait after the first green for the remaining lamps of the same stage. */
-const TOGETHER_MS = 500;
+const SETTLE_MS = 500;
 
 /**
  * The time from the command until a node received the call (`takenMs`), released its right of way
@@ -56,15 +56,15 @@ export interface CallOutcome extends Leg {
  * by node.
  */
 class CallRecord {
-  sinceMs = Number.NaN;
+  startMs = Number.NaN;
   isCleared = false;
   waitedFor: readonly string[] = [];
-  readonly taken = new Map<string, number>();
-  readonly gave = new Map<string, number>();
-  readonly lit = new Map<string, number>();
+  readonly receivedAt = new Map<string, number>();
+  readonly releasedAt = new Map<string, number>();
+  readonly greenAt = new Map<string, number>();
 
   get isOver(): boolean {
-    return this.lit.size > 0 || this.isCleared;
+    return this.greenAt.size > 0 || this.isCleared;
   }
 
   /** Updates the call's progress from a committed command. */
@@ -73,90 +73,90 @@ class CallRecord {
     const now = performance.now();
     if (command.kind === 'preempt.clear' && command.id === id) this.isCleared ||= !this.isOver;
     if (!('intersection' in command) || command.intersection !== intersection) return;
-    if (command.kind === 'right.release') note(this.gave, command.node, now);
+    if (command.kind === 'right.release') recordFirst(this.releasedAt, command.node, now);
     if (command.kind !== 'right.grant' || command.last.call !== id || this.isOver) return;
     const found = intersectionsOf(before).find((one) => one.id === intersection);
     if (!found) return;
-    const waited = blockingNodes(before, found, { id, group, nowMs: command.nowMs });
+    const waited = findBlockingNodes(before, found, { id, group, nowMs: command.nowMs });
     if (this.waitedFor.length === 0) this.waitedFor = waited;
   }
 }
 
-const note = (instants: Map<string, number>, node: string, now: number): void => {
-  if (!instants.has(node)) instants.set(node, now);
+const recordFirst = (timestamps: Map<string, number>, node: string, now: number): void => {
+  if (!timestamps.has(node)) timestamps.set(node, now);
 };
 
 /**
  * Commits a call for every leg. Waits until every call is green or cleared, the timeout expires, or
  * `onStop` invokes its callback.
  */
-export const followCalls = async (
+export const trackCalls = async (
   observer: DistrictClient,
   legs: readonly Leg[],
   onStop: (stop: () => void) => void = onStopSignal,
 ): Promise<CallOutcome[]> => {
-  const heard = legs.map(() => new CallRecord());
-  let look: () => void = () => {};
+  const records = legs.map(() => new CallRecord());
+  let check: () => void = () => {};
   observer.onCommit((command, before) => {
-    for (const [k, leg] of legs.entries()) heard[k]?.record(leg, command, before);
-    look();
+    for (const [k, leg] of legs.entries()) records[k]?.record(leg, command, before);
+    check();
   });
-  observer.onLampStatus(({ moment, call, from }) => {
+  observer.onLampStatus(({ moment: progress, call, from }) => {
     const k = legs.findIndex(({ id }) => id === call);
-    const of = heard[k];
-    if (!of || moment === 'asked') return;
-    note(moment === 'taken' ? of.taken : of.lit, from, performance.now());
-    look();
+    const record = records[k];
+    if (!record || progress === 'asked') return;
+    recordFirst(progress === 'taken' ? record.receivedAt : record.greenAt, from, performance.now());
+    check();
   });
   const committed = await Promise.all(
     legs.map((leg, k) => {
-      (heard[k] as CallRecord).sinceMs = performance.now();
-      return observer.commit(callOf(leg));
+      (records[k] as CallRecord).startMs = performance.now();
+      return observer.commit(createPreemptCommand(leg));
     }),
   );
   const latestS = Math.max(...legs.map(({ afterS }) => afterS));
   await new Promise<void>((resolve) => {
-    setTimeout(resolve, latestS * 1000 + GREEN_MS_MAX);
+    setTimeout(resolve, latestS * 1000 + GREEN_TIMEOUT_MS);
     onStop(resolve);
-    look = () => {
-      if (heard.every(({ isOver }) => isOver)) setTimeout(resolve, TOGETHER_MS);
+    check = () => {
+      if (records.every(({ isOver }) => isOver)) setTimeout(resolve, SETTLE_MS);
     };
-    look();
+    check();
   });
   const servers = servingNodes(observer.state());
   return legs.map((leg, k) => {
     const nodes = servers.filter(({ intersection }) => intersection === leg.intersection);
     const { index, ms } = committed[k] as (typeof committed)[number];
-    return outcomeOf(
+    return buildOutcome(
       leg,
       { index, commitMs: ms },
-      heard[k] as CallRecord,
+      records[k] as CallRecord,
       nodes.map(({ node }) => node),
     );
   });
 };
 
-const outcomeOf = (
+const buildOutcome = (
   leg: Leg,
   committed: Pick<CallOutcome, 'index' | 'commitMs'>,
-  heard: CallRecord,
+  record: CallRecord,
   nodes: readonly string[],
 ): CallOutcome => {
-  const since = (at: number | undefined) => (at === undefined ? null : at - heard.sinceMs);
-  const first = (instants: Map<string, number>) =>
-    instants.size === 0 ? null : Math.min(...instants.values()) - heard.sinceMs;
+  const elapsedUntil = (at: number | undefined) => (at === undefined ? null : at - record.startMs);
+  const first = (timestamps: Map<string, number>) =>
+    timestamps.size === 0 ? null : Math.min(...timestamps.values()) - record.startMs;
   return {
     ...leg,
     ...committed,
-    takenMs: first(heard.taken),
-    greenMs: first(heard.lit),
-    isCleared: heard.isCleared,
-    waitedFor: heard.waitedFor,
+    takenMs: first(record.receivedAt),
+    greenMs: first(record.greenAt),
+    isCleared: record.isCleared,
+    waitedFor: record.waitedFor,
     nodes: nodes.map((node) => ({
       node,
-      takenMs: since(heard.taken.get(node)),
-      gaveMs: since(heard.gave.get(node)),
-      litMs: since(heard.lit.get(node)),
+      takenMs: elapsedUntil(record.receivedAt.get(node)),
+      gaveMs: elapsedUntil(record.releasedAt.get(node)),
+      litMs: elapsedUntil(record.greenAt.get(node)),
     })),
   };
 };

@@ -6,33 +6,33 @@ import { intersectionsOf } from '../../machines/replicated-state/apply-command.t
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import {
-  ANSWER_MS_MAX,
-  commandsFor,
+  REPORT_TIMEOUT_MS,
+  buildOrderCommands,
   doLampsFollow,
-  exactWish,
-  isFollowed,
-  type Link,
+  resolveOrder,
+  isApplied,
+  type OrderSession,
   nodesAt,
-  type Wish,
+  type OrderSpec,
 } from './order-commands.ts';
 
 /**
  * Timeout for the lamps to follow an order. Minimum green, amber and red clearance times still
  * apply.
  */
-const LAMPS_MS_MAX = 120_000;
+const LAMPS_TIMEOUT_MS = 120_000;
 /** Number of intersections whose commands are proposed concurrently. */
-const TOGETHER = 32;
+const BATCH_SIZE = 32;
 
 interface OrderRequest {
   /** The target intersection, or undefined for all intersections. */
   readonly intersection?: string;
-  readonly wish: Wish;
+  readonly spec: OrderSpec;
   readonly untilMs: number | undefined;
 }
 
 /** The result of an order at one intersection, as printed with `--json`. */
-export interface OrderResult extends Wish {
+export interface OrderResult extends OrderSpec {
   readonly intersection: string;
   readonly untilMs?: number;
   readonly index: number;
@@ -46,81 +46,81 @@ export interface OrderResult extends Wish {
 }
 
 /** Commits the order for each intersection, and waits until their lamps follow. */
-export const giveOrder = async (
-  link: Link,
-  { intersection, wish, untilMs }: OrderRequest,
+export const submitOrder = async (
+  session: OrderSession,
+  { intersection, spec, untilMs }: OrderRequest,
 ): Promise<OrderResult[]> => {
-  const state = link.observer.state();
-  const known = intersectionsOf(state)
+  const state = session.observer.state();
+  const knownIds = intersectionsOf(state)
     .map(({ id }) => id)
     .sort();
-  if (intersection !== undefined && !known.includes(intersection)) {
+  if (intersection !== undefined && !knownIds.includes(intersection)) {
     throw new OperatorError(
-      `unknown intersection ${intersection}; the district has ${known.join(', ')}`,
+      `unknown intersection ${intersection}; the district has ${knownIds.join(', ')}`,
     );
   }
-  const places = intersection === undefined ? known : [intersection];
-  const exact = await exactWish(link, places[0] ?? '', wish);
-  const tasks = places.flatMap((place): OrderTask[] => {
-    const commands = commandsFor(state, { place, wish: exact, untilMs });
-    return commands.length > 0 ? [{ place, commands }] : [];
+  const targetIds = intersection === undefined ? knownIds : [intersection];
+  const resolved = await resolveOrder(session, targetIds[0] ?? '', spec);
+  const tasks = targetIds.flatMap((intersectionId): OrderTask[] => {
+    const commands = buildOrderCommands(state, { intersectionId, spec: resolved, untilMs });
+    return commands.length > 0 ? [{ intersectionId, commands }] : [];
   });
   if (tasks.length === 0) {
-    const what =
-      wish.order === 'normal'
+    const description =
+      spec.order === 'normal'
         ? 'is already under normal control'
-        : `has no active order for ${wish.order} ${wish.of}`;
+        : `has no active order for ${spec.order} ${spec.of}`;
     throw new OperatorError(
-      `${intersection ?? 'every intersection'} ${what}; run greenwave order to list the active orders`,
+      `${intersection ?? 'every intersection'} ${description}; run greenwave order to list the active orders`,
     );
   }
-  const given: Given[] = [];
-  for (let k = 0; k < tasks.length; k += TOGETHER) {
-    const some = tasks.slice(k, k + TOGETHER);
-    given.push(...(await Promise.all(some.map((task) => commitAll(link, task)))));
+  const committedTasks: CommittedTask[] = [];
+  for (let k = 0; k < tasks.length; k += BATCH_SIZE) {
+    const batch = tasks.slice(k, k + BATCH_SIZE);
+    committedTasks.push(...(await Promise.all(batch.map((task) => commitAll(session, task)))));
   }
-  return Promise.all(given.map((one) => follow(link, one, exact)));
+  return Promise.all(committedTasks.map((item) => waitForEffect(session, item, resolved)));
 };
 
 /** The commands that apply an order at one intersection. */
 interface OrderTask {
-  readonly place: string;
+  readonly intersectionId: string;
   readonly commands: readonly Command[];
 }
 
 /** The committed commands of one intersection, with their last log index and commit latency. */
-interface Given extends OrderTask {
+interface CommittedTask extends OrderTask {
   readonly sinceMs: number;
   readonly index: number;
   readonly commitMs: number;
 }
 
-const commitAll = async ({ observer }: Link, { place, commands }: OrderTask): Promise<Given> => {
+const commitAll = async ({ observer }: OrderSession, { intersectionId, commands }: OrderTask): Promise<CommittedTask> => {
   const sinceMs = performance.now();
   const committed = await Promise.all(commands.map((command) => observer.commit(command)));
   const last = Math.max(...committed.map(({ index }) => index));
-  return { place, commands, sinceMs, index: last, commitMs: performance.now() - sinceMs };
+  return { intersectionId, commands, sinceMs, index: last, commitMs: performance.now() - sinceMs };
 };
 
-const follow = async (
-  { observer, reports }: Link,
-  { place, commands, sinceMs, index, commitMs }: Given,
-  wish: Wish,
+const waitForEffect = async (
+  { observer, reports }: OrderSession,
+  { intersectionId, commands, sinceMs, index, commitMs }: CommittedTask,
+  spec: OrderSpec,
 ): Promise<OrderResult> => {
-  const nodes = nodesAt(observer.state(), place);
-  const told = () => nodes.map((node) => reports.places.get(node));
-  const isKnown = () =>
+  const nodes = nodesAt(observer.state(), intersectionId);
+  const nodeReports = () => nodes.map((node) => reports.byNode.get(node));
+  const haveAllReceived = () =>
     nodes.length > 0 &&
-    told().every((report) => report && commands.every((one) => isFollowed(one, report.orders)));
-  const knows = await reports.until(observer, isKnown, ANSWER_MS_MAX);
-  const knownMs = knows ? performance.now() - sinceMs : null;
-  const found = intersectionsOf(observer.state()).find(({ id }) => id === place);
-  const isLit = () =>
-    !!found && told().every((report) => doLampsFollow(wish, report?.lamps ?? {}, found));
-  const isDone = knows && (await reports.until(observer, isLit, LAMPS_MS_MAX));
+    nodeReports().every((report) => report && commands.every((item) => isApplied(item, report.orders)));
+  const wasReceived = await reports.waitUntil(observer, haveAllReceived, REPORT_TIMEOUT_MS);
+  const knownMs = wasReceived ? performance.now() - sinceMs : null;
+  const found = intersectionsOf(observer.state()).find(({ id }) => id === intersectionId);
+  const doLampsMatch = () =>
+    !!found && nodeReports().every((report) => doLampsFollow(spec, report?.lamps ?? {}, found));
+  const isDone = wasReceived && (await reports.waitUntil(observer, doLampsMatch, LAMPS_TIMEOUT_MS));
   const lampsMs = isDone ? performance.now() - sinceMs : null;
   const [first] = commands;
   const untilMs = first?.kind === 'order.give' ? first.untilMs : undefined;
   const end = untilMs === undefined ? {} : { untilMs };
-  return { intersection: place, ...wish, ...end, index, commitMs, knownMs, lampsMs };
+  return { intersection: intersectionId, ...spec, ...end, index, commitMs, knownMs, lampsMs };
 };

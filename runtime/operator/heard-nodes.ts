@@ -1,5 +1,5 @@
 /** Stores the latest status messages received from each node, for `greenwave status`. */
-import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 
 /**
  * Maximum number of tracked nodes. Without keys, any host can send arbitrarily many node ids, so
@@ -8,20 +8,20 @@ import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
 const NODES_MAX = 2_000;
 
 export interface ReceivedStatus {
-  announce?: HeardAs<'membership.announce'>;
-  beat?: HeardAs<'detector.beat'>;
+  announce?: InboundMessageOf<'membership.announce'>;
+  beat?: InboundMessageOf<'detector.beat'>;
   lastAt: number;
   readonly intervalsMs: number[];
 }
 
-export class HeardNodes {
+export class ReceivedStatuses {
   readonly nodes = new Map<string, ReceivedStatus>();
   /** The latest alarm report of each node. */
-  readonly alarms = new Map<string, HeardAs<'node.alarms'>>();
+  readonly alarms = new Map<string, InboundMessageOf<'node.alarms'>>();
   /** The latest signal forecast of each node. Its times are relative to the message's arrival. */
-  readonly forecasts = new Map<string, HeardAs<'node.forecast'>>();
+  readonly forecasts = new Map<string, InboundMessageOf<'node.forecast'>>();
 
-  record(message: Heard): void {
+  record(message: InboundMessage): void {
     if (message.type === 'node.alarms') {
       if (this.alarms.size < NODES_MAX) this.alarms.set(message.from, message);
       return;
@@ -34,13 +34,13 @@ export class HeardNodes {
     if (message.type === 'membership.announce' && message.phase === 'observer') return;
     const { from, at } = message;
     if (!this.nodes.has(from) && this.nodes.size >= NODES_MAX) return;
-    const known = this.nodes.get(from) ?? { lastAt: at, intervalsMs: [] };
-    if (message.type === 'membership.announce') known.announce = message;
+    const status = this.nodes.get(from) ?? { lastAt: at, intervalsMs: [] };
+    if (message.type === 'membership.announce') status.announce = message;
     else {
-      if (known.beat) known.intervalsMs.push(at - known.lastAt);
-      known.beat = message;
-      known.lastAt = at;
+      if (status.beat) status.intervalsMs.push(at - status.lastAt);
+      status.beat = message;
+      status.lastAt = at;
     }
-    this.nodes.set(from, known);
+    this.nodes.set(from, status);
   }
 }

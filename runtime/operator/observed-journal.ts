@@ -3,12 +3,12 @@
  * status reports. An observer cannot read the nodes' own journals, so this journal contains nothing
  * else.
  */
-import { arrivalsOf, phiAfter } from '../../machines/membership/phi-accrual.ts';
+import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
 import type { Alarm, AlarmChange } from '../../protocol/alarms.ts';
-import type { Emitted, Heard } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { facts, messages, withoutState } from '../../protocol/cluster/event.ts';
-import type { JournalLine, Seen } from '../../protocol/journal/journal.ts';
-import { messageId, UNTOLD } from '../../protocol/journal/journal.ts';
+import type { JournalLine, ObservedNodeStatus } from '../../protocol/journal/journal.ts';
+import { messageId, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 
 /** Number of heartbeat intervals from which the suspicion level φ is computed. */
 const ARRIVALS_MAX = 60;
@@ -23,16 +23,16 @@ interface JournalOptions {
   readonly write: (line: JournalLine) => void;
 }
 
-interface Known {
-  told: string;
-  seen: Seen;
+interface NodeRecord {
+  lastWritten: string;
+  seen: ObservedNodeStatus;
   lastAt: number | undefined;
   intervalsMs: number[];
 }
 
 export class ObservedJournal {
   readonly #options: JournalOptions;
-  readonly #known = new Map<string, Known>();
+  readonly #records = new Map<string, NodeRecord>();
   /** The most recently reported alarms of each node. */
   readonly #alarms = new Map<string, readonly Alarm[]>();
   /**
@@ -46,41 +46,41 @@ export class ObservedJournal {
   }
 
   /** Records an event from the observer's bus. */
-  record = (event: (Emitted | Heard) & { at: number }): void => {
+  record = (event: (Emitted | InboundMessage) & { at: number }): void => {
     const { by, wall, write } = this.#options;
     if (isMessage(event)) {
       const { type, from: peer, bytes, incarnation, counter = 0 } = event;
       const id = messageId(incarnation, counter);
       write({ t: wall(), node: by, kind: 'heard', type, peer, id, bytes });
-      this.#readMessage(event);
+      this.#recordMessage(event);
       return;
     }
-    if (!Object.hasOwn(facts, event.type) || UNTOLD.has(event.type)) return;
-    const { at: _, ...told } = withoutState(event);
-    write({ t: wall(), node: by, kind: 'fact', event: told as JournalFact });
-    if (told.type === 'membership.joined') {
-      this.#view.add(told.peer);
-      this.#write(told.peer, { incarnation: told.peerIncarnation });
-    } else if (told.type === 'membership.left') {
-      this.#known.delete(told.peer);
-      this.#view.delete(told.peer);
-      this.#readAlarms(told.peer, []);
-      write({ t: wall(), node: told.peer, kind: 'seen', by, standing: 'gone' });
+    if (!Object.hasOwn(facts, event.type) || UNJOURNALED_FACTS.has(event.type)) return;
+    const { at: _, ...fact } = withoutState(event);
+    write({ t: wall(), node: by, kind: 'fact', event: fact as JournalFact });
+    if (fact.type === 'membership.joined') {
+      this.#view.add(fact.peer);
+      this.#write(fact.peer, { incarnation: fact.peerIncarnation });
+    } else if (fact.type === 'membership.left') {
+      this.#records.delete(fact.peer);
+      this.#view.delete(fact.peer);
+      this.#updateAlarms(fact.peer, []);
+      write({ t: wall(), node: fact.peer, kind: 'seen', by, standing: 'gone' });
     }
   };
 
   /** Writes the suspicion level φ of each node. Call this periodically. */
   writeSuspicions(): void {
     const { now, beatMs } = this.#options;
-    for (const [node, { lastAt, intervalsMs }] of this.#known) {
+    for (const [node, { lastAt, intervalsMs }] of this.#records) {
       if (lastAt === undefined) continue;
-      const arrivals = arrivalsOf(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
+      const arrivals = computeIntervalStats(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
       const phi = Math.max(0, phiAfter(now() - lastAt, arrivals));
       this.#write(node, { phi: Math.round(phi * 10) / 10 });
     }
   }
 
-  #readMessage(message: Heard): void {
+  #recordMessage(message: InboundMessage): void {
     const { from, incarnation, group } = message;
     switch (message.type) {
       case 'detector.beat': {
@@ -102,7 +102,7 @@ export class ObservedJournal {
         return;
       }
       case 'node.alarms':
-        this.#readAlarms(from, message.alarms);
+        this.#updateAlarms(from, message.alarms);
         return;
       case 'phases.tell': {
         const { stage, mode, plan } = message;
@@ -117,60 +117,60 @@ export class ObservedJournal {
   }
 
   /** Writes a journal line for each alarm of a node that was raised, acknowledged or ended. */
-  #readAlarms(node: string, alarms: readonly Alarm[]): void {
+  #updateAlarms(node: string, alarms: readonly Alarm[]): void {
     const { wall, write } = this.#options;
     const before = this.#alarms.get(node) ?? [];
     this.#alarms.set(node, alarms);
-    const tell = ({ alarm, about, ...more }: Alarm, standing: AlarmChange['standing']) => {
+    const writeChange = ({ alarm, about, ...more }: Alarm, change: AlarmChange['standing']) => {
       const { reason, by } = more;
-      const what = { alarm, ...(about !== undefined && { about }) };
+      const subject = { alarm, ...(about !== undefined && { about }) };
       const details = { ...(reason !== undefined && { reason }), ...(by !== undefined && { by }) };
-      write({ t: wall(), node, kind: 'alarm', standing, ...what, ...details });
+      write({ t: wall(), node, kind: 'alarm', standing: change, ...subject, ...details });
     };
-    const sameIn = (list: readonly Alarm[], { alarm, about }: Alarm) =>
-      list.find((one) => one.alarm === alarm && one.about === about);
-    for (const one of before) if (!sameIn(alarms, one)) tell(one, 'ended');
-    for (const one of alarms) {
-      const known = sameIn(before, one);
-      if (!known) tell(one, 'raised');
-      if (one.by !== undefined && one.by !== known?.by) tell(one, 'acknowledged');
+    const findAlarm = (list: readonly Alarm[], { alarm, about }: Alarm) =>
+      list.find((entry) => entry.alarm === alarm && entry.about === about);
+    for (const entry of before) if (!findAlarm(alarms, entry)) writeChange(entry, 'ended');
+    for (const entry of alarms) {
+      const previous = findAlarm(before, entry);
+      if (!previous) writeChange(entry, 'raised');
+      if (entry.by !== undefined && entry.by !== previous?.by) writeChange(entry, 'acknowledged');
     }
   }
 
   #recordHeartbeat(node: string, at: number): void {
-    const known = this.#recordOf(node);
-    if (known.lastAt !== undefined) known.intervalsMs.push(at - known.lastAt);
-    if (known.intervalsMs.length > ARRIVALS_MAX) known.intervalsMs.shift();
-    known.lastAt = at;
+    const record = this.#recordOf(node);
+    if (record.lastAt !== undefined) record.intervalsMs.push(at - record.lastAt);
+    if (record.intervalsMs.length > ARRIVALS_MAX) record.intervalsMs.shift();
+    record.lastAt = at;
   }
 
   /** Writes the observed state of a node, unless it is unchanged since the last line. */
-  #write(node: string, seen: Seen): void {
+  #write(node: string, seen: ObservedNodeStatus): void {
     const { by, wall, write } = this.#options;
-    const known = this.#recordOf(node);
-    const { leader: _, ...rest } = known.seen;
+    const record = this.#recordOf(node);
+    const { leader: _, ...rest } = record.seen;
     // A heartbeat or announcement without a leader means that the node has none. Other messages
     // carry no leader information.
-    const isOfLeader = seen.term !== undefined;
-    known.seen = { ...(isOfLeader ? rest : known.seen), ...seen };
-    const told = JSON.stringify(known.seen);
-    if (told === known.told || !this.#view.has(node)) return;
-    known.told = told;
-    write({ t: wall(), node, kind: 'seen', by, standing: 'there', ...known.seen });
+    const hasLeaderInfo = seen.term !== undefined;
+    record.seen = { ...(hasLeaderInfo ? rest : record.seen), ...seen };
+    const serialised = JSON.stringify(record.seen);
+    if (serialised === record.lastWritten || !this.#view.has(node)) return;
+    record.lastWritten = serialised;
+    write({ t: wall(), node, kind: 'seen', by, standing: 'there', ...record.seen });
   }
 
-  #recordOf(node: string): Known {
-    const known = this.#known.get(node) ?? {
-      told: '',
+  #recordOf(node: string): NodeRecord {
+    const record = this.#records.get(node) ?? {
+      lastWritten: '',
       seen: {},
       lastAt: undefined,
       intervalsMs: [],
     };
-    this.#known.set(node, known);
-    return known;
+    this.#records.set(node, record);
+    return record;
   }
 }
 
 type JournalFact = Extract<JournalLine, { kind: 'fact' }>['event'];
 
-const isMessage = (event: { type: string }): event is Heard => Object.hasOwn(messages, event.type);
+const isMessage = (event: { type: string }): event is InboundMessage => Object.hasOwn(messages, event.type);

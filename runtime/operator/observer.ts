@@ -12,13 +12,13 @@ import { createNode, type GreenwaveNode } from '../../actors/node.ts';
 import { volatileStore } from '../../actors/storage.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
-import { stateAfter } from '../../machines/replicated-state/apply-command.ts';
+import { applyEventToState } from '../../machines/replicated-state/apply-command.ts';
 import { decode } from '../../protocol/cluster/codec.ts';
-import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
-import { type Command, isOperators, type State } from '../../protocol/cluster/log-commands.ts';
+import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { type Command, isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
 import {
-  limitAgainst,
-  limitAgainstAcknowledging,
+  findLimitViolation,
+  findAcknowledgeViolation,
   type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -28,28 +28,28 @@ import type { Keyring } from '../../transport/keyring.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { warnIfInsecure } from '../keys/insecure-warning.ts';
-import { assertOperator, keyringOf } from '../keys/keyring.ts';
+import { assertOperator, loadKeyring } from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import { newIncarnation, newStoreId } from '../store/level-store.ts';
 import type { ClientOptions, Committed, DistrictClient, LampStatus } from './district-client.ts';
 import { remedyFor } from './status-listener.ts';
 
 /** Timeout for finding a district and receiving its state. */
-const JOIN_MS_MAX = 15_000;
+const JOIN_TIMEOUT_MS = 15_000;
 /**
  * Grace period after one node's rejection, during which another node may still admit the observer.
  */
-const REFUSED_MS = 2_000;
+const REJECTION_GRACE_MS = 2_000;
 /** The retry interval and the overall timeout for a proposed command. */
-const AGAIN_MS = 1_000;
-const COMMIT_MS_MAX = 20_000;
+const RETRY_INTERVAL_MS = 1_000;
+const COMMIT_TIMEOUT_MS = 20_000;
 /**
  * How long nodes report their lamp status after each request, and how often the request is
  * repeated. Repetition is needed because a request can be lost and a restarted node has forgotten
  * it.
  */
-const FOLLOW_MS = 20_000;
-const ASK_MS = 2_000;
+const SUBSCRIPTION_MS = 20_000;
+const REQUEST_INTERVAL_MS = 2_000;
 
 export interface Observer extends DistrictClient {
   readonly node: GreenwaveNode;
@@ -57,7 +57,7 @@ export interface Observer extends DistrictClient {
   commonMs(): number | undefined;
 }
 
-export interface Joining extends ClientOptions {
+export interface JoinOptions extends ClientOptions {
   /** The address of the local network interface to use. */
   readonly interface: string;
   /** The keyring, if the caller has already loaded it. */
@@ -67,23 +67,23 @@ export interface Joining extends ClientOptions {
 /** Joins a district, runs `action`, and leaves the district even if `action` throws. */
 export const withObserver = async <T>(
   district: District,
-  joining: Joining,
-  act: (observer: Observer) => Promise<T>,
+  joinOptions: JoinOptions,
+  action: (observer: Observer) => Promise<T>,
 ): Promise<T> => {
-  const observer = await observe(district, joining);
+  const observer = await startObserver(district, joinOptions);
   try {
-    return await act(observer);
+    return await action(observer);
   } finally {
     observer.close();
   }
 };
 
 /** Starts an observer node. Resolves when it has found the district and received its state. */
-const observe = async (
+const startObserver = async (
   district: District,
-  { interface: address, onEvent, onlyWatches, keyring: known, ...keys }: Joining,
+  { interface: address, onEvent, onlyWatches, keyring: loadedKeyring, ...keys }: JoinOptions,
 ): Promise<Observer> => {
-  const keyring = known ?? keyringOf(district.name, address, keys);
+  const keyring = loadedKeyring ?? loadKeyring(district.name, address, keys);
   if (!onlyWatches) assertOperator(keyring, keys);
   warnIfInsecure(address, keys);
   const watchers: ((event: Emitted & { at: number }) => void)[] = onEvent ? [onEvent] : [];
@@ -104,24 +104,24 @@ const observe = async (
     isObserver: true,
     failed: (reason) => fail(new OperatorError(reason)),
   });
-  let isIn = false;
-  let other: Contract | undefined;
+  let hasJoined = false;
+  let activeContract: Contract | undefined;
   node.watch((event) => {
-    other ??= contractIn(event);
+    activeContract ??= extractContract(event);
     if (event.type === 'membership.refused') {
       const text = mismatchText(district, event);
-      const error = other ? new OtherContractError(text, other) : new OperatorError(text);
+      const error = activeContract ? new ContractMismatchError(text, activeContract) : new OperatorError(text);
       // A single rejection may come from an unrelated host on the network. Fail only if no other
       // node admits the observer in time.
-      setTimeout(() => isIn || fail(error), REFUSED_MS).unref();
+      setTimeout(() => hasJoined || fail(error), REJECTION_GRACE_MS).unref();
     }
     for (const watch of watchers) watch(event);
   });
   const observer = new JoinedObserver(node, { watchers, failed, limits: keyring?.limits });
   node.start();
   try {
-    await observer.joined(district, address);
-    isIn = true;
+    await observer.waitUntilJoined(district, address);
+    hasJoined = true;
   } catch (error) {
     observer.close();
     throw error;
@@ -129,7 +129,7 @@ const observe = async (
   return observer;
 };
 
-interface Surroundings {
+interface ObserverDependencies {
   readonly watchers: ((event: Emitted & { at: number }) => void)[];
   /** A promise that rejects when the observer node fails. */
   readonly failed: Promise<never>;
@@ -142,31 +142,31 @@ class JoinedObserver implements Observer {
   readonly #watchers: ((event: Emitted & { at: number }) => void)[];
   readonly #failed: Promise<never>;
   readonly #limits: OperatorLimits | undefined;
-  #asking: NodeJS.Timeout | undefined;
+  #requestTimer: NodeJS.Timeout | undefined;
 
-  constructor(node: GreenwaveNode, { watchers, failed, limits }: Surroundings) {
+  constructor(node: GreenwaveNode, { watchers, failed, limits }: ObserverDependencies) {
     this.node = node;
     this.#watchers = watchers;
     this.#failed = failed;
     this.#limits = limits;
   }
 
-  async joined({ name, discovery }: District, address: string): Promise<void> {
-    const isIn = () => (this.#replica()?.leader ?? null) !== null && this.state().voters.length > 0;
-    const refusals = new RejectionReasons();
-    const heard = new Set<string>();
-    this.#watchers.push(refusals.record, (event) => {
-      if (event.type === 'membership.sighted') heard.add(event.peer);
+  async waitUntilJoined({ name, discovery }: District, address: string): Promise<void> {
+    const hasJoined = () => (this.#replica()?.leader ?? null) !== null && this.state().voters.length > 0;
+    const rejections = new RejectionReasons();
+    const peers = new Set<string>();
+    this.#watchers.push(rejections.record, (event) => {
+      if (event.type === 'membership.sighted') peers.add(event.peer);
     });
-    const nobody = `no leader of the district ${name} was found within ${JOIN_MS_MAX / 1000} s`;
-    await this.#until(isIn, {
-      limitMs: JOIN_MS_MAX,
-      otherwise: () => {
-        const { text } = refusals;
-        if (text !== '') return `${nobody}${text.startsWith('\n') ? '.' : ''}${text}`;
-        if (heard.size === 0) return `${nobody}. ${multicastAdvice(address, discovery)}`;
+    const notFound = `no leader of the district ${name} was found within ${JOIN_TIMEOUT_MS / 1000} s`;
+    await this.#waitUntil(hasJoined, {
+      limitMs: JOIN_TIMEOUT_MS,
+      timeoutMessage: () => {
+        const { text } = rejections;
+        if (text !== '') return `${notFound}${text.startsWith('\n') ? '.' : ''}${text}`;
+        if (peers.size === 0) return `${notFound}. ${multicastAdvice(address, discovery)}`;
         return (
-          `${nobody}, although these nodes responded: ${[...heard].sort().join(', ')}. ` +
+          `${notFound}, although these nodes responded: ${[...peers].sort().join(', ')}. ` +
           'Check that a majority of the voters is running'
         );
       },
@@ -189,17 +189,17 @@ class JoinedObserver implements Observer {
 
   async commit(command: Command): Promise<Committed> {
     // Check the key's limits locally, because nodes drop a forbidden command without responding.
-    const objection =
-      this.#limits && isOperators(command) ? limitAgainst(this.#limits, command) : undefined;
-    if (objection !== undefined) throw new OperatorError(objection);
-    const sinceMs = performance.now();
+    const violation =
+      this.#limits && isOperatorCommand(command) ? findLimitViolation(this.#limits, command) : undefined;
+    if (violation !== undefined) throw new OperatorError(violation);
+    const startMs = performance.now();
     const text = canonicalJson(command);
     let committed: Committed | undefined;
     let problems: readonly string[] = [];
     const watch = (event: Emitted) => {
       if (event.type !== 'replica.committed' || canonicalJson(event.command) !== text) return;
       const { index, term } = event;
-      committed ??= { index, term, ms: performance.now() - sinceMs };
+      committed ??= { index, term, ms: performance.now() - startMs };
     };
     this.#watchers.push(watch);
     const propose = async () => {
@@ -209,15 +209,15 @@ class JoinedObserver implements Observer {
     void propose();
     // Retry, because the response can be lost if the leader fails. All operator commands are
     // idempotent.
-    const again = setInterval(() => void propose(), AGAIN_MS);
+    const retryTimer = setInterval(() => void propose(), RETRY_INTERVAL_MS);
     try {
-      const otherwise =
-        `the command was not committed within ${COMMIT_MS_MAX / 1000} s: ` +
+      const timeoutMessage =
+        `the command was not committed within ${COMMIT_TIMEOUT_MS / 1000} s: ` +
         'check that a majority of the voters is reachable';
       const isDone = () => committed !== undefined || problems.length > 0;
-      await this.#until(isDone, { limitMs: COMMIT_MS_MAX, otherwise: () => otherwise });
+      await this.#waitUntil(isDone, { limitMs: COMMIT_TIMEOUT_MS, timeoutMessage: () => timeoutMessage });
     } finally {
-      clearInterval(again);
+      clearInterval(retryTimer);
       this.#watchers.splice(this.#watchers.indexOf(watch), 1);
     }
     if (!committed) throw rejectionError(problems);
@@ -225,8 +225,8 @@ class JoinedObserver implements Observer {
   }
 
   acknowledge(about: string, by: string): void {
-    const objection = this.#limits && limitAgainstAcknowledging(this.#limits);
-    if (objection !== undefined) throw new OperatorError(objection);
+    const violation = this.#limits && findAcknowledgeViolation(this.#limits);
+    if (violation !== undefined) throw new OperatorError(violation);
     this.node.acknowledge(about, by);
   }
 
@@ -234,19 +234,19 @@ class JoinedObserver implements Observer {
     let state = this.state();
     this.#watchers.push((event) => {
       const before = state;
-      state = stateAfter(before, event);
+      state = applyEventToState(before, event);
       if (event.type === 'replica.committed') listener(event.command, before);
     });
   }
 
-  onLampStatus(listener: (tell: LampStatus) => void): void {
+  onLampStatus(listener: (status: LampStatus) => void): void {
     this.#watchers.push((event) => {
-      const told = event as { type: string };
-      if (told.type === 'phases.tell') listener(told as LampStatus);
+      const message = event as { type: string };
+      if (message.type === 'phases.tell') listener(message as LampStatus);
     });
-    const ask = () => this.node.survey(FOLLOW_MS);
-    ask();
-    this.#asking = setInterval(ask, ASK_MS);
+    const requestStatus = () => this.node.survey(SUBSCRIPTION_MS);
+    requestStatus();
+    this.#requestTimer = setInterval(requestStatus, REQUEST_INTERVAL_MS);
   }
 
   survey(forMs: number): void {
@@ -254,7 +254,7 @@ class JoinedObserver implements Observer {
   }
 
   close(): void {
-    clearInterval(this.#asking);
+    clearInterval(this.#requestTimer);
     this.node.kill();
   }
 
@@ -265,24 +265,24 @@ class JoinedObserver implements Observer {
   /**
    * Waits until `condition` holds, checking it after every event of the node. Rejects on timeout.
    */
-  async #until(
-    is: () => boolean,
-    { limitMs, otherwise }: { limitMs: number; otherwise: () => string },
+  async #waitUntil(
+    condition: () => boolean,
+    { limitMs, timeoutMessage }: { limitMs: number; timeoutMessage: () => string },
   ): Promise<void> {
-    let look: () => void = () => {};
-    let limit: NodeJS.Timeout | undefined;
-    const found = new Promise<void>((resolve, reject) => {
+    let check: () => void = () => {};
+    let timer: NodeJS.Timeout | undefined;
+    const satisfied = new Promise<void>((resolve, reject) => {
       // Check in a microtask, because an event takes effect only after the bus has dispatched it.
-      look = () => queueMicrotask(() => is() && resolve());
-      limit = setTimeout(() => reject(new OperatorError(otherwise())), limitMs);
+      check = () => queueMicrotask(() => condition() && resolve());
+      timer = setTimeout(() => reject(new OperatorError(timeoutMessage())), limitMs);
     });
-    this.#watchers.push(look);
-    look();
+    this.#watchers.push(check);
+    check();
     try {
-      await Promise.race([found, this.#failed]);
+      await Promise.race([satisfied, this.#failed]);
     } finally {
-      clearTimeout(limit);
-      this.#watchers.splice(this.#watchers.indexOf(look), 1);
+      clearTimeout(timer);
+      this.#watchers.splice(this.#watchers.indexOf(check), 1);
     }
   }
 }
@@ -330,7 +330,7 @@ export const rejectionError = (problems: readonly string[]): OperatorError => {
  * Thrown when the district's active cluster configuration differs from the operator's file.
  * `contract` is the active configuration.
  */
-export class OtherContractError extends OperatorError {
+export class ContractMismatchError extends OperatorError {
   readonly contract: Contract;
 
   constructor(message: string, contract: Contract) {
@@ -343,7 +343,7 @@ export class OtherContractError extends OperatorError {
  * Returns the cluster configuration from a `membership.contract` message, or undefined for other
  * events. A node's watchers receive messages as well as emitted events.
  */
-const contractIn = (event: { type: string }): Contract | undefined =>
+const extractContract = (event: { type: string }): Contract | undefined =>
   event.type === 'membership.contract'
-    ? (event as HeardAs<'membership.contract'>).contract
+    ? (event as InboundMessageOf<'membership.contract'>).contract
     : undefined;

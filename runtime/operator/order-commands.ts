@@ -15,17 +15,17 @@ import type { DistrictClient } from './district-client.ts';
 import type { OrderReports } from './order-reports.ts';
 
 /** Timeout for a node's report. */
-export const ANSWER_MS_MAX = 10_000;
+export const REPORT_TIMEOUT_MS = 10_000;
 
 /** An order as the operator specified it, before validation against the district's state. */
-export interface Wish {
+export interface OrderSpec {
   readonly order: OrderKind | 'normal';
   readonly of?: string;
   /** The forced value of a sensor, input or output, or undefined to end the override. */
   readonly on?: boolean;
 }
 
-export interface Link {
+export interface OrderSession {
   readonly observer: DistrictClient;
   readonly reports: OrderReports;
 }
@@ -34,88 +34,88 @@ export interface Link {
  * Returns the active orders, sorted by intersection. Expired orders are filtered out, because they
  * stay in the replicated state until their node ends them.
  */
-export const ordersIn = ({ orders = [] }: State): Order[] =>
+export const activeOrders = ({ orders = [] }: State): Order[] =>
   orders
     .filter(({ untilMs = Number.POSITIVE_INFINITY }) => untilMs > Date.now())
     .sort((a, b) =>
       a.intersection < b.intersection ? -1 : a.intersection > b.intersection ? 1 : 0,
     );
 
-export const isForcing = ({ order }: Wish): boolean =>
+export const isForcing = ({ order }: OrderSpec): boolean =>
   order === 'sensor' || order === 'input' || order === 'output';
 
-export const nodesAt = (state: State, place: string): string[] =>
-  servingNodes(state).flatMap(({ node, intersection }) => (intersection === place ? [node] : []));
+export const nodesAt = (state: State, intersectionId: string): string[] =>
+  servingNodes(state).flatMap(({ node, intersection }) => (intersection === intersectionId ? [node] : []));
 
 /**
  * Resolves a `stage` order without a stage to the next stage in the sequence. Throws if a `sensor`
  * order refers to a sensor that the intersection does not have.
  */
-export const exactWish = async (
-  { observer, reports }: Link,
-  place: string,
-  wish: Wish,
-): Promise<Wish> => {
+export const resolveOrder = async (
+  { observer, reports }: OrderSession,
+  intersectionId: string,
+  spec: OrderSpec,
+): Promise<OrderSpec> => {
   const state = observer.state();
-  const found = intersectionsOf(state).find(({ id }) => id === place);
-  if (wish.order === 'stage' && wish.of === undefined && found) {
-    const standing = ordersIn(state).find(
-      ({ intersection, order }) => intersection === place && order === 'stage',
+  const found = intersectionsOf(state).find(({ id }) => id === intersectionId);
+  if (spec.order === 'stage' && spec.of === undefined && found) {
+    const active = activeOrders(state).find(
+      ({ intersection, order }) => intersection === intersectionId && order === 'stage',
     );
-    const isTold = () => reports.stages.has(place);
-    if (!standing && !(await reports.until(observer, isTold, ANSWER_MS_MAX))) {
+    const hasReport = () => reports.stages.has(intersectionId);
+    if (!active && !(await reports.waitUntil(observer, hasReport, REPORT_TIMEOUT_MS))) {
       throw new OperatorError(
-        `${place} has not reported which stage is green: specify the next stage explicitly`,
+        `${intersectionId} has not reported which stage is green: specify the next stage explicitly`,
       );
     }
-    const now = standing?.of ?? reports.stages.get(place);
-    const planned = state.plan?.intersections.find(({ id }) => id === place)?.splits;
+    const currentStage = active?.of ?? reports.stages.get(intersectionId);
+    const planned = state.plan?.intersections.find(({ id }) => id === intersectionId)?.splits;
     const stages = planned?.map(({ stage }) => stage) ?? found.stages.map(({ id }) => id);
-    return { ...wish, of: stages[(stages.indexOf(now ?? '') + 1) % stages.length] ?? '' };
+    return { ...spec, of: stages[(stages.indexOf(currentStage ?? '') + 1) % stages.length] ?? '' };
   }
-  if (wish.order === 'sensor' && wish.on !== undefined) {
-    const nodes = nodesAt(state, place);
-    const isTold = () => nodes.some((node) => reports.places.has(node));
-    await reports.until(observer, isTold, ANSWER_MS_MAX);
-    const sensors = nodes.flatMap((node) => reports.places.get(node)?.sensors ?? []);
+  if (spec.order === 'sensor' && spec.on !== undefined) {
+    const nodes = nodesAt(state, intersectionId);
+    const hasReport = () => nodes.some((node) => reports.byNode.has(node));
+    await reports.waitUntil(observer, hasReport, REPORT_TIMEOUT_MS);
+    const sensors = nodes.flatMap((node) => reports.byNode.get(node)?.sensors ?? []);
     const lanes = found?.groups.flatMap(({ movements = [] }) => movements.map(({ from }) => from));
-    if (isTold() && ![...sensors, ...(lanes ?? [])].includes(wish.of ?? '')) {
-      const there =
+    if (hasReport() && ![...sensors, ...(lanes ?? [])].includes(spec.of ?? '')) {
+      const available =
         sensors.length > 0
           ? `it has ${[...new Set(sensors)].join(', ')}`
           : 'no sensor is reporting';
-      throw new OperatorError(`unknown sensor ${wish.of} at ${place}; ${there}`);
+      throw new OperatorError(`unknown sensor ${spec.of} at ${intersectionId}; ${available}`);
     }
   }
-  return wish;
+  return spec;
 };
 
 /**
  * The orders that replace normal control. `normal` ends these, but leaves forced sensors, inputs
  * and outputs unchanged.
  */
-const CONTROL: readonly string[] = ['flash', 'dark', 'stage', 'fixed'];
+const CONTROL_ORDERS: readonly string[] = ['flash', 'dark', 'stage', 'fixed'];
 
-export const commandsFor = (
+export const buildOrderCommands = (
   { orders = [] }: State,
-  { place, wish, untilMs }: { place: string; wish: Wish; untilMs: number | undefined },
+  { intersectionId, spec, untilMs }: { intersectionId: string; spec: OrderSpec; untilMs: number | undefined },
 ): Command[] => {
-  const { order, of, on } = wish;
-  const here = orders.filter(({ intersection }) => intersection === place);
+  const { order, of, on } = spec;
+  const localOrders = orders.filter(({ intersection }) => intersection === intersectionId);
   if (order === 'normal') {
-    return here
-      .filter((standing) => CONTROL.includes(standing.order))
-      .map((standing) => ({ kind: 'order.end', intersection: place, order: standing.order }));
+    return localOrders
+      .filter((active) => CONTROL_ORDERS.includes(active.order))
+      .map((active) => ({ kind: 'order.end', intersection: intersectionId, order: active.order }));
   }
-  if (isForcing(wish) && on === undefined) {
-    const stands = here.some((standing) => standing.order === order && standing.of === of);
-    const ended = { intersection: place, order, ...(of !== undefined && { of }) };
-    return stands ? [{ kind: 'order.end', ...ended }] : [];
+  if (isForcing(spec) && on === undefined) {
+    const isActive = localOrders.some((active) => active.order === order && active.of === of);
+    const ended = { intersection: intersectionId, order, ...(of !== undefined && { of }) };
+    return isActive ? [{ kind: 'order.end', ...ended }] : [];
   }
   return [
     {
       kind: 'order.give',
-      intersection: place,
+      intersection: intersectionId,
       order,
       ...(of !== undefined && { of }),
       ...(on !== undefined && { on }),
@@ -125,11 +125,11 @@ export const commandsFor = (
 };
 
 /** Returns true if the orders that a node reports reflect `command`. */
-export const isFollowed = (command: Command, orders: readonly Order[] = []): boolean => {
+export const isApplied = (command: Command, orders: readonly Order[] = []): boolean => {
   if (command.kind === 'order.give') {
     const { kind: _, ...order } = command;
     const text = canonicalJson(order);
-    return orders.some((one) => canonicalJson(one) === text);
+    return orders.some((reported) => canonicalJson(reported) === text);
   }
   if (command.kind !== 'order.end') return false;
   return !orders.some(
@@ -142,17 +142,17 @@ export const isFollowed = (command: Command, orders: readonly Order[] = []): boo
  * unless the district file configures none; otherwise the lamps are flashing for another reason.
  */
 export const doLampsFollow = (
-  { order, of }: Wish,
+  { order, of }: OrderSpec,
   lamps: Lamps,
   { groups, stages }: Pick<Intersection, 'groups' | 'stages'>,
 ): boolean => {
   const all = Object.values(lamps);
-  const isSignal = all.some((lamp) => !['dark', 'flashingAmber', 'flashingRed'].includes(lamp));
+  const isSignalling = all.some((lamp) => !['dark', 'flashingAmber', 'flashingRed'].includes(lamp));
   switch (order) {
     case 'flash': {
       const isWithoutAmber =
         groups.some(({ flash }) => flash) && !groups.some(({ flash }) => flash === 'amber');
-      return !isSignal && (all.includes('flashingAmber') || (isWithoutAmber && all.length > 0));
+      return !isSignalling && (all.includes('flashingAmber') || (isWithoutAmber && all.length > 0));
     }
     case 'dark':
       return all.length > 0 && all.every((lamp) => lamp === 'dark');
@@ -161,7 +161,7 @@ export const doLampsFollow = (
         ({ id, green }) => id === of && green.every((group) => lamps[group] === 'green'),
       );
     case 'normal':
-      return isSignal;
+      return isSignalling;
     default:
       return true;
   }

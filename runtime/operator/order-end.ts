@@ -1,12 +1,12 @@
 /**
  * Computes when an operator order expires: after a duration, or at a local time of the district.
  */
-import { localTimeIn } from '../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { forcedMsMax } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { isForcing, type Wish } from './order-commands.ts';
-import { timeText } from './timetable-rows.ts';
+import { isForcing, type OrderSpec } from './order-commands.ts';
+import { formatTimeOfDay } from './timetable-rows.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;
@@ -14,7 +14,7 @@ const DAY_MS = 1440 * MINUTE_MS;
 export const DAYS_MAX = 366;
 
 /** A local time: the minute of the day, and optionally a date. */
-export interface Until {
+export interface LocalDeadline {
   readonly date: string | undefined;
   readonly minute: number;
 }
@@ -23,15 +23,15 @@ export interface Until {
  * Returns the first time after `nowMs` at which the local time in `timeZone` matches, in
  * milliseconds since the Unix epoch.
  */
-export const nextTime = (
-  { date, minute }: Until,
+export const findNextOccurrence = (
+  { date, minute }: LocalDeadline,
   nowMs: number,
   timeZone: string | undefined,
 ): number => {
-  const localTime = localTimeIn(timeZone);
-  const named = `${date === undefined ? '' : `${date} `}${timeText(minute)}`;
+  const localTime = createLocalTimeConverter(timeZone);
+  const label = `${date === undefined ? '' : `${date} `}${formatTimeOfDay(minute)}`;
   const firstMs = Math.ceil((nowMs + 1) / MINUTE_MS) * MINUTE_MS;
-  const isIt = (ms: number) => {
+  const matches = (ms: number) => {
     const local = localTime(ms);
     return local.minute === minute && (date === undefined || local.date === date);
   };
@@ -39,12 +39,12 @@ export const nextTime = (
   // unless a clock change skips it.
   const startMs = date === undefined ? firstMs : Math.max(firstMs, Date.parse(date) - DAY_MS);
   if (startMs - nowMs > DAYS_MAX * DAY_MS) {
-    throw new OperatorError(`${named} is more than a year in the future`);
+    throw new OperatorError(`${label} is more than a year in the future`);
   }
-  const spanMs = date === undefined ? 1.25 * DAY_MS : 3 * DAY_MS;
-  for (let ms = startMs; ms < startMs + spanMs; ms += MINUTE_MS) if (isIt(ms)) return ms;
+  const windowMs = date === undefined ? 1.25 * DAY_MS : 3 * DAY_MS;
+  for (let ms = startMs; ms < startMs + windowMs; ms += MINUTE_MS) if (matches(ms)) return ms;
   throw new OperatorError(
-    `${named} ${date === undefined ? 'is skipped by a clock change' : 'is in the past, or is skipped by a clock change'}`,
+    `${label} ${date === undefined ? 'is skipped by a clock change' : 'is in the past, or is skipped by a clock change'}`,
   );
 };
 
@@ -52,23 +52,23 @@ export const nextTime = (
  * Returns the order's expiry time in milliseconds since the Unix epoch, or undefined if it lasts
  * until another order ends it.
  */
-export const computeOrderEnd = (
-  wish: Wish,
+export const computeOrderExpiry = (
+  spec: OrderSpec,
   district: District,
-  options: { readonly for?: number; readonly until?: Until },
+  options: { readonly for?: number; readonly until?: LocalDeadline },
 ): number | undefined => {
   const nowMs = Date.now();
   const { for: forMs, until } = options;
   if (forMs !== undefined && until !== undefined) {
     throw new OperatorError('--for and --until are mutually exclusive');
   }
-  const isEnd = wish.order === 'normal' || (isForcing(wish) && wish.on === undefined);
+  const isEnd = spec.order === 'normal' || (isForcing(spec) && spec.on === undefined);
   if (isEnd && (forMs ?? until) !== undefined) {
     throw new OperatorError('a return to normal control does not expire: omit --for and --until');
   }
   const untilMs =
-    forMs !== undefined ? nowMs + forMs : until && nextTime(until, nowMs, district.timeZone);
-  if (isEnd || !isForcing(wish)) return untilMs;
+    forMs !== undefined ? nowMs + forMs : until && findNextOccurrence(until, nowMs, district.timeZone);
+  if (isEnd || !isForcing(spec)) return untilMs;
   const lastMs = nowMs + forcedMsMax(district);
   if (untilMs !== undefined && untilMs > lastMs) {
     const hours = forcedMsMax(district) / 3_600_000;

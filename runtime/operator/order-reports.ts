@@ -3,73 +3,73 @@
  * have reached an intersection that is partitioned from the cluster, and anyone who is about to
  * work there must know that.
  */
-import type { Emitted, HeardAs } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import type { DistrictClient } from './district-client.ts';
 
 /** Interval at which the status request is repeated, because a request can be lost. */
-const ASK_MS = 1_000;
-const FOLLOW_MS = 5_000;
+const REQUEST_INTERVAL_MS = 1_000;
+const SUBSCRIPTION_MS = 5_000;
 
-export type PlaceReport = Omit<HeardAs<'node.alarms'>, 'type' | 'alarms'>;
+export type NodeOrderReport = Omit<InboundMessageOf<'node.alarms'>, 'type' | 'alarms'>;
 
 export class OrderReports {
   /** The latest report of each node, keyed by node id. */
-  readonly places = new Map<string, PlaceReport>();
+  readonly byNode = new Map<string, NodeOrderReport>();
   /** The stage that is currently green, keyed by intersection. */
   readonly stages = new Map<string, string>();
   readonly #watchers = new Set<() => void>();
   /** The timer that repeats the status request. All waiters share it. */
-  #asking: NodeJS.Timeout | undefined;
+  #requestTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
   constructor() {
     onStopSignal(() => {
       this.#isStopped = true;
-      this.#look();
+      this.#notifyWatchers();
     });
   }
 
   /** Must be called with every event on the observer's bus. */
-  see = (event: Emitted): void => {
-    const told = event as { readonly type: string };
-    if (told.type === 'node.alarms') {
-      const report = told as HeardAs<'node.alarms'>;
-      this.places.set(report.from, report);
-    } else if (told.type === 'phases.tell') {
-      const { intersection, stage } = told as HeardAs<'phases.tell'>;
+  record = (event: Emitted): void => {
+    const message = event as { readonly type: string };
+    if (message.type === 'node.alarms') {
+      const report = message as InboundMessageOf<'node.alarms'>;
+      this.byNode.set(report.from, report);
+    } else if (message.type === 'phases.tell') {
+      const { intersection, stage } = message as InboundMessageOf<'phases.tell'>;
       if (stage !== undefined) this.stages.set(intersection, stage);
     } else return;
-    this.#look();
+    this.#notifyWatchers();
   };
 
   /** Polls the nodes until `condition` holds. Resolves to false on timeout or on a stop signal. */
-  async until(access: DistrictClient, is: () => boolean, limitMs: number): Promise<boolean> {
-    const ask = () => access.survey(FOLLOW_MS);
+  async waitUntil(client: DistrictClient, condition: () => boolean, limitMs: number): Promise<boolean> {
+    const requestStatus = () => client.survey(SUBSCRIPTION_MS);
     if (this.#watchers.size === 0) {
-      ask();
-      this.#asking = setInterval(ask, ASK_MS);
+      requestStatus();
+      this.#requestTimer = setInterval(requestStatus, REQUEST_INTERVAL_MS);
     }
-    let look: () => void = () => {};
-    let limit: NodeJS.Timeout | undefined;
+    let check: () => void = () => {};
+    let timer: NodeJS.Timeout | undefined;
     try {
       return await new Promise<boolean>((resolve) => {
-        look = () => {
-          if (is()) resolve(true);
+        check = () => {
+          if (condition()) resolve(true);
           else if (this.#isStopped) resolve(false);
         };
-        limit = setTimeout(resolve, limitMs, false);
-        this.#watchers.add(look);
-        look();
+        timer = setTimeout(resolve, limitMs, false);
+        this.#watchers.add(check);
+        check();
       });
     } finally {
-      clearTimeout(limit);
-      this.#watchers.delete(look);
-      if (this.#watchers.size === 0) clearInterval(this.#asking);
+      clearTimeout(timer);
+      this.#watchers.delete(check);
+      if (this.#watchers.size === 0) clearInterval(this.#requestTimer);
     }
   }
 
-  #look(): void {
-    for (const look of this.#watchers) look();
+  #notifyWatchers(): void {
+    for (const check of this.#watchers) check();
   }
 }

@@ -19,7 +19,7 @@ import type { Problems } from './plan-file.ts';
  * are already granted can delay it too.
  */
 const WAIT_CYCLES = 2;
-const WAIT_MS = 60_000;
+const WAIT_MARGIN_MS = 60_000;
 
 /**
  * The time from the command until a node received the plan (`takenMs`), and until its lamps
@@ -50,42 +50,42 @@ export interface PlanResult {
  * Commits the plan. Waits until all lamps follow it, the timeout expires, or `onStop` invokes its
  * callback.
  */
-export const adopt = async (
+export const adoptPlan = async (
   observer: DistrictClient,
   plan: Plan,
-  refusal: (problems: Problems) => Error,
+  createError: (problems: Problems) => Error,
   onStop: (stop: () => void) => void = onStopSignal,
 ): Promise<PlanResult> => {
   const state = observer.state();
-  const known = [...new Map(intersectionsOf(state)).values()];
-  const problems = [...checkPlan(plan, known), ...isEmpty(known, plan), ...sameName(state, plan)];
-  if (problems.length > 0) throw refusal(problems);
+  const knownIntersections = [...new Map(intersectionsOf(state)).values()];
+  const problems = [...checkPlan(plan, knownIntersections), ...checkNotEmpty(knownIntersections, plan), ...checkIdIsNew(state, plan)];
+  if (problems.length > 0) throw createError(problems);
   const planned = new Set(plan.intersections.map(({ id }) => id));
   const nodes = servingNodes(state)
     .filter(({ intersection }) => planned.has(intersection))
-    .map((server) => ({ ...server, onCall: isOnCall(known, server) }));
-  const taken = new Map<string, number>();
-  const lit = new Map<string, { atMs: number; stage: string | undefined }>();
-  let look: () => void = () => {};
-  observer.onLampStatus((tell) => {
-    if (tell.plan !== plan.id || tell.moment === 'asked') return;
+    .map((server) => ({ ...server, onCall: isOnCall(knownIntersections, server) }));
+  const receivedAt = new Map<string, number>();
+  const firstGreens = new Map<string, { atMs: number; stage: string | undefined }>();
+  let check: () => void = () => {};
+  observer.onLampStatus((status) => {
+    if (status.plan !== plan.id || status.moment === 'asked') return;
     const atMs = performance.now();
-    if (tell.moment === 'taken' && !taken.has(tell.from)) taken.set(tell.from, atMs);
-    if (tell.moment === 'lit' && !lit.has(tell.from)) {
-      lit.set(tell.from, { atMs, stage: tell.stage });
+    if (status.moment === 'taken' && !receivedAt.has(status.from)) receivedAt.set(status.from, atMs);
+    if (status.moment === 'lit' && !firstGreens.has(status.from)) {
+      firstGreens.set(status.from, { atMs, stage: status.stage });
     }
-    look();
+    check();
   });
-  const sinceMs = performance.now();
+  const startMs = performance.now();
   const committed: Committed = await observer.commit({ kind: 'plan.adopt', plan });
   const cycleS = Math.max(plan.cycleS, state.plan?.cycleS ?? 0);
   await new Promise<void>((resolve) => {
-    setTimeout(resolve, WAIT_CYCLES * cycleS * 1000 + WAIT_MS);
+    setTimeout(resolve, WAIT_CYCLES * cycleS * 1000 + WAIT_MARGIN_MS);
     onStop(resolve);
-    look = () => nodes.every(({ node, onCall }) => onCall || lit.has(node)) && resolve();
-    look();
+    check = () => nodes.every(({ node, onCall }) => onCall || firstGreens.has(node)) && resolve();
+    check();
   });
-  const since = (atMs: number | undefined) => (atMs === undefined ? null : atMs - sinceMs);
+  const elapsedUntil = (atMs: number | undefined) => (atMs === undefined ? null : atMs - startMs);
   return {
     plan: plan.id,
     index: committed.index,
@@ -94,9 +94,9 @@ export const adopt = async (
     nodes: nodes.map(({ node, intersection, onCall }) => ({
       node,
       intersection,
-      takenMs: since(taken.get(node)),
-      litMs: since(lit.get(node)?.atMs),
-      stage: lit.get(node)?.stage ?? null,
+      takenMs: elapsedUntil(receivedAt.get(node)),
+      litMs: elapsedUntil(firstGreens.get(node)?.atMs),
+      stage: firstGreens.get(node)?.stage ?? null,
       onCall,
     })),
   };
@@ -112,22 +112,22 @@ const intersectionsOf = ({ members }: State) =>
  * applies to the whole intersection, because its groups are then served in turn even without calls.
  */
 const isOnCall = (
-  known: readonly Intersection[],
+  knownIntersections: readonly Intersection[],
   { node, intersection }: { node: string; intersection: string },
 ): boolean => {
-  const { groups = [], nodes } = known.find(({ id }) => id === intersection) ?? {};
+  const { groups = [], nodes } = knownIntersections.find(({ id }) => id === intersection) ?? {};
   if (!nodes) return false;
-  const isWaiting = ({ onCall }: Group) => onCall === true;
-  return groups.filter(({ id }) => nodes[id] === node).every(isWaiting) && !groups.every(isWaiting);
+  const isGroupOnCall = ({ onCall }: Group) => onCall === true;
+  return groups.filter(({ id }) => nodes[id] === node).every(isGroupOnCall) && !groups.every(isGroupOnCall);
 };
 
 /**
  * Rejects a plan without intersections, which would control nothing but still replace the active
  * plan.
  */
-const isEmpty = (known: readonly Intersection[], { intersections }: Plan) => {
+const checkNotEmpty = (knownIntersections: readonly Intersection[], { intersections }: Plan) => {
   if (intersections.length > 0) return [];
-  const message = `contains no intersections; the district has ${known.map(({ id }) => id).join(', ')}`;
+  const message = `contains no intersections; the district has ${knownIntersections.map(({ id }) => id).join(', ')}`;
   return [{ path: ['intersections'], message }];
 };
 
@@ -135,9 +135,9 @@ const isEmpty = (known: readonly Intersection[], { intersections }: Plan) => {
  * Rejects a plan with the same id as the active plan, because nodes identify the plan that they
  * follow by its id.
  */
-const sameName = ({ plan: present }: State, plan: Plan) => {
-  if (present?.id !== plan.id) return [];
-  const isSame = canonicalJson(present) === canonicalJson(plan);
+const checkIdIsNew = ({ plan: active }: State, plan: Plan) => {
+  if (active?.id !== plan.id) return [];
+  const isSame = canonicalJson(active) === canonicalJson(plan);
   const message = isSame
     ? `${plan.id} is already active`
     : `${plan.id} is the id of the active plan, which has different contents: choose another id`;

@@ -3,8 +3,8 @@
  * selection to the district's leader.
  */
 
-import { changedPlan, type PlanChanges } from '../../machines/coordination/plan-changes.ts';
-import { isOwnChoice, releasedPlan } from '../../machines/coordination/plan-selection.ts';
+import { applyPlanChanges, type PlanChanges } from '../../machines/coordination/plan-changes.ts';
+import { isAutomaticPlan, markPlanReleased } from '../../machines/coordination/plan-selection.ts';
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
@@ -13,9 +13,9 @@ import { OperatorError } from '../files/operator-error.ts';
 import type { DistrictClient } from './district-client.ts';
 
 /** Time within which the leader adopts its own plan after an operator's plan has been released. */
-const CHOICE_MS = 2_000;
+const SELECTION_TIMEOUT_MS = 2_000;
 
-const presentPlan = ({ plan }: State): Plan => {
+const requireActivePlan = ({ plan }: State): Plan => {
   if (plan) return plan;
   throw new OperatorError('no plan is active yet: wait a few seconds and try again');
 };
@@ -24,33 +24,33 @@ const presentPlan = ({ plan }: State): Plan => {
  * Returns the active plan with the changes applied. Throws an `OperatorError` that lists the valid
  * choices if an intersection or stage is unknown.
  */
-export const orderPlan = (state: State, changes: PlanChanges): Plan => {
-  const plan = presentPlan(state);
+export const buildOperatorPlan = (state: State, changes: PlanChanges): Plan => {
+  const plan = requireActivePlan(state);
   for (const { intersection } of [...changes.offsets, ...changes.splits]) {
     if (plan.intersections.some(({ id }) => id === intersection)) continue;
-    const known = plan.intersections.map(({ id }) => id).join(', ');
-    throw new OperatorError(`${plan.id} has no intersection ${intersection}; it has ${known}`);
+    const choices = plan.intersections.map(({ id }) => id).join(', ');
+    throw new OperatorError(`${plan.id} has no intersection ${intersection}; it has ${choices}`);
   }
   for (const { intersection, stage } of changes.splits) {
     const { splits = [] } = plan.intersections.find(({ id }) => id === intersection) ?? {};
     if (splits.some((split) => split.stage === stage)) continue;
-    const known = splits.map((split) => split.stage).join(', ');
-    throw new OperatorError(`${plan.id} has no stage ${stage} at ${intersection}; it has ${known}`);
+    const choices = splits.map((split) => split.stage).join(', ');
+    throw new OperatorError(`${plan.id} has no stage ${stage} at ${intersection}; it has ${choices}`);
   }
-  return changedPlan(plan, changes, intersectionsOf(state));
+  return applyPlanChanges(plan, changes, intersectionsOf(state));
 };
 
 /**
  * Creates the error for an invalid plan change. Problems are located by intersection and stage,
  * because there is no file with line numbers.
  */
-export const changeError = (plan: Plan, problems: readonly Problem[]): OperatorError => {
+export const planChangeError = (plan: Plan, problems: readonly Problem[]): OperatorError => {
   const lines = problems.map(({ path, message }) => {
     const [, k, , s] = path;
     const planned = typeof k === 'number' ? plan.intersections[k] : undefined;
     const split = typeof s === 'number' ? planned?.splits[s] : undefined;
-    const place = [planned?.id, split?.stage].filter((part) => part !== undefined).join(' ');
-    return `  ${place === '' ? path.join('.') : place}: ${message}`;
+    const location = [planned?.id, split?.stage].filter((part) => part !== undefined).join(' ');
+    return `  ${location === '' ? path.join('.') : location}: ${message}`;
   });
   const count = lines.length === 1 ? '1 problem' : `${lines.length} problems`;
   return new OperatorError(
@@ -59,7 +59,7 @@ export const changeError = (plan: Plan, problems: readonly Problem[]): OperatorE
 };
 
 /** The result of `--automatic`, as printed with `--json`. */
-export interface Released {
+export interface PlanReleaseResult {
   /** The id of the operator's plan that was released. */
   readonly released: string;
   readonly index: number;
@@ -70,24 +70,24 @@ export interface Released {
 }
 
 /** Returns plan selection to the leader, and waits for the leader's choice. */
-export const releasePlan = async (observer: DistrictClient): Promise<Released> => {
-  const plan = presentPlan(observer.state());
-  if (isOwnChoice(plan)) {
+export const releasePlan = async (observer: DistrictClient): Promise<PlanReleaseResult> => {
+  const plan = requireActivePlan(observer.state());
+  if (isAutomaticPlan(plan)) {
     throw new OperatorError(
       `${plan.id} was selected automatically: there is no operator plan to release`,
     );
   }
   const chosen = new Promise<void>((resolve) => {
-    const given = releasedPlan(plan);
+    const released = markPlanReleased(plan);
     observer.onCommit((command, before) => {
-      if (command.kind === 'plan.adopt' && before.plan?.id === given.id) resolve();
+      if (command.kind === 'plan.adopt' && before.plan?.id === released.id) resolve();
     });
   });
   const { index, term, ms } = await observer.commit({
     kind: 'plan.adopt',
-    plan: releasedPlan(plan),
+    plan: markPlanReleased(plan),
   });
-  await Promise.race([chosen, new Promise((resolve) => setTimeout(resolve, CHOICE_MS))]);
-  const now = observer.state().plan?.id ?? plan.id;
-  return { released: plan.id, index, term, commitMs: ms, plan: now };
+  await Promise.race([chosen, new Promise((resolve) => setTimeout(resolve, SELECTION_TIMEOUT_MS))]);
+  const activeId = observer.state().plan?.id ?? plan.id;
+  return { released: plan.id, index, term, commitMs: ms, plan: activeId };
 };

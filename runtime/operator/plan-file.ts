@@ -1,11 +1,11 @@
 /** Reads an operator's plan from a plan file or from a district file. */
 
-import { readPlan } from '../../protocol/district/check-district.ts';
+import { validatePlanSchema } from '../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import {
-  type Parsed,
+  type ParsedFile,
   parseFile,
   problemsError,
   readDistrict,
@@ -13,7 +13,7 @@ import {
 } from '../files/district-file.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
-export type Problems = Parameters<Parsed['list']>[0];
+export type Problems = Parameters<ParsedFile['list']>[0];
 
 export interface PlanFile {
   readonly plan: Plan;
@@ -21,7 +21,7 @@ export interface PlanFile {
   readonly hours?: District['plans'][number]['hours'];
   readonly district: District;
   /** Formats problems of the plan with their positions in the file. */
-  readonly list: Parsed['list'];
+  readonly list: ParsedFile['list'];
 }
 
 /**
@@ -30,34 +30,34 @@ export interface PlanFile {
  */
 export const readPlanFile = (
   file: string,
-  other: string | undefined,
+  districtFile: string | undefined,
   options: { readonly plan?: string },
 ): PlanFile => {
   const parsed = parseFile(file, 'plan');
   if (!isDistrict(parsed.value)) {
-    const read = readPlan(parsed.value);
+    const read = validatePlanSchema(parsed.value);
     if ('problems' in read) {
       throw problemsError(file, parsed.list(read.problems), 'nothing was proposed');
     }
-    return { plan: read.plan, list: parsed.list, district: readDistrict(other ?? shippedDistrict) };
+    return { plan: read.plan, list: parsed.list, district: readDistrict(districtFile ?? shippedDistrict) };
   }
-  const filed = readDistrict(file);
-  const { plan: id = filed.plans[0]?.id } = options;
-  const place = filed.plans.findIndex((plan) => plan.id === id);
-  const plan = filed.plans[place];
+  const fileDistrict = readDistrict(file);
+  const { plan: id = fileDistrict.plans[0]?.id } = options;
+  const index = fileDistrict.plans.findIndex((plan) => plan.id === id);
+  const plan = fileDistrict.plans[index];
   if (!plan) {
     if (id === undefined) {
       throw new OperatorError(
         `${file} is a district file without plans; specify a file that contains a plan`,
       );
     }
-    const known = filed.plans.map((one) => one.id).join(', ');
-    throw new OperatorError(`${file} has no plan ${id}; it has ${known || 'none'}`);
+    const choices = fileDistrict.plans.map((item) => item.id).join(', ');
+    throw new OperatorError(`${file} has no plan ${id}; it has ${choices || 'none'}`);
   }
   const list = (problems: Problems) =>
-    parsed.list(problems.map((one) => ({ ...one, path: ['plans', place, ...one.path] })));
-  const { hours, ...now } = plan;
-  return { plan: now, hours, list, district: other === undefined ? filed : readDistrict(other) };
+    parsed.list(problems.map((item) => ({ ...item, path: ['plans', index, ...item.path] })));
+  const { hours, ...planWithoutHours } = plan;
+  return { plan: planWithoutHours, hours, list, district: districtFile === undefined ? fileDistrict : readDistrict(districtFile) };
 };
 
 const isDistrict = (value: unknown): value is DistrictFile =>

@@ -2,13 +2,13 @@
  * Issues and clears preemption calls, through the district's log or directly at the cabinets on
  * this host. `preemption-tracking.ts` tracks a call until the lamps are green.
  */
-import { callOf, type Leg, type Stop } from '../../protocol/cluster/route.ts';
+import { createPreemptCommand, type Leg, type Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { setCabinetInput } from './cabinet-input.ts';
-import { agreedLegs } from './command-targets.ts';
+import { resolveLegs } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
-import { GREEN_MS_MAX } from './follow-preemption.ts';
-import { type Joining, withObserver } from './observer.ts';
+import { GREEN_TIMEOUT_MS } from './follow-preemption.ts';
+import { type JoinOptions, withObserver } from './observer.ts';
 
 /** The result at one cabinet. `greenMs` is null if the lamps did not follow in time. */
 export interface LocalCall extends Stop {
@@ -25,7 +25,7 @@ export const preemptLocally = (
     route.map(async (stop) => {
       const input = { ...stop, input: 'preempt' as const, active, forMs };
       const isDone = (lamps: Record<string, string>) => !active || lamps[stop.group] === 'green';
-      const greenMs = await setCabinetInput({ district, input, isDone, limitMs: GREEN_MS_MAX });
+      const greenMs = await setCabinetInput({ district, input, isDone, limitMs: GREEN_TIMEOUT_MS });
       return { ...stop, greenMs };
     }),
   );
@@ -52,10 +52,10 @@ export const clearCalls = async (
 /** Commits the calls for a route without waiting for the lamps. */
 export const preemptRoute = (
   district: District,
-  joining: Joining,
+  joinOptions: JoinOptions,
   { route, forS }: { route: readonly Stop[]; forS: number },
 ): Promise<void> =>
-  withObserver(district, joining, async (observer) => {
-    const legs = agreedLegs(observer.state(), route, forS);
-    await Promise.all(legs.map((leg) => observer.commit(callOf(leg))));
+  withObserver(district, joinOptions, async (observer) => {
+    const legs = resolveLegs(observer.state(), route, forS);
+    await Promise.all(legs.map((leg) => observer.commit(createPreemptCommand(leg))));
   });

@@ -6,25 +6,25 @@ import { realClock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { ReplayCheck } from '../../actors/wire/replay-check.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { Heard, Message } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, Message } from '../../protocol/cluster/event.ts';
 import {
-  isSealed,
-  SEALED_TEXT,
-  type SealFault,
-  sealFaultText,
+  hasMacField,
+  UNEXPECTED_MAC_TEXT,
+  type AuthenticationFault,
+  AUTHENTICATION_FAULT_TEXTS,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import type { Handlers, Origin, Port } from '../../transport/transport.ts';
 import { newIncarnation } from '../store/level-store.ts';
-import { HeardNodes } from './heard-nodes.ts';
+import { ReceivedStatuses } from './heard-nodes.ts';
 
-const OTHER_KEYS =
+const WRONG_KEYS_ADVICE =
   'A district was found, but it uses different keys: pass its key file with --key-file. ' +
   'If that file missed a rotation step, run greenwave key repair.';
 
-type KeyFault = SealFault | 'sealed';
+type KeyFault = AuthenticationFault | 'sealed';
 
-const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = { ...sealFaultText, sealed: SEALED_TEXT };
+const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = { ...AUTHENTICATION_FAULT_TEXTS, sealed: UNEXPECTED_MAC_TEXT };
 
 /**
  * Advice for the operator, keyed by the authentication failure that indicates a missing or wrong
@@ -32,14 +32,14 @@ const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = { ...sealFaultText, seal
  */
 const REMEDIES: Readonly<Record<string, string>> = {
   sealed: 'A district was found, but it requires a key: add --key-file FILE.',
-  'unknown key': OTHER_KEYS,
+  'unknown key': WRONG_KEYS_ADVICE,
 } satisfies Partial<Record<KeyFault, string>>;
 
 /** Returns advice for the `code` of a `wire.refused` event, if there is any. */
 export const remedyFor = (code: string): string | undefined => REMEDIES[code];
 
 export class StatusListener implements Handlers {
-  readonly known = new HeardNodes();
+  readonly received = new ReceivedStatuses();
   readonly #keyring: Keyring | undefined;
   readonly #challenge: FreshnessChallenge | undefined;
   readonly #replayCheck: ReplayCheck;
@@ -64,14 +64,14 @@ export class StatusListener implements Handlers {
     this.#replayCheck = new ReplayCheck(realClock.now, this.#challenge);
   }
 
-  ask(port: Port, question: Message): void {
+  sendRequest(port: Port, request: Message): void {
     this.#port = port;
-    this.#request = question;
-    this.#send(question);
+    this.#request = request;
+    this.#send(request);
   }
 
   heard(bytes: Uint8Array, origin: Origin): void {
-    const fault = this.#faultOf(bytes);
+    const fault = this.#checkAuthentication(bytes);
     if (fault !== undefined) {
       this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + 1);
       return;
@@ -79,7 +79,7 @@ export class StatusListener implements Handlers {
     const decoded = decode(bytes);
     if ('refused' in decoded || decoded.message.from === this.#id) return;
     if (this.#replayCheck.check(decoded, origin) !== 'new') return;
-    this.known.record({ ...decoded.message, at: realClock.now() } as Heard);
+    this.received.record({ ...decoded.message, at: realClock.now() } as InboundMessage);
   }
 
   lost(): void {}
@@ -94,8 +94,8 @@ export class StatusListener implements Handlers {
     );
   }
 
-  #faultOf(bytes: Uint8Array): KeyFault | undefined {
-    if (!this.#keyring) return isSealed(bytes) ? 'sealed' : undefined;
+  #checkAuthentication(bytes: Uint8Array): KeyFault | undefined {
+    if (!this.#keyring) return hasMacField(bytes) ? 'sealed' : undefined;
     const opened = this.#keyring.open(bytes);
     return 'fault' in opened ? opened.fault : undefined;
   }

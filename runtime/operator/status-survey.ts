@@ -11,18 +11,18 @@ import type { Address } from '../../transport/transport.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
-import { INSECURE, isInsecure, type KeyOptions, keyringOf } from '../keys/keyring.ts';
-import type { HeardNodes } from './heard-nodes.ts';
+import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
+import type { ReceivedStatuses } from './heard-nodes.ts';
 import { StatusListener } from './status-listener.ts';
 
 /**
  * Forecasts are requested this long before the survey ends, so that they are still fresh when
  * printed.
  */
-const FORECAST_MS = 500;
+const FORECAST_LEAD_MS = 500;
 
 export interface Survey {
-  readonly known: HeardNodes;
+  readonly received: ReceivedStatuses;
   readonly warnings: readonly string[];
   /** Descriptions of the rejected messages, with the reasons. */
   readonly rejections: readonly string[];
@@ -37,24 +37,24 @@ export interface SurveyOptions extends KeyOptions {
 /** Requests announcements and forecasts, and listens for `forMs` or until a stop signal. */
 export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
   const { discovery } = district;
-  const keyring = keyringOf(district.name, options.interface, options);
+  const keyring = loadKeyring(district.name, options.interface, options);
   const listener = new StatusListener(district.name, keyring);
   const transport = udpTcp({ discovery, interface: options.interface, keys: keyring });
   const port = await transport.open(listener).catch((error: Error) => {
     throw new OperatorError(error.message);
   });
-  const question = announcementRequest(district, port.address);
-  listener.ask(port, question);
+  const request = announcementRequest(district, port.address);
+  listener.sendRequest(port, request);
   await new Promise<void>((resolve) => {
     const { forMs } = options;
-    const askAgain = () => listener.ask(port, { ...question, asks: false, forecast: true });
-    setTimeout(askAgain, Math.max(0, forMs - FORECAST_MS));
+    const requestForecasts = () => listener.sendRequest(port, { ...request, asks: false, forecast: true });
+    setTimeout(requestForecasts, Math.max(0, forMs - FORECAST_LEAD_MS));
     setTimeout(resolve, forMs);
     onStopSignal(resolve);
   });
   await port.close();
-  const warnings = isInsecure(options.interface, options) ? [INSECURE] : [];
-  return { known: listener.known, warnings, rejections: listener.rejections() };
+  const warnings = isInsecure(options.interface, options) ? [INSECURE_WARNING] : [];
+  return { received: listener.received, warnings, rejections: listener.rejections() };
 };
 
 /**

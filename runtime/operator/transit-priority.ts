@@ -24,17 +24,17 @@ export const requestPriority = async (
   call: PriorityCall,
 ): Promise<PriorityResult> => {
   requireGroup(observer.state(), call.intersection, call.group);
-  let lit: (atMs: number | null) => void = () => {};
+  let resolveGreen: (atMs: number | null) => void = () => {};
   const green = new Promise<number | null>((resolve) => {
-    lit = resolve;
+    resolveGreen = resolve;
   });
-  observer.onLampStatus((tell) => {
-    if (tell.moment === 'lit' && tell.call === call.id) lit(performance.now());
+  observer.onLampStatus((status) => {
+    if (status.moment === 'lit' && status.call === call.id) resolveGreen(performance.now());
   });
-  const sinceMs = performance.now();
+  const startMs = performance.now();
   const { index, ms: commitMs } = await observer.commit({ kind: 'priority.call', ...call });
-  setTimeout(() => lit(null), call.forS * 1000);
-  onStopSignal(() => lit(null));
+  setTimeout(() => resolveGreen(null), call.forS * 1000);
+  onStopSignal(() => resolveGreen(null));
   const atMs = await green;
-  return { index, commitMs, greenMs: atMs === null ? null : atMs - sinceMs };
+  return { index, commitMs, greenMs: atMs === null ? null : atMs - startMs };
 };

@@ -7,18 +7,18 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { ObservedJournal } from './observed-journal.ts';
-import { type Joining, withObserver } from './observer.ts';
+import { type JoinOptions, withObserver } from './observer.ts';
 
 /** Interval at which the suspicion level φ is updated. */
-const LOOK_MS = 500;
+const PHI_INTERVAL_MS = 500;
 /**
  * How long nodes report their lamp status after each request, and how often the request is
  * repeated. The request also covers alarms.
  */
-const FOLLOW_MS = 60_000;
-const ASK_MS = 10_000;
+const SUBSCRIPTION_MS = 60_000;
+const REQUEST_INTERVAL_MS = 10_000;
 
-export interface WatchOptions extends Omit<Joining, 'onEvent' | 'onlyWatches'> {
+export interface WatchOptions extends Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
   readonly write: (line: JournalLine) => void;
   /** The observer leaves when this promise resolves. */
   readonly stopped: Promise<void>;
@@ -37,15 +37,15 @@ export const watchDistrict = async (
     write,
   });
 
-  const joining = { ...options, onEvent: journal.record, onlyWatches: true };
-  const watched = withObserver(district, joining, async ({ node }) => {
-    const ask = () => node.survey(FOLLOW_MS, { alarms: true });
-    ask();
-    const looking = setInterval(() => journal.writeSuspicions(), LOOK_MS);
-    const following = setInterval(ask, ASK_MS);
+  const joinOptions = { ...options, onEvent: journal.record, onlyWatches: true };
+  const watched = withObserver(district, joinOptions, async ({ node }) => {
+    const requestStatus = () => node.survey(SUBSCRIPTION_MS, { alarms: true });
+    requestStatus();
+    const phiTimer = setInterval(() => journal.writeSuspicions(), PHI_INTERVAL_MS);
+    const requestTimer = setInterval(requestStatus, REQUEST_INTERVAL_MS);
     await stopped;
-    clearInterval(looking);
-    clearInterval(following);
+    clearInterval(phiTimer);
+    clearInterval(requestTimer);
   });
   // Race against `stopped`, so that the user can also cancel the slow search for the district.
   await Promise.race([stopped, watched]);

@@ -11,13 +11,13 @@ export interface StoredRecord {
 }
 
 /** Encodes a record as one line: `checksum write json`. */
-export const recordText = ({ write, value }: StoredRecord): string => {
+export const encodeRecord = ({ write, value }: StoredRecord): string => {
   const body = `${write} ${JSON.stringify(value)}`;
   return `${checksum(body)} ${body}`;
 };
 
 /** Decodes a record. Returns undefined if the checksum does not match or the JSON is invalid. */
-export const readRecord = (text: string): StoredRecord | undefined => {
+export const decodeRecord = (text: string): StoredRecord | undefined => {
   const [sum = '', write = ''] = text.split(' ', 2);
   const body = text.slice(sum.length + 1);
   if (checksum(body) !== sum) return undefined;

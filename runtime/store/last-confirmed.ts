@@ -11,7 +11,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readRecord, recordText } from './checksummed-record.ts';
+import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
 const FILE = 'CONFIRMED';
 /** The size of a slot: the largest block size that disks write as a unit. */
@@ -29,7 +29,7 @@ export class LastConfirmed {
    * The number of the last confirmed write when the file was opened, or undefined if neither slot
    * is valid.
    */
-  readonly found: number | undefined;
+  readonly initialValue: number | undefined;
   #slot: number;
 
   private constructor(file: FileHandle, numbers: readonly (number | undefined)[]) {
@@ -37,7 +37,7 @@ export class LastConfirmed {
     const [first = -1, second = -1] = numbers;
     this.#slot = first > second ? 1 : 0;
     const last = Math.max(first, second);
-    this.found = last < 0 ? undefined : last;
+    this.initialValue = last < 0 ? undefined : last;
   }
 
   /** Opens the file in a store's directory, and creates it if it does not exist. */
@@ -48,7 +48,7 @@ export class LastConfirmed {
       return open(path, O_RDWR | O_DSYNC | constants.O_CREAT, 0o600);
     });
     try {
-      return new LastConfirmed(file, await Promise.all(SLOTS.map((slot) => numberIn(file, slot))));
+      return new LastConfirmed(file, await Promise.all(SLOTS.map((slot) => readSlot(file, slot))));
     } catch (error) {
       await file.close();
       throw error;
@@ -59,8 +59,8 @@ export class LastConfirmed {
    * Allocates both slots and syncs the file and its directory entry, before any write relies on
    * them.
    */
-  async begin(directory: string, write: number): Promise<void> {
-    for (const _ of SLOTS) await this.note(write);
+  async initialise(directory: string, write: number): Promise<void> {
+    for (const _ of SLOTS) await this.record(write);
     await this.#file.sync();
     if (process.platform === 'win32') return; // Windows cannot open a directory to sync it.
     const folder = await open(directory);
@@ -68,9 +68,9 @@ export class LastConfirmed {
   }
 
   /** Records a confirmed write, and resolves when the number is durable. Calls must not overlap. */
-  async note(write: number): Promise<void> {
+  async record(write: number): Promise<void> {
     const slot = this.#slot;
-    const text = recordText({ write, value: null }).padEnd(SLOT_BYTES);
+    const text = encodeRecord({ write, value: null }).padEnd(SLOT_BYTES);
     await this.#file.write(text, slot * SLOT_BYTES);
     if (O_DSYNC === 0) await this.#file.datasync();
     this.#slot = 1 - slot;
@@ -81,11 +81,11 @@ export class LastConfirmed {
   }
 }
 
-const numberIn = async (file: FileHandle, slot: number): Promise<number | undefined> => {
+const readSlot = async (file: FileHandle, slot: number): Promise<number | undefined> => {
   const { buffer, bytesRead } = await file.read({
     buffer: Buffer.alloc(SLOT_BYTES),
     position: slot * SLOT_BYTES,
   });
   const text = buffer.toString('latin1', 0, bytesRead);
-  return readRecord(text.trimEnd())?.write;
+  return decodeRecord(text.trimEnd())?.write;
 };

@@ -17,15 +17,15 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
-import { type Batch, nothingStored, type Store, volatileStore } from '../../actors/storage.ts';
+import { type Batch, emptyStoredState, type Store, volatileStore } from '../../actors/storage.ts';
 import { logKey } from '../../machines/consensus/log.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import type { AlarmKind } from '../../protocol/alarms.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { causeOf, makeFolder } from '../files/system-errors.ts';
-import { readRecord, recordText, type StoredRecord } from './checksummed-record.ts';
+import { describeCause, makeFolder } from '../files/system-errors.ts';
+import { decodeRecord, encodeRecord, type StoredRecord } from './checksummed-record.ts';
 import { LastConfirmed } from './last-confirmed.ts';
 import { OpeningAttempt } from './opening-attempt.ts';
 import { RecordIndex } from './record-index.ts';
@@ -54,7 +54,7 @@ export const newIncarnation = (known?: number, stored?: number): number =>
 
 type Level = ClassicLevel<string, string>;
 /** Receives a message for the operator and, optionally, an alarm to raise. */
-type Tell = (message: string, alarm?: AlarmKind) => void;
+type StoreReporter = (message: string, alarm?: AlarmKind) => void;
 
 /** Thrown when another process has the store open. */
 export class StoreInUseError extends OperatorError {
@@ -82,22 +82,22 @@ class CorruptError extends Error {
  * const store = await openLevelStore('data/n1', (message) => console.error(message));
  * ```
  */
-export const openLevelStore = async (directory: string, trouble: Tell, known?: number) => {
+export const openLevelStore = async (directory: string, report: StoreReporter, known?: number) => {
   try {
-    return await open(directory, trouble, known);
+    return await open(directory, report, known);
   } catch (error) {
-    const reason = reasonOf(error);
+    const reason = describeStoreError(error);
     if (isLocked(error)) throw new StoreInUseError(`${directory} cannot be used: ${reason}`);
     if (error instanceof CorruptError || isCorruption(error)) {
-      const aside = `${directory}.corrupt-${Date.now()}`;
-      renameSync(directory, aside);
-      trouble(
-        `the store ${directory} is corrupt (${reason}) and was moved to ${aside}; ` +
+      const backupPath = `${directory}.corrupt-${Date.now()}`;
+      renameSync(directory, backupPath);
+      report(
+        `the store ${directory} is corrupt (${reason}) and was moved to ${backupPath}; ` +
           'this node starts with an empty store, as a new voter',
       );
-      return open(directory, trouble, known);
+      return open(directory, report, known);
     }
-    trouble(
+    report(
       `${directory} cannot be used as a store: ${reason}; this node runs its lamps but persists ` +
         'nothing, and will be a new voter after its next restart',
     );
@@ -112,44 +112,44 @@ export const hasStore = (directory: string): boolean => existsSync(join(director
  * Opens an existing store for an operator command. Throws an `OperatorError` if the store is
  * missing, corrupt or otherwise unusable.
  */
-export const openStoreThatIs = async (directory: string, trouble: Tell): Promise<Store> => {
+export const openExistingStore = async (directory: string, report: StoreReporter): Promise<Store> => {
   if (!hasStore(directory)) throw new OperatorError(`${directory} does not contain a store`);
   try {
-    return await open(directory, trouble);
+    return await open(directory, report);
   } catch (error) {
-    throw new OperatorError(`${directory} cannot be used: ${reasonOf(error)}`);
+    throw new OperatorError(`${directory} cannot be used: ${describeStoreError(error)}`);
   }
 };
 
-const open = async (directory: string, trouble: Tell, known?: number): Promise<Store> => {
+const open = async (directory: string, report: StoreReporter, known?: number): Promise<Store> => {
   makeFolder(directory);
   const attempt = new OpeningAttempt(directory);
-  if (attempt.isHopeless)
+  if (attempt.hasCrashedTooOften)
     throw new CorruptError('LevelDB crashed repeatedly while opening the store');
   const db: Level = new ClassicLevel(directory, { valueEncoding: 'utf8' });
   let confirmed: LastConfirmed | undefined;
   try {
     await db.open();
-    const found = await recover(db);
+    const contents = await readStore(db);
     attempt.end();
     confirmed = await LastConfirmed.open(directory);
-    assertComplete(found, confirmed);
+    assertComplete(contents, confirmed);
     // Stores from earlier releases have no `CONFIRMED` file. Create it now; from then on, a missing
     // file means data loss.
-    if (!found.isSummed) await confirmed.begin(directory, found.lastWrite);
-    const id = found.meta?.id ?? newStoreId();
-    const incarnation = newIncarnation(known, found.meta?.incarnation);
-    const writer = new Writer({ db, confirmed, trouble }, found);
+    if (!contents.hasChecksum) await confirmed.initialise(directory, contents.lastWrite);
+    const id = contents.meta?.id ?? newStoreId();
+    const incarnation = newIncarnation(known, contents.meta?.incarnation);
+    const writer = new Writer({ db, confirmed, report }, contents);
     await writer.begin({ id, incarnation });
     return {
       id,
       incarnation,
-      recovered: found.recovered,
+      recovered: contents.recovered,
       write: (batch, done) => writer.write(batch, done),
       reset: (puts, done) => {
-        const anew = { id: newStoreId(), incarnation };
-        const all = [{ key: 'meta', value: anew }, ...puts(anew.id)];
-        writer.write({ removes: [EVERYTHING], puts: all }, done);
+        const newMeta = { id: newStoreId(), incarnation };
+        const all = [{ key: 'meta', value: newMeta }, ...puts(newMeta.id)];
+        writer.write({ removes: [ALL_KEYS], puts: all }, done);
       },
       close: () => writer.close(),
     };
@@ -162,7 +162,7 @@ const open = async (directory: string, trouble: Tell, known?: number): Promise<S
 };
 
 /** The values in the store, by key. */
-interface Kept {
+interface StoredValues {
   meta?: { id: string; incarnation: number };
   group?: NonNullable<Stored['group']>;
   genesis?: NonNullable<Stored['ballot']>;
@@ -172,41 +172,41 @@ interface Kept {
   base?: NonNullable<Stored['log']['base']>;
 }
 
-interface Found {
-  readonly meta: Kept['meta'];
+interface StoreContents {
+  readonly meta: StoredValues['meta'];
   readonly recovered: Stored;
   readonly index: RecordIndex;
   readonly lastWrite: number;
   /** True if the store has a checksum over all records. Stores from earlier releases have none. */
-  readonly isSummed: boolean;
+  readonly hasChecksum: boolean;
 }
 
 /** The key of the checksum over all other records. */
-const SUM = 'sum';
+const CHECKSUM_KEY = 'sum';
 
 /** Reads and verifies all records. Throws a `CorruptError` if any record is missing or altered. */
-const recover = async (db: Level): Promise<Found> => {
-  const kept: Record<string, unknown> = {};
+const readStore = async (db: Level): Promise<StoreContents> => {
+  const values: Record<string, unknown> = {};
   const [keys, entries]: [string[], Entry[]] = [[], []];
   const index = new RecordIndex();
   let lastWrite = 0;
   let sum: StoredRecord | undefined;
   for (const [key, text] of await db.iterator().all()) {
-    const record = readRecord(text);
+    const record = decodeRecord(text);
     if (!record) throw new CorruptError(`the record ${key} does not match its checksum`);
     lastWrite = Math.max(lastWrite, record.write);
-    if (key === SUM) {
+    if (key === CHECKSUM_KEY) {
       sum = record;
       continue;
     }
     index.put(key, text);
-    if (!key.startsWith('log/')) kept[key] = record.value;
+    if (!key.startsWith('log/')) values[key] = record.value;
     else {
       keys.push(key);
       entries.push(record.value as Entry);
     }
   }
-  const { meta, group, genesis, settled, contract, vote, base, head } = kept as Kept & {
+  const { meta, group, genesis, settled, contract, vote, base, head } = values as StoredValues & {
     head?: number;
   };
   const first = Number((keys[0] ?? logKey(1)).slice('log/'.length));
@@ -225,10 +225,10 @@ const recover = async (db: Level): Promise<Found> => {
     ballot: genesis ?? null,
     settled: settled ?? null,
     contract: contract ?? null,
-    vote: vote ?? nothingStored.vote,
+    vote: vote ?? emptyStoredState.vote,
     log,
   };
-  return { meta, recovered, index, lastWrite, isSummed: sum !== undefined };
+  return { meta, recovered, index, lastWrite, hasChecksum: sum !== undefined };
 };
 
 /**
@@ -237,11 +237,11 @@ const recover = async (db: Level): Promise<Found> => {
  * its confirmation.
  */
 const assertComplete = (
-  { lastWrite, isSummed }: Found,
-  { found: confirmed }: LastConfirmed,
+  { lastWrite, hasChecksum }: StoreContents,
+  { initialValue: confirmed }: LastConfirmed,
 ): void => {
   if (confirmed === undefined) {
-    if (isSummed) throw new CorruptError('the number of the last confirmed write is missing');
+    if (hasChecksum) throw new CorruptError('the number of the last confirmed write is missing');
   } else if (confirmed > lastWrite) {
     throw new CorruptError(
       `the last stored write is ${lastWrite}, but write ${confirmed} was confirmed`,
@@ -250,23 +250,23 @@ const assertComplete = (
 };
 
 /** A key range that covers every key in the store. */
-const EVERYTHING = { from: '', until: '~' };
+const ALL_KEYS = { from: '', until: '~' };
 
 interface Disk {
   readonly db: Level;
   readonly confirmed: LastConfirmed;
-  readonly trouble: Tell;
+  readonly report: StoreReporter;
 }
 
 class Writer {
   readonly #disk: Disk;
   readonly #index: RecordIndex;
   #lastWrite: number;
-  #waiting: { batch: Batch; done: () => void }[] = [];
+  #queue: { batch: Batch; done: () => void }[] = [];
   #isWriting = false;
   #isClosed = false;
 
-  constructor(disk: Disk, { index, lastWrite }: Found) {
+  constructor(disk: Disk, { index, lastWrite }: StoreContents) {
     this.#disk = disk;
     this.#index = index;
     this.#lastWrite = lastWrite;
@@ -278,13 +278,13 @@ class Writer {
   }
 
   write(batch: Batch, done: () => void): void {
-    this.#waiting.push({ batch, done });
+    this.#queue.push({ batch, done });
     if (!this.#isWriting) void this.#drain();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#waiting = [];
+    this.#queue = [];
     await this.#disk.db.close();
     await this.#disk.confirmed.close();
   }
@@ -293,14 +293,14 @@ class Writer {
     this.#isWriting = true;
     // Yield once, so that requests from the same event loop turn go into the same batch.
     await Promise.resolve();
-    while (this.#waiting.length > 0 && !this.#isClosed) {
-      const together = this.#waiting;
-      this.#waiting = [];
+    while (this.#queue.length > 0 && !this.#isClosed) {
+      const pending = this.#queue;
+      this.#queue = [];
       try {
-        await this.#put(together.map(({ batch }) => batch));
-        for (const { done } of together) if (!this.#isClosed) done();
+        await this.#put(pending.map(({ batch }) => batch));
+        for (const { done } of pending) if (!this.#isClosed) done();
       } catch (error) {
-        if (!this.#isClosed) this.#giveUp(error);
+        if (!this.#isClosed) this.#fail(error);
       }
     }
     this.#isWriting = false;
@@ -311,10 +311,10 @@ class Writer {
    * nothing is written after a gap. Pending writes never complete, so the node stops voting and
    * acknowledging entries.
    */
-  #giveUp(error: unknown): void {
+  #fail(error: unknown): void {
     this.#isClosed = true;
-    this.#disk.trouble(
-      `the store cannot be written, so this node has stopped voting: ${reasonOf(error)}; ` +
+    this.#disk.report(
+      `the store cannot be written, so this node has stopped voting: ${describeStoreError(error)}; ` +
         'free up space or repair the disk, then restart the node',
       'storeFailed',
     );
@@ -331,13 +331,13 @@ class Writer {
         for (const key of this.#index.removeRange(from, until)) operations.del(key);
       }
       for (const { key, value } of puts) {
-        const text = recordText({ write, value });
+        const text = encodeRecord({ write, value });
         this.#index.put(key, text);
         operations.put(key, text);
       }
     }
-    await operations.put(SUM, recordText({ write, value: this.#index.sum })).write({ sync: true });
-    await this.#disk.confirmed.note(write);
+    await operations.put(CHECKSUM_KEY, encodeRecord({ write, value: this.#index.sum })).write({ sync: true });
+    await this.#disk.confirmed.record(write);
     this.#lastWrite = write;
   }
 }
@@ -354,15 +354,15 @@ const isCorruption = (error: unknown): boolean => {
   const { code, cause, message } = error as { code?: string; cause?: unknown; message: string };
   // LevelDB's files refer to each other by name and offset, so a corrupt reference surfaces as an
   // I/O error.
-  const isLost = code === 'LEVEL_IO_ERROR' && /No such file|Invalid argument/.test(message);
-  return code === 'LEVEL_CORRUPTION' || isLost || (cause !== undefined && isCorruption(cause));
+  const isBrokenReference = code === 'LEVEL_IO_ERROR' && /No such file|Invalid argument/.test(message);
+  return code === 'LEVEL_CORRUPTION' || isBrokenReference || (cause !== undefined && isCorruption(cause));
 };
 
 /** Describes the cause of a store failure for the operator. */
-const reasonOf = (error: unknown): string => {
+const describeStoreError = (error: unknown): string => {
   const { code, cause, message, syscall } = error as NodeJS.ErrnoException;
   if (code === 'LEVEL_LOCKED') return 'another process is using it';
   if (code === 'ENOSPC' || message.includes('No space left')) return 'the disk is full';
-  if (cause !== undefined) return reasonOf(cause);
-  return syscall === undefined ? message : causeOf(error);
+  if (cause !== undefined) return describeStoreError(cause);
+  return syscall === undefined ? message : describeCause(error);
 };

@@ -14,11 +14,11 @@
 import type { Snapshot } from '../../machines/consensus/replica-state.ts';
 import { apply, initialState } from '../../machines/replicated-state/apply-command.ts';
 import type { Stored } from '../../machines/stored-state.ts';
-import { groupName, rankOf } from '../../protocol/cluster/group-name.ts';
+import { createClusterName, parseClusterRank } from '../../protocol/cluster/group-name.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
 
 /** A summary of a store's contents for the operator. */
-export interface Holding {
+export interface StoreSummary {
   /** The cluster's name, or an empty string if the store belongs to no cluster. */
   readonly group: string;
   readonly generation: number;
@@ -35,7 +35,7 @@ export interface Holding {
 }
 
 /** Applies all log entries, committed or not, and returns the resulting snapshot. */
-const endOf = ({ group, log: { base, first, entries } }: Stored): Snapshot => {
+const replayLog = ({ group, log: { base, first, entries } }: Stored): Snapshot => {
   const start = base ?? { index: 0, term: 0, state: initialState(group?.voters ?? []) };
   const rest = entries.slice(Math.max(0, start.index + 1 - first));
   return {
@@ -45,12 +45,12 @@ const endOf = ({ group, log: { base, first, entries } }: Stored): Snapshot => {
   };
 };
 
-export const holdingOf = (stored: Stored): Holding => {
-  const { index, term, state } = endOf(stored);
+export const summariseStore = (stored: Stored): StoreSummary => {
+  const { index, term, state } = replayLog(stored);
   const group = stored.group?.group ?? '';
   return {
     group,
-    generation: rankOf(group).generation,
+    generation: parseClusterRank(group).generation,
     lastTerm: term,
     lastIndex: index,
     snapshotIndex: stored.log.base?.index ?? 0,
@@ -65,21 +65,21 @@ export const holdingOf = (stored: Stored): Holding => {
  * voter. If `isByFile` is true, the committed cluster configuration is discarded, so the district
  * file applies.
  */
-export const recovered = (stored: Stored, self: Voter, isByFile = false) => {
-  const { index, term, state } = endOf(stored);
+export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = false) => {
+  const { index, term, state } = replayLog(stored);
   // An accepted bootstrap ballot counts as a cluster, because it may have succeeded on other nodes.
-  const former = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
-  const generation = rankOf(former).generation + 1;
-  const group = groupName({ generation, founders: 1, ...self, round: index });
+  const previousCluster = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
+  const generation = parseClusterRank(previousCluster).generation + 1;
+  const group = createClusterName({ generation, founders: 1, ...self, round: index });
   // Discard the old cluster's rights of way. The new cluster grants none until they have expired.
-  const { timescales: _, entered: __, rights: ___, contract: agreed, ...rest } = state;
-  const kept: State = { ...rest, ...(agreed && !isByFile && { contract: agreed }) };
-  const base: Snapshot = { index, term, state: { ...kept, voters: [self] } };
+  const { timescales: _, entered: __, rights: ___, contract: committedContract, ...rest } = state;
+  const retained: State = { ...rest, ...(committedContract && !isByFile && { contract: committedContract }) };
+  const base: Snapshot = { index, term, state: { ...retained, voters: [self] } };
   const puts: { key: string; value: unknown }[] = [
     { key: 'group', value: { group, voters: [self] } },
     { key: 'vote', value: { term: Math.max(term, stored.vote.term), votedFor: null } },
     { key: 'base', value: base },
-    ...(kept.contract ? [{ key: 'contract', value: { group, contract: kept.contract } }] : []),
+    ...(retained.contract ? [{ key: 'contract', value: { group, contract: retained.contract } }] : []),
   ];
   return { group, puts };
 };

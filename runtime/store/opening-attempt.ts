@@ -20,11 +20,11 @@ const CRASHES_MAX = 2;
 export class OpeningAttempt {
   readonly #path: string;
   /** True if earlier attempts to open the store crashed the process too often. */
-  readonly isHopeless: boolean;
+  readonly hasCrashedTooOften: boolean;
 
   constructor(directory: string) {
     this.#path = join(directory, FILE);
-    this.isHopeless = (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0) >= CRASHES_MAX;
+    this.hasCrashedTooOften = (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0) >= CRASHES_MAX;
     // Ignore write errors here, because LevelDB reports an unwritable disk with a proper message.
     ignoreErrors(() => appendFileSync(this.#path, '.'));
   }

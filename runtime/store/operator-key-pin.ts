@@ -7,42 +7,42 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { causeOf, writeFailure } from '../files/system-errors.ts';
+import { describeCause, formatWriteError } from '../files/system-errors.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 
-const fileIn = (data: string): string => join(data, 'OPERATORS');
+const pinFilePath = (data: string): string => join(data, 'OPERATORS');
 
 /**
  * Records the id of the operator key, or removes the record if there is no such key. Failures are
  * passed to `report`.
  */
-export const noteOperators = (
+export const pinOperatorKey = (
   data: string,
   keyring: Keyring | undefined,
-  trouble: (message: string) => void,
+  report: (message: string) => void,
 ): void => {
-  const name = keyring?.operators;
+  const keyId = keyring?.operators;
   try {
-    if (name === undefined) rmSync(fileIn(data), { force: true });
-    else writeFileSync(fileIn(data), `${name}\n`, { mode: 0o600 });
+    if (keyId === undefined) rmSync(pinFilePath(data), { force: true });
+    else writeFileSync(pinFilePath(data), `${keyId}\n`, { mode: 0o600 });
   } catch (error) {
-    trouble(
-      `${writeFailure(fileIn(data), error)}; greenwave recover will not require the operator key`,
+    report(
+      `${formatWriteError(pinFilePath(data), error)}; greenwave recover will not require the operator key`,
     );
   }
 };
 
 /** Throws unless the keyring is authorised to recover the store. */
-export const assertOperatorOf = (
+export const assertCanRecover = (
   data: string,
   keyring: Keyring | undefined,
   { insecure }: KeyOptions,
 ): void => {
-  const name = noted(data);
-  if (name === undefined || insecure) return;
+  const keyId = readPinnedKey(data);
+  if (keyId === undefined || insecure) return;
   const isLimited = keyring?.limits !== undefined;
-  if (keyring?.isOperator && !isLimited && keyring.operators === name) return;
-  const why =
+  if (keyring?.isOperator && !isLimited && keyring.operators === keyId) return;
+  const detail =
     keyring === undefined
       ? ''
       : isLimited
@@ -51,20 +51,20 @@ export const assertOperatorOf = (
           ? ', but the given key is a different operator key'
           : ', but the given key is a node key';
   throw new OperatorError(
-    `recovering ${data} requires the district's operator key${why}: pass it with --key-file; ` +
+    `recovering ${data} requires the district's operator key${detail}: pass it with --key-file; ` +
       'if it is lost, use --insecure to skip this check',
   );
 };
 
-const noted = (data: string): string | undefined => {
+const readPinnedKey = (data: string): string | undefined => {
   try {
-    return readFileSync(fileIn(data), 'utf8').trim();
+    return readFileSync(pinFilePath(data), 'utf8').trim();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // Fail closed: a pin file that exists but cannot be read still means that an operator key is
     // required.
     if (code !== 'ENOENT')
-      throw new OperatorError(`${fileIn(data)} cannot be read: ${causeOf(error)}`);
+      throw new OperatorError(`${pinFilePath(data)} cannot be read: ${describeCause(error)}`);
     return undefined;
   }
 };

@@ -9,7 +9,7 @@ import { hash as digest } from 'node:crypto';
  * The modulus of the store checksum. The checksum is a sum of 48-bit hashes, so it can be updated
  * incrementally.
  */
-const SUM_END = 2 ** 48;
+const SUM_MODULUS = 2 ** 48;
 
 export class RecordIndex {
   readonly #hashes = new Map<string, number>();
@@ -28,9 +28,9 @@ export class RecordIndex {
   put(key: string, text: string): void {
     this.#remove(key);
     // Hash only the record's own checksum and write number, which already cover the rest of it.
-    const hash = hashOf(`${key} ${text.slice(0, text.indexOf(' ', text.indexOf(' ') + 1))}`);
+    const hash = hash48(`${key} ${text.slice(0, text.indexOf(' ', text.indexOf(' ') + 1))}`);
     this.#hashes.set(key, hash);
-    this.#sum = (this.#sum + hash) % SUM_END;
+    this.#sum = (this.#sum + hash) % SUM_MODULUS;
     if (key.startsWith('log/') && key > this.#lastKey) this.#lastKey = key;
   }
 
@@ -46,8 +46,8 @@ export class RecordIndex {
     const hash = this.#hashes.get(key);
     if (hash === undefined) return;
     this.#hashes.delete(key);
-    this.#sum = (this.#sum + SUM_END - hash) % SUM_END;
+    this.#sum = (this.#sum + SUM_MODULUS - hash) % SUM_MODULUS;
   }
 }
 
-const hashOf = (text: string): number => Number.parseInt(digest('sha1', text).slice(0, 12), 16);
+const hash48 = (text: string): number => Number.parseInt(digest('sha1', text).slice(0, 12), 16);

@@ -5,8 +5,8 @@
 
 import type { Store } from '../../actors/storage.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { openStoreThatIs } from './level-store.ts';
-import { type Holding, holdingOf, recovered } from './new-group.ts';
+import { openExistingStore } from './level-store.ts';
+import { type StoreSummary, summariseStore, buildRecoveredStore } from './new-group.ts';
 
 export interface RecoveryOptions {
   /** The directory of the store. */
@@ -17,7 +17,7 @@ export interface RecoveryOptions {
   readonly byFile?: true;
 }
 
-export interface RecoveryResult extends Holding {
+export interface RecoveryResult extends StoreSummary {
   readonly store: string;
   /** The new cluster and store, if the store was recovered. */
   readonly recovered?: { readonly group: string; readonly store: string };
@@ -26,7 +26,7 @@ export interface RecoveryResult extends Holding {
 /**
  * Returns a summary of the store. With `yes`, also rewrites the store as a new single-node cluster.
  */
-export const recover = async (
+export const recoverStore = async (
   node: string,
   { data, yes, byFile }: RecoveryOptions,
 ): Promise<RecoveryResult> => {
@@ -34,33 +34,33 @@ export const recover = async (
   const failed = new Promise<never>((_, reject) => {
     fail = reject;
   });
-  const store = await openStoreThatIs(data, (message) => fail(new OperatorError(message)));
+  const store = await openExistingStore(data, (message) => fail(new OperatorError(message)));
   try {
-    const holding = { ...holdingOf(store.recovered), store: store.id };
-    if (holding.group === '' && !store.recovered.ballot?.accepted) {
+    const summary = { ...summariseStore(store.recovered), store: store.id };
+    if (summary.group === '' && !store.recovered.ballot?.accepted) {
       throw new OperatorError(
         `${data} belongs to no cluster, so there is nothing to recover: start ${node} normally`,
       );
     }
-    if (!yes) return holding;
+    if (!yes) return summary;
     return {
-      ...holding,
-      recovered: await Promise.race([startNewGroup(node, store, byFile), failed]),
+      ...summary,
+      recovered: await Promise.race([startNewCluster(node, store, byFile), failed]),
     };
   } finally {
     await store.close();
   }
 };
 
-const startNewGroup = (node: string, from: Store, isByFile = false) =>
+const startNewCluster = (node: string, from: Store, isByFile = false) =>
   new Promise<{ group: string; store: string }>((resolve) => {
-    let now = { group: '', store: '' };
+    let result = { group: '', store: '' };
     from.reset(
       (store) => {
-        const { group, puts } = recovered(from.recovered, { node, store }, isByFile);
-        now = { group, store };
+        const { group, puts } = buildRecoveredStore(from.recovered, { node, store }, isByFile);
+        result = { group, store };
         return puts;
       },
-      () => resolve(now),
+      () => resolve(result),
     );
   });

@@ -6,15 +6,15 @@
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 
-const known = new WeakMap<object, string>();
+const cache = new WeakMap<object, string>();
 
 /** Returns a fingerprint that is equal for values with equal JSON. */
 export const fingerprint = (value: object): string => {
-  const before = known.get(value);
-  if (before !== undefined) return before;
-  const print = fingerprintOfText(JSON.stringify(value));
-  known.set(value, print);
-  return print;
+  const cached = cache.get(value);
+  if (cached !== undefined) return cached;
+  const result = fingerprintOfText(JSON.stringify(value));
+  cache.set(value, result);
+  return result;
 };
 
 /**
@@ -25,19 +25,19 @@ export const fingerprintOfState = ({ voters, members, plan }: State): string =>
   `${fingerprint(voters)} ${fingerprintOfMembers(members)} ${plan ? fingerprint(plan) : '-'}`;
 
 const fingerprintOfMembers = (members: State['members']): string => {
-  const before = known.get(members);
-  if (before !== undefined) return before;
-  const print = fingerprintOfText(members.map(fingerprint).join(' '));
-  known.set(members, print);
-  return print;
+  const cached = cache.get(members);
+  if (cached !== undefined) return cached;
+  const result = fingerprintOfText(members.map(fingerprint).join(' '));
+  cache.set(members, result);
+  return result;
 };
 
 export const fingerprintOfText = (text: string): string => {
-  let [one, two] = [0x811c9dc5, 0x01000193];
+  let [firstLane, secondLane] = [0x811c9dc5, 0x01000193];
   for (let k = 0; k < text.length; k += 1) {
     const code = text.charCodeAt(k);
-    one = Math.imul(one ^ code, 0x01000193);
-    two = Math.imul(two ^ code, 0x5bd1e995) ^ (two >>> 15);
+    firstLane = Math.imul(firstLane ^ code, 0x01000193);
+    secondLane = Math.imul(secondLane ^ code, 0x5bd1e995) ^ (secondLane >>> 15);
   }
-  return `${(one >>> 0).toString(16)}.${(two >>> 0).toString(16)}`;
+  return `${(firstLane >>> 0).toString(16)}.${(secondLane >>> 0).toString(16)}`;
 };

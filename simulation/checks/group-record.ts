@@ -17,7 +17,7 @@ export interface ObservedNode {
 }
 
 /** The recorded history of one cluster. */
-export interface GroupRecord {
+export interface ClusterRecord {
   readonly name: string;
   /** The node id and incarnation of each term's leader. */
   readonly leaders: Map<number, string>;
@@ -39,9 +39,9 @@ export interface GroupRecord {
 const TERMS_MAX = 2 ** 20;
 
 /** Combines a log entry's index and term into a map key. */
-export const keyOf = (index: number, term: number): number => index * TERMS_MAX + term;
+export const entryKeyOf = (index: number, term: number): number => index * TERMS_MAX + term;
 
-export const newRecord = (name: string): GroupRecord => ({
+export const createClusterRecord = (name: string): ClusterRecord => ({
   name,
   leaders: new Map(),
   votes: new Map(),
@@ -56,10 +56,10 @@ export const newRecord = (name: string): GroupRecord => ({
 
 /** Removes the voter configurations that a committed change at `index` supersedes. */
 export const dropConfigurationsBefore = (
-  known: GroupRecord['configurations'],
+  configurations: ClusterRecord['configurations'],
   index: number,
 ): void => {
-  for (const [key, configuration] of known) if (configuration.index < index) known.delete(key);
+  for (const [key, configuration] of configurations) if (configuration.index < index) configurations.delete(key);
 };
 
 /**
@@ -67,17 +67,17 @@ export const dropConfigurationsBefore = (
  * the leader of `term`. Returns undefined if the log is complete.
  */
 export const describeMissingEntry = (
-  { committed, lastCommitted }: GroupRecord,
+  { committed, lastCommitted }: ClusterRecord,
   term: number,
   log: Log | undefined,
 ): string | undefined => {
   for (let index = (log?.offset ?? lastCommitted) + 1; index <= lastCommitted; index += 1) {
     const entry = committed.get(index);
     if (!entry || entry.inTerm >= term) continue;
-    const held = log?.entries[index - log.offset - 1]?.term;
-    if (held === entry.term) continue;
-    const has = held === undefined ? 'no entry' : `an entry of term ${held}`;
-    return `has ${has} instead of entry ${index} of term ${entry.term}`;
+    const actualTerm = log?.entries[index - log.offset - 1]?.term;
+    if (actualTerm === entry.term) continue;
+    const actual = actualTerm === undefined ? 'no entry' : `an entry of term ${actualTerm}`;
+    return `has ${actual} instead of entry ${index} of term ${entry.term}`;
   }
   return undefined;
 };

@@ -9,7 +9,7 @@
  * never lights conflicting lamps.
  */
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import { createJudge, type LampsSeen } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -17,12 +17,12 @@ import { fingerprint, fingerprintOfState } from './fingerprint.ts';
 import {
   describeMissingEntry,
   dropConfigurationsBefore,
-  type GroupRecord,
-  keyOf,
-  newRecord,
+  type ClusterRecord,
+  entryKeyOf,
+  createClusterRecord,
   type ObservedNode,
 } from './group-record.ts';
-import { RightOfWayWatch, rightOfWayInvariants } from './right-of-way-invariants.ts';
+import { RightOfWayChecker, rightOfWayInvariants } from './right-of-way-invariants.ts';
 
 /** Maps the name of each invariant to its description. The names are stable identifiers. */
 export const invariants = {
@@ -62,21 +62,21 @@ type Message = Extract<Emitted, { type: 'wire.send' }>['message'];
 /** The invariant checker of a simulation, available as `simulation.invariants`. */
 export class Invariants {
   /** The recorded history of each cluster, keyed by cluster id. */
-  readonly groups = new Map<string, GroupRecord>();
+  readonly groups = new Map<string, ClusterRecord>();
   readonly violations: Violation[] = [];
   /** The checker for the right-of-way invariants of shared intersections. */
-  readonly streets: RightOfWayWatch;
+  readonly streets: RightOfWayChecker;
   readonly #now: () => number;
-  readonly #judge: ReturnType<typeof createJudge>;
-  readonly #groupOf = new Map<string, GroupRecord>();
+  readonly #safetyChecker: ReturnType<typeof createSafetyChecker>;
+  readonly #clusterOf = new Map<string, ClusterRecord>();
   /** Each node's log as of its last check. */
   readonly #logs = new Map<string, Replica['log']>();
-  #unsafeCount = 0;
+  #lampViolationCount = 0;
 
   constructor(intersections: readonly Intersection[], now: () => number) {
-    this.#judge = createJudge(intersections);
+    this.#safetyChecker = createSafetyChecker(intersections);
     this.#now = now;
-    this.streets = new RightOfWayWatch(intersections, now, (...found) => this.violate(...found));
+    this.streets = new RightOfWayChecker(intersections, now, (...violation) => this.violate(...violation));
   }
 
   /**
@@ -85,51 +85,51 @@ export class Invariants {
    */
   started({ id }: Pick<ObservedNode, 'id'>): void {
     this.streets.started(id);
-    this.#groupOf.delete(id);
+    this.#clusterOf.delete(id);
     this.#logs.delete(id);
   }
 
   /** Checks the next event on a node's bus. */
   heard(node: ObservedNode, event: Emitted): void {
-    if (event.type === 'genesis.formed') this.#groupOf.set(node.id, this.#record(event.group));
-    const group = this.#groupOf.get(node.id);
-    if (!group) return;
-    this.streets.heard(node, group.name, event);
+    if (event.type === 'genesis.formed') this.#clusterOf.set(node.id, this.#getOrCreateRecord(event.group));
+    const cluster = this.#clusterOf.get(node.id);
+    if (!cluster) return;
+    this.streets.heard(node, cluster.name, event);
     switch (event.type) {
       case 'wire.send':
-        this.#checkMessage(node, group, event);
+        this.#checkMessage(node, cluster, event);
         return;
       case 'election.elected':
-        this.#checkElected(node, group, event);
+        this.#checkElected(node, cluster, event);
         return;
       case 'replica.configured':
-        group.configurations.set(`${event.index} ${fingerprint(event.voters)}`, event);
+        cluster.configurations.set(`${event.index} ${fingerprint(event.voters)}`, event);
         return;
       case 'replica.committed':
-        this.#checkCommitted(node, group, event);
+        this.#checkCommitted(node, cluster, event);
         return;
       case 'replica.appended':
-        this.#checkReplica(node, group);
+        this.#checkReplica(node, cluster);
         return;
       case 'lease.answered':
-        if (event.index !== undefined) this.#checkRead(node, group, event.index);
+        if (event.index !== undefined) this.#checkRead(node, cluster, event.index);
         return;
       default:
     }
   }
 
   /** Checks a lamp change. `byHardware` is true if the hardware flashed without the driver. */
-  lamps(seen: LampsSeen, node: string, byHardware = false): void {
+  lamps(observation: LampObservation, node: string, byHardware = false): void {
     if (byHardware) this.streets.slept(node);
-    this.streets.lamps(seen.intersection, seen.lamps, node);
-    this.#judge.see(seen);
-    const { unsafe } = this.#judge.verdict();
+    this.streets.lamps(observation.intersection, observation.lamps, node);
+    this.#safetyChecker.see(observation);
+    const { unsafe } = this.#safetyChecker.verdict();
     const last = unsafe.at(-1);
-    const isFound = unsafe.length > this.#unsafeCount;
-    this.#unsafeCount = unsafe.length;
+    const isNewViolation = unsafe.length > this.#lampViolationCount;
+    this.#lampViolationCount = unsafe.length;
     // Without a running driver, the hardware must flash red immediately, even during a minimum
     // green.
-    if (!isFound || !last || byHardware) return;
+    if (!isNewViolation || !last || byHardware) return;
     this.violate('lamps are safe', node, `${last.intersection}: ${last.message}`);
   }
 
@@ -138,20 +138,20 @@ export class Invariants {
     this.violations.push({ invariant, t: this.#now(), node, message });
   }
 
-  #record(name: string): GroupRecord {
-    const record = this.groups.get(name) ?? newRecord(name);
+  #getOrCreateRecord(name: string): ClusterRecord {
+    const record = this.groups.get(name) ?? createClusterRecord(name);
     this.groups.set(name, record);
     return record;
   }
 
   #checkMessage(
     node: ObservedNode,
-    group: GroupRecord,
+    cluster: ClusterRecord,
     { to, message }: { to: unknown; message: Message },
   ): void {
-    if (message.type === 'election.claim') this.#checkVote(node, group, message.term, node.id);
+    if (message.type === 'election.claim') this.#checkVote(node, cluster, message.term, node.id);
     else if (message.type === 'election.vote' && message.granted) {
-      this.#checkVote(node, group, message.term, String(to));
+      this.#checkVote(node, cluster, message.term, String(to));
     } else if (message.type === 'replica.ack' && message.index > node.disk.lastIndex()) {
       const durable = `but its persisted log ends at index ${node.disk.lastIndex()}`;
       this.violate(
@@ -162,80 +162,80 @@ export class Invariants {
     }
   }
 
-  #checkVote(node: ObservedNode, group: GroupRecord, term: number, candidate: string): void {
+  #checkVote(node: ObservedNode, cluster: ClusterRecord, term: number, candidate: string): void {
     const voter = `${node.id} ${node.store} ${term}`;
-    const before = group.votes.get(voter) ?? candidate;
-    group.votes.set(voter, before);
+    const before = cluster.votes.get(voter) ?? candidate;
+    cluster.votes.set(voter, before);
     if (before !== candidate) {
       const message = `voted for ${before} and for ${candidate} in term ${term}`;
       this.violate('one vote a term', node.id, message);
     }
-    const kept = node.disk.read('vote') as { term: number; votedFor: string | null } | undefined;
-    const isKept =
-      kept && (kept.term > term || (kept.term === term && kept.votedFor === candidate));
-    if (isKept) return;
-    const held = kept ? `a vote for ${kept.votedFor} in term ${kept.term}` : 'no vote';
-    const message = `voted for ${candidate} in term ${term}, but has persisted ${held}`;
+    const storedVote = node.disk.read('vote') as { term: number; votedFor: string | null } | undefined;
+    const isPersisted =
+      storedVote && (storedVote.term > term || (storedVote.term === term && storedVote.votedFor === candidate));
+    if (isPersisted) return;
+    const storedText = storedVote ? `a vote for ${storedVote.votedFor} in term ${storedVote.term}` : 'no vote';
+    const message = `voted for ${candidate} in term ${term}, but has persisted ${storedText}`;
     this.violate('one vote a term', node.id, message);
   }
 
   #checkElected(
     node: ObservedNode,
-    group: GroupRecord,
+    cluster: ClusterRecord,
     { leader, term }: { leader: string; term: number },
   ): void {
-    const known = group.leaders.get(term);
+    const recorded = cluster.leaders.get(term);
     if (leader !== node.id) {
-      if (known === undefined || known.startsWith(`${leader} `)) return;
-      const message = `follows ${leader} in term ${term}, but the leader of that term is ${known}`;
+      if (recorded === undefined || recorded.startsWith(`${leader} `)) return;
+      const message = `follows ${leader} in term ${term}, but the leader of that term is ${recorded}`;
       this.violate('one leader a term', node.id, message);
       return;
     }
-    const life = `${node.id} ${node.incarnation}`;
-    group.leaders.set(term, known ?? life);
-    if (known !== undefined && known !== life) {
+    const leaderKey = `${node.id} ${node.incarnation}`;
+    cluster.leaders.set(term, recorded ?? leaderKey);
+    if (recorded !== undefined && recorded !== leaderKey) {
       this.violate(
         'one leader a term',
         node.id,
-        `is the leader of term ${term}, but so was ${known}`,
+        `is the leader of term ${term}, but so was ${recorded}`,
       );
     }
-    const lack = describeMissingEntry(group, term, node.replica()?.log);
-    if (lack !== undefined) {
-      this.violate('leaders are complete', node.id, `is the leader of term ${term}, but ${lack}`);
+    const missingEntry = describeMissingEntry(cluster, term, node.replica()?.log);
+    if (missingEntry !== undefined) {
+      this.violate('leaders are complete', node.id, `is the leader of term ${term}, but ${missingEntry}`);
     }
   }
 
   #checkCommitted(
     node: ObservedNode,
-    group: GroupRecord,
+    cluster: ClusterRecord,
     { index, term, command }: Extract<Emitted, { type: 'replica.committed' }>,
   ): void {
-    const print = fingerprint(command);
-    const known = group.committed.get(index);
-    if (!known) {
+    const checksum = fingerprint(command);
+    const recorded = cluster.committed.get(index);
+    if (!recorded) {
       const inTerm = node.replica()?.term ?? term;
-      group.committed.set(index, { term, inTerm, command: print });
-      group.lastCommitted = Math.max(group.lastCommitted, index);
-      if (command.kind === 'voters.change') dropConfigurationsBefore(group.configurations, index);
-    } else if (known.term !== term || known.command !== print) {
-      const message = `committed entry ${index} of term ${term}, but an entry of term ${known.term} was already committed at that index`;
+      cluster.committed.set(index, { term, inTerm, command: checksum });
+      cluster.lastCommitted = Math.max(cluster.lastCommitted, index);
+      if (command.kind === 'voters.change') dropConfigurationsBefore(cluster.configurations, index);
+    } else if (recorded.term !== term || recorded.command !== checksum) {
+      const message = `committed entry ${index} of term ${term}, but an entry of term ${recorded.term} was already committed at that index`;
       this.violate('committed is final', node.id, message);
     }
   }
 
   /** Checks a node's log and replicated state after either has changed. */
-  #checkReplica(node: ObservedNode, group: GroupRecord): void {
+  #checkReplica(node: ObservedNode, cluster: ClusterRecord): void {
     const replica = node.replica();
     if (!replica) return;
     const { log, state, commit } = replica;
     const before = this.#logs.get(node.id);
     this.#logs.set(node.id, log);
-    if (before !== log) this.#checkLog(node, group, { log, before });
-    const print = fingerprintOfState(state);
-    const known = group.states.get(commit);
-    if (known === undefined) group.states.set(commit, print);
-    else if (known !== print) {
+    if (before !== log) this.#checkLog(node, cluster, { log, before });
+    const checksum = fingerprintOfState(state);
+    const recorded = cluster.states.get(commit);
+    if (recorded === undefined) cluster.states.set(commit, checksum);
+    else if (recorded !== checksum) {
       this.violate(
         'states agree',
         node.id,
@@ -244,37 +244,37 @@ export class Invariants {
     }
   }
 
-  #checkRead(node: ObservedNode, group: GroupRecord, index: number): void {
-    if (index < group.readTo) {
-      const message = `served a read at index ${index} after an earlier read at index ${group.readTo}`;
+  #checkRead(node: ObservedNode, cluster: ClusterRecord, index: number): void {
+    if (index < cluster.readTo) {
+      const message = `served a read at index ${index} after an earlier read at index ${cluster.readTo}`;
       this.violate('leased reads never go back', node.id, message);
     }
-    group.readTo = Math.max(group.readTo, index);
-    group.reads += 1;
+    cluster.readTo = Math.max(cluster.readTo, index);
+    cluster.reads += 1;
   }
 
   #checkLog(
     node: ObservedNode,
-    group: GroupRecord,
+    cluster: ClusterRecord,
     { log, before }: { log: Replica['log']; before: Replica['log'] | undefined },
   ): void {
-    const was = (index: number): Entry | undefined => before?.entries[index - before.offset - 1];
+    const previousEntryAt = (index: number): Entry | undefined => before?.entries[index - before.offset - 1];
     for (let k = log.entries.length - 1; k >= 0; k -= 1) {
       const entry = log.entries[k] as Entry;
       const index = log.offset + k + 1;
       // This entry and all earlier ones were covered by the previous check and have not changed.
-      if (entry === was(index)) return;
+      if (entry === previousEntryAt(index)) return;
       const prevTerm = log.entries[k - 1]?.term ?? log.offsetTerm;
       const command = fingerprint(entry.command);
-      const key = keyOf(index, entry.term);
-      const known = group.entries.get(key);
-      if (!known) group.entries.set(key, { command, prevTerm });
-      else if (known.command !== command || known.prevTerm !== prevTerm) {
-        const what =
-          known.command === command
+      const key = entryKeyOf(index, entry.term);
+      const recorded = cluster.entries.get(key);
+      if (!recorded) cluster.entries.set(key, { command, prevTerm });
+      else if (recorded.command !== command || recorded.prevTerm !== prevTerm) {
+        const difference =
+          recorded.command === command
             ? `after an entry of term ${prevTerm}`
             : 'with a different command';
-        this.violate('logs match', node.id, `has entry ${index} of term ${entry.term} ${what}`);
+        this.violate('logs match', node.id, `has entry ${index} of term ${entry.term} ${difference}`);
         return;
       }
     }

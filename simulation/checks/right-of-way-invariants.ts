@@ -16,14 +16,14 @@ import { lan } from '../../protocol/district/timing.ts';
 import type { ObservedNode } from './group-record.ts';
 
 type GrantRights = Extract<Command, { kind: 'right.grant' }>;
-type Granted = Pick<GrantRights, 'intersection' | 'term'> & {
+type GrantRecord = Pick<GrantRights, 'intersection' | 'term'> & {
   readonly grants: readonly Pick<GrantRights['grants'][number], 'group' | 'fromMs' | 'untilMs'>[];
 };
 
 /** Tolerance for clock drift during a clearance interval, plus timer latency. */
-const EXACT_MS = 10;
+const TOLERANCE_MS = 10;
 /** How long a right of way is retained after it ends. */
-const REMEMBERED_MS = 120_000;
+const RETENTION_MS = 120_000;
 /**
  * Maximum time for a committed right of way to reach its holder's lamps, even if the driver rejects
  * the first attempt.
@@ -83,34 +83,34 @@ export interface RightOfWayCounts {
   greens: number;
 }
 
-type Violate = (invariant: RightOfWayInvariant, node: string, message: string) => void;
+type ViolationHandler = (invariant: RightOfWayInvariant, node: string, message: string) => void;
 
 const isLit = (lamp: Lamp): boolean => lamp !== 'red' && lamp !== 'flashingRed' && lamp !== 'dark';
 const isGreen = (lamp: Lamp): boolean => lamp === 'green' || lamp === 'greenPermissive';
 
-export class RightOfWayWatch {
+export class RightOfWayChecker {
   readonly counts: RightOfWayCounts = { grants: 0, releases: 0, greens: 0 };
   readonly #intersections: ReadonlyMap<string, SharedIntersection>;
   readonly #timescales = new Map<string, Timescale>();
   readonly #lastCounted = new Map<string, number>();
   readonly #now: () => number;
-  readonly #violate: Violate;
+  readonly #onViolation: ViolationHandler;
   /** Maps each node that is following its rights of way to the time at which it started. */
-  readonly #following = new Map<string, number>();
+  readonly #followingSinceMs = new Map<string, number>();
   /** The timescales that each node's current incarnation has synchronised with. */
-  readonly #known = new Map<string, Set<Timescale>>();
+  readonly #syncedTimescales = new Map<string, Set<Timescale>>();
   /** The time of the last preemption call or operator override at each intersection. */
-  readonly #called = new Map<string, number>();
+  readonly #lastInterruptionMs = new Map<string, number>();
   /** The time at which each node last lost cluster time. Such a node ends its greens early. */
-  readonly #voided = new Map<string, number>();
+  readonly #timeLostAtMs = new Map<string, number>();
   readonly #boundMs = lan().clockBoundMsMax;
 
-  constructor(intersections: readonly Intersection[], now: () => number, violate: Violate) {
+  constructor(intersections: readonly Intersection[], now: () => number, violate: ViolationHandler) {
     this.#now = now;
-    this.#violate = violate;
+    this.#onViolation = violate;
     const shared = intersections.filter(isShared);
     this.#intersections = new Map(
-      shared.map((intersection) => [intersection.id, sharedIntersectionOf(intersection)]),
+      shared.map((intersection) => [intersection.id, createIntersectionState(intersection)]),
     );
   }
 
@@ -119,8 +119,8 @@ export class RightOfWayWatch {
    * lamps until it is registered in the log.
    */
   started(id: string): void {
-    this.#following.delete(id);
-    this.#known.delete(id);
+    this.#followingSinceMs.delete(id);
+    this.#syncedTimescales.delete(id);
   }
 
   /**
@@ -128,7 +128,7 @@ export class RightOfWayWatch {
    * node has lost cluster time.
    */
   slept(id: string): void {
-    this.#voided.set(id, this.#now());
+    this.#timeLostAtMs.set(id, this.#now());
     for (const scale of this.#timescales.values()) if (scale.keeper === id) scale.isLost = true;
   }
 
@@ -144,28 +144,28 @@ export class RightOfWayWatch {
       });
     } else if (event.type === 'timekeeper.synced') {
       const scale = this.#timescales.get(`${group} ${event.term}`);
-      const known = this.#known.get(node.id) ?? new Set();
-      if (scale) this.#known.set(node.id, known.add(scale));
+      const known = this.#syncedTimescales.get(node.id) ?? new Set();
+      if (scale) this.#syncedTimescales.set(node.id, known.add(scale));
     } else if (event.type === 'holder.changed') {
-      if (event.mode === 'following') this.#following.set(node.id, this.#now());
-      else this.#following.delete(node.id);
-    } else if (event.type === 'timekeeper.voided') this.#voided.set(node.id, this.#now());
+      if (event.mode === 'following') this.#followingSinceMs.set(node.id, this.#now());
+      else this.#followingSinceMs.delete(node.id);
+    } else if (event.type === 'timekeeper.voided') this.#timeLostAtMs.set(node.id, this.#now());
     else if (event.type === 'replica.committed') this.#observeCommitted(node, group, event);
   }
 
   /** Checks the lamps of a whole intersection after a change in the cabinet of `node`. */
   lamps(id: string, lamps: Lamps, node: string): void {
-    const street = this.#intersections.get(id);
-    if (!street) return;
-    for (const [name, trace] of street.lamps) {
+    const state = this.#intersections.get(id);
+    if (!state) return;
+    for (const [name, groupLamp] of state.lamps) {
       const lamp = lamps[name] ?? 'dark';
-      if (lamp === trace.lamp) continue;
-      const before = trace.lamp;
-      trace.lamp = lamp;
-      if (isLit(before) && !isLit(lamp)) trace.unlitSinceMs = this.#now();
-      if (isLit(lamp) && !isLit(before)) this.#checkLit(street, trace, node);
+      if (lamp === groupLamp.lamp) continue;
+      const before = groupLamp.lamp;
+      groupLamp.lamp = lamp;
+      if (isLit(before) && !isLit(lamp)) groupLamp.unlitSinceMs = this.#now();
+      if (isLit(lamp) && !isLit(before)) this.#checkLit(state, groupLamp, node);
       if (isGreen(lamp) && !isGreen(before)) this.counts.greens += 1;
-      if (isGreen(before) && !isGreen(lamp)) this.#checkGreenEnded(street, trace, node);
+      if (isGreen(before) && !isGreen(lamp)) this.#checkGreenEnded(state, groupLamp, node);
     }
   }
 
@@ -179,7 +179,7 @@ export class RightOfWayWatch {
     if (command.kind === 'right.release' && isNew) this.counts.releases += 1;
     // Preemption calls and operator overrides may both end greens early.
     if (command.kind === 'preempt.call' || command.kind === 'order.give') {
-      this.#called.set(command.intersection, this.#now());
+      this.#lastInterruptionMs.set(command.intersection, this.#now());
     }
     if (command.kind === 'right.rest') {
       const groups = this.#intersections.get(command.intersection)?.intersection.groups ?? [];
@@ -196,15 +196,15 @@ export class RightOfWayWatch {
    * Records a committed grant, even though the machines may ignore it. Recording an ignored grant
    * can hide a violation, but never causes a false positive.
    */
-  #observeGrant(node: ObservedNode, group: string, command: Granted): void {
-    const street = this.#intersections.get(command.intersection);
+  #observeGrant(node: ObservedNode, group: string, command: GrantRecord): void {
+    const state = this.#intersections.get(command.intersection);
     const scale = this.#timescales.get(`${group} ${command.term}`);
-    if (!street || !scale) return;
-    const { nodes = {} } = street.intersection;
+    if (!state || !scale) return;
+    const { nodes = {} } = state.intersection;
     for (const grant of command.grants) {
       const key = `${group} ${command.term} ${grant.group} ${grant.fromMs}`;
       const { fromMs, untilMs } = grant;
-      const known = street.rights.get(key);
+      const known = state.rights.get(key);
       const right = known ?? {
         scale,
         group: grant.group,
@@ -218,30 +218,30 @@ export class RightOfWayWatch {
         right.knownUntilMs = untilMs;
         right.knownMs = this.#now();
       }
-      street.rights.set(key, right);
+      state.rights.set(key, right);
     }
-    for (const [key, right] of street.rights) {
-      if (right.untilMs + REMEMBERED_MS < right.scale.now()) street.rights.delete(key);
+    for (const [key, right] of state.rights) {
+      if (right.untilMs + RETENTION_MS < right.scale.now()) state.rights.delete(key);
     }
   }
 
-  #checkLit({ rights, conflicts }: SharedIntersection, trace: GroupLamp, node: string): void {
+  #checkLit({ rights, conflicts }: SharedIntersection, groupLamp: GroupLamp, node: string): void {
     const nowMs = this.#now();
-    const { id } = trace.group;
+    const { id } = groupLamp.group;
     for (const [one, other] of conflicts) {
-      if (one !== trace) continue;
+      if (one !== groupLamp) continue;
       const clearedMs = nowMs - other.unlitSinceMs;
-      const owedMs = other.group.redClearanceS * 1000 + LATE_MS - EXACT_MS;
-      if (trace.lamp === 'flashingAmber' && other.lamp === 'flashingAmber') continue;
+      const requiredMs = other.group.redClearanceS * 1000 + LATE_MS - TOLERANCE_MS;
+      if (groupLamp.lamp === 'flashingAmber' && other.lamp === 'flashingAmber') continue;
       if (isLit(other.lamp)) {
-        this.#violate(
+        this.#onViolation(
           'never two greens',
           node,
           `${id} and ${other.group.id} are lit at the same time`,
         );
-      } else if (clearedMs < owedMs) {
-        const message = `${id} was lit ${clearedMs.toFixed(1)} ms after ${other.group.id}; the required clearance is ${owedMs} ms`;
-        this.#violate('never two greens', node, message);
+      } else if (clearedMs < requiredMs) {
+        const message = `${id} was lit ${clearedMs.toFixed(1)} ms after ${other.group.id}; the required clearance is ${requiredMs} ms`;
+        this.#onViolation('never two greens', node, message);
       }
     }
     const hasRight = [...rights.values()].some(({ scale, group, fromMs, untilMs }) => {
@@ -252,7 +252,7 @@ export class RightOfWayWatch {
       );
     });
     if (!hasRight)
-      this.#violate('greens have a right', node, `${id} is lit without a right of way`);
+      this.#onViolation('greens have a right', node, `${id} is lit without a right of way`);
   }
 
   /** Checks a green that has just changed to amber. */
@@ -262,34 +262,34 @@ export class RightOfWayWatch {
     node: string,
   ): void {
     const nowMs = this.#now();
-    const own = [...rights.values()].filter((right) => right.group === group.id);
-    const tail = tailMs(group) + EXACT_MS;
-    const isInside = own.some(
+    const groupRights = [...rights.values()].filter((right) => right.group === group.id);
+    const tail = tailMs(group) + TOLERANCE_MS;
+    const isInside = groupRights.some(
       ({ scale, untilMs }) =>
-        scale.isLost || scale.now() + tail <= untilMs + this.#boundMs + 2 * EXACT_MS,
+        scale.isLost || scale.now() + tail <= untilMs + this.#boundMs + 2 * TOLERANCE_MS,
     );
     if (!isInside) {
-      this.#violate('greens have a right', node, `${group.id} was green beyond its right of way`);
+      this.#onViolation('greens have a right', node, `${group.id} was green beyond its right of way`);
     }
-    const sinceMs = this.#following.get(node) ?? Number.POSITIVE_INFINITY;
-    const excusedMs = Math.max(
-      this.#voided.get(node) ?? Number.NEGATIVE_INFINITY,
-      this.#called.get(intersection.id) ?? Number.NEGATIVE_INFINITY,
+    const sinceMs = this.#followingSinceMs.get(node) ?? Number.POSITIVE_INFINITY;
+    const exemptionMs = Math.max(
+      this.#timeLostAtMs.get(node) ?? Number.NEGATIVE_INFINITY,
+      this.#lastInterruptionMs.get(intersection.id) ?? Number.NEGATIVE_INFINITY,
     );
-    if (nowMs - excusedMs < REMEMBERED_MS) return;
-    for (const { scale, fromMs, knownUntilMs, knownMs } of own) {
+    if (nowMs - exemptionMs < RETENTION_MS) return;
+    for (const { scale, fromMs, knownUntilMs, knownMs } of groupRights) {
       const groupMs = scale.now();
-      const leftMs = knownUntilMs - tail - this.#boundMs - groupMs;
-      if (scale.isLost || !this.#known.get(node)?.has(scale)) continue;
-      if (leftMs <= 0 || groupMs < fromMs || nowMs - Math.max(knownMs, sinceMs) < REACTION_MS)
+      const remainingMs = knownUntilMs - tail - this.#boundMs - groupMs;
+      if (scale.isLost || !this.#syncedTimescales.get(node)?.has(scale)) continue;
+      if (remainingMs <= 0 || groupMs < fromMs || nowMs - Math.max(knownMs, sinceMs) < REACTION_MS)
         continue;
-      const message = `the green of ${group.id} ended ${leftMs.toFixed(0)} ms earlier than the grant that its holder had received`;
-      this.#violate('greens are kept', node, message);
+      const message = `the green of ${group.id} ended ${remainingMs.toFixed(0)} ms earlier than the grant that its holder had received`;
+      this.#onViolation('greens are kept', node, message);
     }
   }
 }
 
-const sharedIntersectionOf = (intersection: Intersection): SharedIntersection => {
+const createIntersectionState = (intersection: Intersection): SharedIntersection => {
   const lamps = new Map<string, GroupLamp>(
     intersection.groups.map((group) => [
       group.id,

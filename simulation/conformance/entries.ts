@@ -2,7 +2,7 @@
  * Tests how a voter handles log entries that arrive in order, are duplicated, follow a gap, are
  * ahead of its log, or conflict with its log.
  */
-import { checkAnswer, checkBeat, exchange } from './exchange.ts';
+import { checkResponse, checkHeartbeat, exchange } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
@@ -17,51 +17,51 @@ const appendEntries = ({ cluster }: Session, count: number): void => {
 };
 
 /** Tests log replication under a single leader. */
-export function* entriesInOrder(session: Session): Script {
+export function* testReplication(session: Session): Script {
   const { cluster } = session;
   const { log, term } = cluster;
   const [a] = cluster.peers;
   const { lastIndex: end } = log.end;
   const prepare = (after: number, count: number) => log.prepare(term, end + after, count);
   appendEntries(session, 7);
-  yield* checkAnswer(session, ['acknowledges', 'honest'], a, prepare(0, 1));
-  yield* checkAnswer(session, ['acknowledges'], a, prepare(0, 1));
-  yield* checkAnswer(session, ['gap', 'honest'], a, prepare(3, 1));
-  yield* checkAnswer(session, ['acknowledges', 'honest'], a, prepare(1, 3), 'one');
-  yield* checkAnswer(session, ['acknowledges', 'honest'], a, prepare(0, 2));
-  yield* checkBeat(session, ['gap']);
+  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(0, 1));
+  yield* checkResponse(session, ['acknowledges'], a, prepare(0, 1));
+  yield* checkResponse(session, ['gap', 'honest'], a, prepare(3, 1));
+  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(1, 3), 'one');
+  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(0, 2));
+  yield* checkHeartbeat(session, ['gap']);
   yield* waitForRepair(session);
   log.commit = end + 7;
-  cluster.sent = end + 7;
-  yield* checkAnswer(session, ['lost'], a, cluster.beatOf(a));
-  yield* checkBeat(session, ['commits']);
-  yield* checkAnswer(session, ['acknowledges'], a, prepare(4, 3), 'one');
-  yield* checkBeat(session, ['commits']);
+  cluster.sentIndex = end + 7;
+  yield* checkResponse(session, ['lost'], a, cluster.createHeartbeat(a));
+  yield* checkHeartbeat(session, ['commits']);
+  yield* checkResponse(session, ['acknowledges'], a, prepare(4, 3), 'one');
+  yield* checkHeartbeat(session, ['commits']);
   // Entries that arrive out of order must not be applied before the entries that precede them.
   yield* waitForRepair(session);
   appendEntries(session, 2);
-  yield* checkAnswer(session, ['gap', 'honest'], a, prepare(8, 1));
-  yield* checkAnswer(session, ['acknowledges', 'honest'], a, prepare(7, 1));
-  yield* checkAnswer(session, ['acknowledges'], a, prepare(8, 1));
-  yield* checkBeat(session, ['commits']);
+  yield* checkResponse(session, ['gap', 'honest'], a, prepare(8, 1));
+  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(7, 1));
+  yield* checkResponse(session, ['acknowledges'], a, prepare(8, 1));
+  yield* checkHeartbeat(session, ['commits']);
 }
 
 /**
  * Tests log replication under a new leader whose log diverges from the node's log after the commit
  * index.
  */
-export function* entriesOfNewLeader(session: Session, leader: FakePeer): Script {
+export function* testDivergentLog(session: Session, leader: FakePeer): Script {
   const { cluster } = session;
   const { log, term } = cluster;
   const { commit } = log;
-  yield* checkBeat(session, ['anew', 'follows']);
+  yield* checkHeartbeat(session, ['anew', 'follows']);
   // The node has two uncommitted entries, and the new leader has only the first of them.
-  yield* checkAnswer(session, ['honest', 'acknowledges'], leader, log.prepare(term, commit, 1));
+  yield* checkResponse(session, ['honest', 'acknowledges'], leader, log.prepare(term, commit, 1));
   log.truncate(commit + 1);
   appendEntries(session, 3);
   yield* waitForRepair(session);
-  yield* checkAnswer(session, ['contradiction'], leader, log.prepare(term, commit + 2, 1));
-  yield* checkAnswer(
+  yield* checkResponse(session, ['contradiction'], leader, log.prepare(term, commit + 2, 1));
+  yield* checkResponse(
     session,
     ['replaces', 'acknowledges'],
     leader,
@@ -69,6 +69,6 @@ export function* entriesOfNewLeader(session: Session, leader: FakePeer): Script 
     'one',
   );
   log.commit = commit + 3;
-  yield* exchange(session, leader, cluster.beatOf(leader));
-  yield* checkBeat(session, ['commits']);
+  yield* exchange(session, leader, cluster.createHeartbeat(leader));
+  yield* checkHeartbeat(session, ['commits']);
 }

@@ -2,8 +2,8 @@
  * Sends a message to the node under test, waits for its responses, and compares them with the
  * responses of the reference node.
  */
-import type { HeardAs, Message } from '../../protocol/cluster/event.ts';
-import { type Exchange, faultOf, fieldsOf, isAnswer, isComplete, messageText } from './answers.ts';
+import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
+import { type Exchange, describeMismatch, stripHeader, isResponse, hasAllResponses, formatMessage } from './answers.ts';
 import type { FakePeer } from './fake-peer.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { NodeStatus } from './reference-node.ts';
@@ -15,44 +15,44 @@ import type { Session } from './session.ts';
  * Timeout for a response, measured from when the node has received the request. Allows for a slow
  * disk.
  */
-const ANSWER_MS = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 /** Grace period for an expected message, because a busy host may delay it. */
-export const PATIENCE_MS = 8_000;
+export const GRACE_PERIOD_MS = 8_000;
 /** Time to wait before concluding that the node sends no response. */
-const QUIET_MS = 60;
+const QUIET_PERIOD_MS = 60;
 /** Number of consecutive unanswered barrier probes after which the run is aborted. */
-const UNANSWERED_MAX = 2;
+const UNANSWERED_BARRIERS_MAX = 2;
 /** Maximum number of times that one barrier probe is sent. */
-const TRIES = 3;
-const FENCE_PREFIX = 'conform-fence-';
+const PROBE_ATTEMPTS_MAX = 3;
+const BARRIER_TOKEN_PREFIX = 'conform-fence-';
 
 /** Thrown when the node stops responding, so that the remaining requirements cannot be tested. */
-export class SilentError extends Error {}
+export class UnresponsiveNodeError extends Error {}
 
-const isFence = (one: ReceivedMessage): boolean =>
-  isOfType(one, 'detector.alive') && (one.message.for?.startsWith(FENCE_PREFIX) ?? false);
+const isBarrierResponse = (item: ReceivedMessage): boolean =>
+  isOfType(item, 'detector.alive') && (item.message.for?.startsWith(BARRIER_TOKEN_PREFIX) ?? false);
 
 /**
  * Synchronisation barrier: sends a probe and waits for the response, which proves that the node has
  * received all earlier messages. Every message that the node sends after that response reflects
  * those earlier messages.
  */
-export function* fence(session: Session, peer: FakePeer): Script {
-  const token = `${FENCE_PREFIX}${peer.counter}`;
-  const answers = () =>
-    session.received.filter((one) => isOfType(one, 'detector.alive') && one.message.for === token);
+export function* waitForBarrier(session: Session, peer: FakePeer): Script {
+  const token = `${BARRIER_TOKEN_PREFIX}${peer.counter}`;
+  const responses = () =>
+    session.received.filter((item) => isOfType(item, 'detector.alive') && item.message.for === token);
   let isAnswered = false;
   // Retry the probe, because the transport drops queued messages if it cannot connect in time.
-  for (let tried = 0; tried < TRIES && !isAnswered; tried += 1) {
+  for (let attempt = 0; attempt < PROBE_ATTEMPTS_MAX && !isAnswered; attempt += 1) {
     session.send(peer, { type: 'detector.probe', for: token });
-    isAnswered = yield* session.until(PATIENCE_MS / TRIES, () => answers().length > 0);
+    isAnswered = yield* session.until(GRACE_PERIOD_MS / PROBE_ATTEMPTS_MAX, () => responses().length > 0);
   }
-  session.verdicts.check('probed', isAnswered, () => `no response within ${PATIENCE_MS} ms`);
-  const [answer] = answers();
-  if (answer) session.fence = { counter: answer.counter, at: answer.message.at };
-  session.unanswered = isAnswered ? 0 : session.unanswered + 1;
-  if (session.unanswered >= UNANSWERED_MAX) {
-    throw new SilentError(
+  session.results.check('probed', isAnswered, () => `no response within ${GRACE_PERIOD_MS} ms`);
+  const [response] = responses();
+  if (response) session.lastBarrier = { counter: response.counter, at: response.message.at };
+  session.unansweredBarriers = isAnswered ? 0 : session.unansweredBarriers + 1;
+  if (session.unansweredBarriers >= UNANSWERED_BARRIERS_MAX) {
+    throw new UnresponsiveNodeError(
       `the node stopped responding to probes: ${session.connectionLosses.at(-1) ?? 'timeout'}`,
     );
   }
@@ -62,57 +62,57 @@ export function* fence(session: Session, peer: FakePeer): Script {
 export function* exchange(
   session: Session,
   peer: FakePeer,
-  asked: Message,
+  request: Message,
   via: 'all' | 'one' = 'all',
 ): Script<Exchange> {
   const { cluster, received } = session;
-  cluster.hold(true);
-  const mark = received.length;
-  const repairedMs =
-    received.findLast((one) => isOfType(one, 'replica.nack'))?.message.at ?? -Infinity;
-  const hasJustRequestedEntries = session.now - repairedMs < cluster.timing.repairMs * 1.2;
-  const expected = session.ask(peer, asked, via).filter(({ message }) => isAnswer(message));
-  const answers = (): Exchange => ({
-    asked,
+  cluster.setHeartbeatsPaused(true);
+  const startIndex = received.length;
+  const lastNackMs =
+    received.findLast((item) => isOfType(item, 'replica.nack'))?.message.at ?? -Infinity;
+  const hasJustRequestedEntries = session.now - lastNackMs < cluster.timing.repairMs * 1.2;
+  const expected = session.sendToBoth(peer, request, via).filter(({ message }) => isResponse(message));
+  const currentExchange = (): Exchange => ({
+    request,
     expected,
-    received: received.slice(mark).filter((one) => isAnswer(one.message) && !isFence(one)),
+    received: received.slice(startIndex).filter((item) => isResponse(item.message) && !isBarrierResponse(item)),
     hasJustRequestedEntries,
   });
   const lossesBefore = session.connectionLosses.length;
-  yield* fence(session, peer);
-  if (session.connectionLosses.length > lossesBefore && !isComplete(answers())) {
+  yield* waitForBarrier(session, peer);
+  if (session.connectionLosses.length > lossesBefore && !hasAllResponses(currentExchange())) {
     // Resend the message, which may have been lost with the connection. A duplicate message
     // produces the same response.
-    session.send(peer, asked, via);
-    yield* fence(session, peer);
+    session.send(peer, request, via);
+    yield* waitForBarrier(session, peer);
   }
-  yield* session.until(ANSWER_MS, () => hasJustRequestedEntries || isComplete(answers()));
-  if (expected.length === 0 || hasJustRequestedEntries) yield* session.pause(QUIET_MS);
-  cluster.hold(false);
-  return answers();
+  yield* session.until(RESPONSE_TIMEOUT_MS, () => hasJustRequestedEntries || hasAllResponses(currentExchange()));
+  if (expected.length === 0 || hasJustRequestedEntries) yield* session.pause(QUIET_PERIOD_MS);
+  cluster.setHeartbeatsPaused(false);
+  return currentExchange();
 }
 
 /** Sends a message and checks that the node responds in the same way as the reference node. */
-export function* checkAnswer(
+export function* checkResponse(
   session: Session,
   ids: readonly RequirementId[],
   ...[peer, message, via]: [FakePeer, Message, ('all' | 'one')?]
 ): Script<boolean> {
-  const fault = faultOf(yield* exchange(session, peer, message, via));
-  for (const id of ids) session.verdicts.check(id, fault === undefined, () => fault ?? '');
-  return fault === undefined;
+  const mismatch = describeMismatch(yield* exchange(session, peer, message, via));
+  for (const id of ids) session.results.check(id, mismatch === undefined, () => mismatch ?? '');
+  return mismatch === undefined;
 }
 
 /**
  * Returns the first heartbeat that the node sends after it has received all pending messages, or
  * undefined on timeout.
  */
-export function* nextBeat(session: Session): Script<HeardAs<'detector.beat'> | undefined> {
-  yield* fence(session, session.cluster.peers[0]);
-  const beat = () =>
-    session.received.find((one) => isOfType(one, 'detector.beat') && session.isAfterFence(one));
-  yield* session.until(session.cluster.timing.beatMs + PATIENCE_MS, () => beat() !== undefined);
-  const found = beat();
+export function* waitForHeartbeat(session: Session): Script<InboundMessageOf<'detector.beat'> | undefined> {
+  yield* waitForBarrier(session, session.cluster.peers[0]);
+  const findHeartbeat = () =>
+    session.received.find((item) => isOfType(item, 'detector.beat') && session.isAfterBarrier(item));
+  yield* session.until(session.cluster.timing.beatMs + GRACE_PERIOD_MS, () => findHeartbeat() !== undefined);
+  const found = findHeartbeat();
   return found && isOfType(found, 'detector.beat') ? found.message : undefined;
 }
 
@@ -120,34 +120,34 @@ export function* nextBeat(session: Session): Script<HeardAs<'detector.beat'> | u
  * Maximum number of heartbeats to examine on a busy host, where the node may lose its leader
  * temporarily.
  */
-const BEATS_MAX = 3;
+const HEARTBEAT_ATTEMPTS_MAX = 3;
 
 /**
  * Checks that the node's next heartbeat matches the term, leader and log indices of the reference
  * node.
  */
-export function* checkBeat(session: Session, ids: readonly RequirementId[]): Script {
-  let fault: string | undefined;
-  for (let look = 0; look < BEATS_MAX; look += 1) {
-    fault = beatFault(yield* nextBeat(session), session.reference?.status);
-    if (fault === undefined || !session.isBusy) break;
+export function* checkHeartbeat(session: Session, ids: readonly RequirementId[]): Script {
+  let mismatch: string | undefined;
+  for (let attempt = 0; attempt < HEARTBEAT_ATTEMPTS_MAX; attempt += 1) {
+    mismatch = describeHeartbeatMismatch(yield* waitForHeartbeat(session), session.reference?.status);
+    if (mismatch === undefined || !session.isHostBusy) break;
   }
-  for (const id of ids) session.verdicts.check(id, fault === undefined, () => fault ?? '');
+  for (const id of ids) session.results.check(id, mismatch === undefined, () => mismatch ?? '');
 }
 
-const beatFault = (
-  beat: HeardAs<'detector.beat'> | undefined,
-  should: NodeStatus | undefined,
+const describeHeartbeatMismatch = (
+  heartbeat: InboundMessageOf<'detector.beat'> | undefined,
+  expected: NodeStatus | undefined,
 ): string | undefined => {
-  const isRight =
-    beat !== undefined &&
-    should !== undefined &&
-    beat.term === should.term &&
-    (beat.leader ?? null) === should.leader &&
-    beat.commit === should.commit &&
-    beat.index <= should.index &&
-    beat.index >= should.commit;
-  if (isRight) return undefined;
-  const words = beat ? messageText(fieldsOf(beat)) : 'missing';
-  return `the node's heartbeat is ${words}; expected the state ${JSON.stringify(should)}`;
+  const isMatch =
+    heartbeat !== undefined &&
+    expected !== undefined &&
+    heartbeat.term === expected.term &&
+    (heartbeat.leader ?? null) === expected.leader &&
+    heartbeat.commit === expected.commit &&
+    heartbeat.index <= expected.index &&
+    heartbeat.index >= expected.commit;
+  if (isMatch) return undefined;
+  const actual = heartbeat ? formatMessage(stripHeader(heartbeat)) : 'missing';
+  return `the node's heartbeat is ${actual}; expected the state ${JSON.stringify(expected)}`;
 };

@@ -6,7 +6,7 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
-import type { Seal } from '../../protocol/cluster/message-authentication.ts';
+import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import { type Contract, contractDigest } from '../../protocol/district/timing.ts';
 import { FakePeer } from './fake-peer.ts';
 import { LeaderLog } from './leader-log.ts';
@@ -16,15 +16,15 @@ export interface FakeClusterOptions {
   /** Returns the Unix time in milliseconds. */
   readonly wall: () => number;
   readonly district: { readonly name: string; readonly contract: Contract };
-  readonly seal?: Seal | undefined;
+  readonly seal?: MessageAuthenticator | undefined;
 }
 
 /** Interval at which the cluster checks for announcements and heartbeats that are due. */
 const TICK_MS = 40;
 /** Interval between the announcements of a fake peer. */
-const ANNOUNCE_MS = 500;
+const ANNOUNCE_INTERVAL_MS = 500;
 /** Maximum time for which heartbeats are paused while a test waits for a response. */
-const HOLD_MS = 150;
+const HEARTBEAT_PAUSE_MAX_MS = 150;
 
 export class FakeCluster {
   readonly name: string;
@@ -37,13 +37,13 @@ export class FakeCluster {
    * The last log index that the leader's heartbeats report. Never exceeds the entries that the
    * leader has sent.
    */
-  sent = 0;
+  sentIndex = 0;
   /** The longest observed interval between two heartbeats of a fake peer. */
-  pauseMs = 0;
+  longestHeartbeatGapMs = 0;
   #isLeaderSilent = false;
-  #heldMs: number | undefined;
-  #lastBeatMs: number | undefined;
-  #announcedMs = Number.NEGATIVE_INFINITY;
+  #pausedAtMs: number | undefined;
+  #lastHeartbeatMs: number | undefined;
+  #lastAnnouncementMs = Number.NEGATIVE_INFINITY;
   #timer: unknown;
   #send: (peer: FakePeer, message: Message) => void = () => {};
   readonly #options: FakeClusterOptions;
@@ -52,11 +52,11 @@ export class FakeCluster {
     this.#options = options;
     const { clock, wall, district, seal } = options;
     const incarnation = Math.floor(wall());
-    const tail = incarnation.toString(36);
-    this.name = `1.3.conform.${tail}`;
+    const suffix = incarnation.toString(36);
+    this.name = `1.3.conform.${suffix}`;
     const common = { incarnation, group: this.name, district: district.name, clock, wall, seal };
     const peer = (letter: string) =>
-      new FakePeer({ id: `conform-${letter}-${tail}`, store: `${letter}-${tail}`, ...common });
+      new FakePeer({ id: `conform-${letter}-${suffix}`, store: `${letter}-${suffix}`, ...common });
     this.peers = [peer('a'), peer('b')];
     this.leader = this.peers[0];
     const voters = this.peers.map(({ id: node, store }) => ({ node, store }));
@@ -72,17 +72,17 @@ export class FakeCluster {
    * Sends announcements and heartbeats until `stop` is called. `send` multicasts a message, and
    * `onTick` is called after each tick.
    */
-  start(send: (peer: FakePeer, message: Message) => void, ticked: () => void): void {
+  start(send: (peer: FakePeer, message: Message) => void, onTick: () => void): void {
     this.#send = send;
     const tick = () => {
       this.#tick();
       this.#timer = this.#options.clock.setTimeout(tick, TICK_MS);
-      ticked();
+      onTick();
     };
     tick();
   }
 
-  async end(): Promise<void> {
+  async stop(): Promise<void> {
     this.#options.clock.clearTimeout(this.#timer);
     for (const peer of this.peers) await peer.close();
   }
@@ -91,38 +91,38 @@ export class FakeCluster {
    * Pauses or resumes heartbeats around a request. On resuming, overdue heartbeats are sent
    * immediately, because the next request may pause them again right away.
    */
-  hold(isHeld: boolean): void {
-    this.#heldMs = isHeld ? this.#options.clock.now() : undefined;
-    if (!isHeld) this.#tick();
+  setHeartbeatsPaused(isPaused: boolean): void {
+    this.#pausedAtMs = isPaused ? this.#options.clock.now() : undefined;
+    if (!isPaused) this.#tick();
   }
 
-  get isHeld(): boolean {
-    return this.#heldMs !== undefined;
+  get areHeartbeatsPaused(): boolean {
+    return this.#pausedAtMs !== undefined;
   }
 
   /** While true, the leader sends no heartbeats, which simulates a leader failure. */
   set isLeaderSilent(isSilent: boolean) {
     this.#isLeaderSilent = isSilent;
-    this.#lastBeatMs = undefined;
+    this.#lastHeartbeatMs = undefined;
   }
 
   get isLeaderSilent(): boolean {
     return this.#isLeaderSilent;
   }
 
-  beatOf({ store }: FakePeer): Message {
-    const isLed = this.leader !== null && !this.#isLeaderSilent;
+  createHeartbeat({ store }: FakePeer): Message {
+    const hasLeader = this.leader !== null && !this.#isLeaderSilent;
     return {
       type: 'detector.beat',
       term: this.term,
-      ...(isLed && { leader: this.leader?.id ?? '' }),
+      ...(hasLeader && { leader: this.leader?.id ?? '' }),
       store,
-      index: this.sent,
-      commit: Math.min(this.sent, this.log.commit),
+      index: this.sentIndex,
+      commit: Math.min(this.sentIndex, this.log.commit),
     };
   }
 
-  announcementOf({ store, address }: FakePeer, asks: boolean): Message {
+  createAnnouncement({ store, address }: FakePeer, asks: boolean): Message {
     const { name: district, contract } = this.#options.district;
     return {
       type: 'membership.announce',
@@ -140,17 +140,17 @@ export class FakeCluster {
 
   #tick(): void {
     const now = this.#options.clock.now();
-    if (now - this.#announcedMs >= ANNOUNCE_MS) {
-      this.#announcedMs = now;
-      for (const peer of this.peers) this.#send(peer, this.announcementOf(peer, false));
+    if (now - this.#lastAnnouncementMs >= ANNOUNCE_INTERVAL_MS) {
+      this.#lastAnnouncementMs = now;
+      for (const peer of this.peers) this.#send(peer, this.createAnnouncement(peer, false));
     }
-    const isHeld = this.#heldMs !== undefined && now - this.#heldMs < HOLD_MS;
-    const sinceMs = now - (this.#lastBeatMs ?? Number.NEGATIVE_INFINITY);
-    if (isHeld || sinceMs < this.timing.beatMs) return;
-    if (this.#lastBeatMs !== undefined) this.pauseMs = Math.max(this.pauseMs, sinceMs);
-    this.#lastBeatMs = now;
+    const isPaused = this.#pausedAtMs !== undefined && now - this.#pausedAtMs < HEARTBEAT_PAUSE_MAX_MS;
+    const elapsedMs = now - (this.#lastHeartbeatMs ?? Number.NEGATIVE_INFINITY);
+    if (isPaused || elapsedMs < this.timing.beatMs) return;
+    if (this.#lastHeartbeatMs !== undefined) this.longestHeartbeatGapMs = Math.max(this.longestHeartbeatGapMs, elapsedMs);
+    this.#lastHeartbeatMs = now;
     for (const peer of this.peers) {
-      if (peer !== this.leader || !this.#isLeaderSilent) this.#send(peer, this.beatOf(peer));
+      if (peer !== this.leader || !this.#isLeaderSilent) this.#send(peer, this.createHeartbeat(peer));
     }
   }
 }

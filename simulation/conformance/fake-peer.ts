@@ -3,7 +3,7 @@ import type { Clock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { decode, encode, type Sender } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
-import type { Seal } from '../../protocol/cluster/message-authentication.ts';
+import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Address, Origin, Port, Transport } from '../../transport/transport.ts';
 
 export interface FakePeerOptions {
@@ -15,18 +15,18 @@ export interface FakePeerOptions {
   readonly clock: Clock;
   /** Returns the Unix time in milliseconds. */
   readonly wall: () => number;
-  readonly seal: Seal | undefined;
+  readonly seal: MessageAuthenticator | undefined;
 }
 
 /**
  * Overrides for the header or the encoding of a single message, used to send irregular messages.
  */
-export interface Override extends Partial<Sender> {
+export interface MessageOverride extends Partial<Sender> {
   /** Transforms the message's JSON object before it is sent. */
   readonly alter?: (message: Record<string, unknown>) => object;
 }
 
-const text = new TextDecoder();
+const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
 export class FakePeer {
@@ -52,22 +52,22 @@ export class FakePeer {
         district,
         clock,
         nonce: () => seal.nonce(),
-        send: (message) => this.sendAll(this.bytesOf(message)),
+        send: (message) => this.sendAll(this.encode(message)),
         announcement: () => this.#announcement,
       });
   }
 
   async open(
     transport: Transport,
-    heard: (bytes: Uint8Array, origin: Origin) => void,
-    lost: (to: Address, why: string) => void,
+    onMessage: (bytes: Uint8Array, origin: Origin) => void,
+    onConnectionLost: (to: Address, reason: string) => void,
   ): Promise<void> {
     this.#port = await transport.open({
       heard: (bytes, origin) => {
-        this.#answerChallenge(bytes);
-        heard(bytes, origin);
+        this.#respondToChallenge(bytes);
+        onMessage(bytes, origin);
       },
-      lost,
+      lost: onConnectionLost,
       troubled: () => {},
     });
   }
@@ -81,7 +81,7 @@ export class FakePeer {
    * Encodes a message from this peer. Uses the next counter value unless the override specifies a
    * counter.
    */
-  bytesOf(message: Message, { alter, ...override }: Override = {}): Uint8Array {
+  encode(message: Message, { alter, ...override }: MessageOverride = {}): Uint8Array {
     const { id, group, incarnation, wall, seal } = this.#options;
     if (override.counter === undefined) this.counter += 1;
     if (message.type === 'membership.announce') this.#announcement = message;
@@ -89,7 +89,7 @@ export class FakePeer {
     const sender = { id, group, incarnation, counter: this.counter, timestamp, ...override };
     const plain = encode(message, sender);
     const bytes = alter
-      ? encoder.encode(JSON.stringify(alter(JSON.parse(text.decode(plain)))))
+      ? encoder.encode(JSON.stringify(alter(JSON.parse(decoder.decode(plain)))))
       : plain;
     return seal ? seal.seal(bytes, 'node') : bytes;
   }
@@ -111,11 +111,11 @@ export class FakePeer {
    * Responds to a replay-protection challenge. In a cluster that uses keys, every new sender must
    * prove that its messages are fresh.
    */
-  #answerChallenge(bytes: Uint8Array): void {
+  #respondToChallenge(bytes: Uint8Array): void {
     if (!this.#freshness) return;
     const decoded = decode(bytes);
     if ('refused' in decoded || decoded.message.type !== 'wire.challenge') return;
     const { from, nonce } = decoded.message as unknown as { from: string; nonce: string };
-    if (from !== this.id) this.#freshness.answer(nonce);
+    if (from !== this.id) this.#freshness.respond(nonce);
   }
 }

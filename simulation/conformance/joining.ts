@@ -4,7 +4,7 @@
  */
 import type { Message, MessageType } from '../../protocol/cluster/event.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
-import { checkAnswer, checkBeat, exchange, PATIENCE_MS } from './exchange.ts';
+import { checkResponse, checkHeartbeat, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
@@ -13,72 +13,72 @@ import type { Session } from './session.ts';
  * Thrown if no node announces the target address, or if that node already belongs to another
  * cluster.
  */
-export class AbsentError extends Error {}
+export class NodeNotFoundError extends Error {}
 
-const ofType = <K extends MessageType>({ received }: Session, type: K) =>
-  received.flatMap((one) => (isOfType(one, type) ? [one] : []));
+const receivedOfType = <K extends MessageType>({ received }: Session, type: K) =>
+  received.flatMap((item) => (isOfType(item, type) ? [item] : []));
 
-const announcements = (session: Session) => ofType(session, 'membership.announce');
+const announcements = (session: Session) => receivedOfType(session, 'membership.announce');
 
 /** Waits until a node announces the target address and joins the fake cluster. */
 export function* waitForNode(session: Session, waitMs: number): Script {
-  const { cluster, recorder, verdicts } = session;
+  const { cluster, recorder, results } = session;
   const { joinAnnounceMs, discoveryMs } = cluster.timing;
   const openedMs = session.now;
-  const isMet = yield* session.until(waitMs, () => recorder.subject !== undefined);
-  if (!isMet) throw new AbsentError(`no node announced this address within ${waitMs / 1000} s`);
-  const isForeign = ({ message }: ReceivedMessage) =>
+  const isFound = yield* session.until(waitMs, () => recorder.nodeUnderTest !== undefined);
+  if (!isFound) throw new NodeNotFoundError(`no node announced this address within ${waitMs / 1000} s`);
+  const isFromOtherCluster = ({ message }: ReceivedMessage) =>
     message.group !== '' && message.group !== cluster.name;
-  const isOurs = (one: ReceivedMessage) => one.message.group === cluster.name;
-  const limitMs = joinAnnounceMs * 8 + discoveryMs + PATIENCE_MS;
+  const isFromFakeCluster = (item: ReceivedMessage) => item.message.group === cluster.name;
+  const limitMs = joinAnnounceMs * 8 + discoveryMs + GRACE_PERIOD_MS;
   yield* session.until(limitMs, () =>
-    announcements(session).some((one) => isOurs(one) || isForeign(one)),
+    announcements(session).some((item) => isFromFakeCluster(item) || isFromOtherCluster(item)),
   );
-  const foreign = announcements(session).find(isForeign);
-  if (foreign) {
+  const otherClusterAnnouncement = announcements(session).find(isFromOtherCluster);
+  if (otherClusterAnnouncement) {
     const remedy =
       'restart it while this command is running, or set `expect: 3` in its district file';
-    throw new AbsentError(
-      `the node already belongs to cluster ${foreign.message.group}: ${remedy}`,
+    throw new NodeNotFoundError(
+      `the node already belongs to cluster ${otherClusterAnnouncement.message.group}: ${remedy}`,
     );
   }
   const digest = contractDigest(session.options.district.contract);
   const [first] = announcements(session);
-  const one = first?.message.contract;
-  verdicts.check(
+  const item = first?.message.contract;
+  results.check(
     'contract',
-    one === digest,
-    () => `the node announced the digest ${one}; expected ${digest}`,
+    item === digest,
+    () => `the node announced the digest ${item}; expected ${digest}`,
   );
   session.startReference();
-  const isTaken = yield* session.until(PATIENCE_MS, () =>
-    announcements(session).some((one) => isOurs(one) && one.message.asks),
+  const hasJoined = yield* session.until(GRACE_PERIOD_MS, () =>
+    announcements(session).some((item) => isFromFakeCluster(item) && item.message.asks),
   );
-  verdicts.check(
+  results.check(
     'group',
-    isTaken,
+    hasJoined,
     () => `the node sent no announcement for cluster ${cluster.name} with \`asks\` set`,
   );
   // If the node started before the test, the test may have missed its first announcements.
   const joining = announcements(session).filter(({ message }) => message.phase === 'joining');
-  const isLater = first !== undefined && first.message.at - openedMs > joinAnnounceMs * 2;
-  if (isLater || joining.length > 1) checkJoining(session);
-  else verdicts.skip('joins', 'the node was already running; start it after this command');
+  const hasStartedLater = first !== undefined && first.message.at - openedMs > joinAnnounceMs * 2;
+  if (hasStartedLater || joining.length > 1) checkJoining(session);
+  else results.skip('joins', 'the node was already running; start it after this command');
 }
 
 const checkJoining = (session: Session): void => {
   const all = announcements(session).map(({ message }) => message);
-  const settled = all.findIndex(({ phase }) => phase === 'member');
-  const before = all.slice(0, settled);
-  const isRight =
-    settled >= 2 &&
+  const firstMemberIndex = all.findIndex(({ phase }) => phase === 'member');
+  const before = all.slice(0, firstMemberIndex);
+  const isValid =
+    firstMemberIndex >= 2 &&
     before.every(({ phase, asks }) => phase === 'joining' && asks) &&
-    all[settled]?.asks === true;
-  const words = all.map(({ phase, asks }) => (asks ? `${phase} (with asks)` : phase));
-  session.verdicts.check(
+    all[firstMemberIndex]?.asks === true;
+  const phases = all.map(({ phase, asks }) => (asks ? `${phase} (with asks)` : phase));
+  session.results.check(
     'joins',
-    isRight,
-    () => `the node announced the phases ${words.join(', ')}`,
+    isValid,
+    () => `the node announced the phases ${phases.join(', ')}`,
   );
 };
 
@@ -86,29 +86,29 @@ const checkJoining = (session: Session): void => {
  * Tests that the node follows the leader, fetches the snapshot in chunks, and accepts no log
  * entries until the snapshot is complete.
  */
-export function* stateTransfer(session: Session): Script {
-  const { cluster, verdicts } = session;
+export function* testSnapshotTransfer(session: Session): Script {
+  const { cluster, results } = session;
   const { log, timing, term } = cluster;
   const [a] = cluster.peers;
   yield* session.pause(timing.beatMs * 1.5);
-  yield* checkBeat(session, ['follows']);
-  const fetches = () => ofType(session, 'replica.fetch');
-  const isFetch = (index: number, offset: number) => (one: ReturnType<typeof fetches>[number]) =>
-    one.peer === a && one.message.index === index && one.message.offset === offset;
-  const asks = () => fetches().filter(isFetch(0, 0)).length;
-  yield* session.until(timing.retryMs * 3 + PATIENCE_MS, () => asks() > 1);
-  verdicts.check(
+  yield* checkHeartbeat(session, ['follows']);
+  const fetches = () => receivedOfType(session, 'replica.fetch');
+  const isFetch = (index: number, offset: number) => (item: ReturnType<typeof fetches>[number]) =>
+    item.peer === a && item.message.index === index && item.message.offset === offset;
+  const requestCount = () => fetches().filter(isFetch(0, 0)).length;
+  yield* session.until(timing.retryMs * 3 + GRACE_PERIOD_MS, () => requestCount() > 1);
+  results.check(
     'fetches',
-    asks() > 1,
-    () => `the node requested the snapshot ${asks()} times; requests: ${wordsOf(fetches())}`,
+    requestCount() > 1,
+    () => `the node requested the snapshot ${requestCount()} times; requests: ${formatFetches(fetches())}`,
   );
   log.append(term);
-  yield* checkAnswer(session, ['empty', 'learner'], a, log.prepare(term, log.base.index, 1));
-  yield* checkBeat(session, ['empty']);
+  yield* checkResponse(session, ['empty', 'learner'], a, log.prepare(term, log.base.index, 1));
+  yield* checkHeartbeat(session, ['empty']);
   const { index, term: indexTerm, state } = log.base;
   const text = JSON.stringify(state);
   const half = Math.ceil(text.length / 2);
-  const part = (offset: number, data: string): Message => ({
+  const chunk = (offset: number, data: string): Message => ({
     type: 'replica.chunk',
     term,
     index,
@@ -117,22 +117,22 @@ export function* stateTransfer(session: Session): Script {
     total: text.length,
     data,
   });
-  session.ask(a, part(0, text.slice(0, half)), 'one');
-  const isNext = yield* session.until(PATIENCE_MS, () => fetches().some(isFetch(index, half)));
+  session.sendToBoth(a, chunk(0, text.slice(0, half)), 'one');
+  const hasRequestedNextChunk = yield* session.until(GRACE_PERIOD_MS, () => fetches().some(isFetch(index, half)));
   const detail = () =>
-    `the node requested ${wordsOf(fetches())}; expected offset ${half} of snapshot ${index}`;
-  verdicts.check('parts', isNext, detail);
-  session.ask(a, part(half, text.slice(half)), 'one');
-  yield* checkBeat(session, ['parts']);
+    `the node requested ${formatFetches(fetches())}; expected offset ${half} of snapshot ${index}`;
+  results.check('parts', hasRequestedNextChunk, detail);
+  session.sendToBoth(a, chunk(half, text.slice(half)), 'one');
+  yield* checkHeartbeat(session, ['parts']);
 }
 
-const wordsOf = (fetches: readonly { message: { index: number; offset: number } }[]): string =>
+const formatFetches = (fetches: readonly { message: { index: number; offset: number } }[]): string =>
   fetches
     .map(({ message: { index, offset } }) => `offset ${offset} of snapshot ${index}`)
     .join(', ') || 'nothing';
 
-const admissions = (session: Session) =>
-  ofType(session, 'replica.propose').filter(
+const admissionRequests = (session: Session) =>
+  receivedOfType(session, 'replica.propose').filter(
     ({ message }) => message.command.kind === 'district.admit',
   );
 
@@ -140,52 +140,52 @@ const admissions = (session: Session) =>
  * Tests that the node retries its admission request, then admits the node and promotes it to voter.
  * Returns the time at which the admission was committed.
  */
-export function* admission(session: Session): Script<number> {
-  const { cluster, verdicts } = session;
+export function* testAdmission(session: Session): Script<number> {
+  const { cluster, results } = session;
   const { log, timing, term } = cluster;
   const [a] = cluster.peers;
-  const { id: node, store } = session.subject;
-  const count = () => admissions(session).length;
-  yield* session.until(timing.retryMs * 3 + PATIENCE_MS, () => count() > 1);
-  const asked = admissions(session).at(-1);
-  const command = asked?.message.command;
-  const isItself =
+  const { id: node, store } = session.nodeUnderTest;
+  const count = () => admissionRequests(session).length;
+  yield* session.until(timing.retryMs * 3 + GRACE_PERIOD_MS, () => count() > 1);
+  const lastRequest = admissionRequests(session).at(-1);
+  const command = lastRequest?.message.command;
+  const isOwnAdmission =
     command?.kind === 'district.admit' && command.node === node && command.store === store;
-  const words = () =>
+  const detail = () =>
     `the node requested admission ${count()} times; last command: ${JSON.stringify(command)}`;
-  verdicts.check('admits', count() > 1 && isItself && asked?.peer === a, words);
+  results.check('admits', count() > 1 && isOwnAdmission && lastRequest?.peer === a, detail);
   const from = log.base.index;
-  log.append(term, isItself ? command : { kind: 'district.admit', node, store, links: [] });
+  log.append(term, isOwnAdmission ? command : { kind: 'district.admit', node, store, links: [] });
   const index = log.end.lastIndex;
-  if (asked) {
-    const { ticket } = asked.message;
-    session.ask(
+  if (lastRequest) {
+    const { ticket } = lastRequest.message;
+    session.sendToBoth(
       a,
       { type: 'replica.answer', ticket, index, problems: [], transient: false },
       'one',
     );
   }
-  yield* checkAnswer(session, ['learner'], a, log.prepare(term, from, index - from), 'one');
+  yield* checkResponse(session, ['learner'], a, log.prepare(term, from, index - from), 'one');
   log.commit = index;
-  yield* exchange(session, a, cluster.beatOf(a));
-  yield* checkBeat(session, ['commits']);
+  yield* exchange(session, a, cluster.createHeartbeat(a));
+  yield* checkHeartbeat(session, ['commits']);
   const committedMs = session.now;
-  const others = cluster.peers.map((part) => ({ node: part.id, store: part.store }));
+  const others = cluster.peers.map((peer) => ({ node: peer.id, store: peer.store }));
   const voters = [...others, { node, store }].sort((x, y) => (x.node < y.node ? -1 : 1));
   log.append(term, { kind: 'voters.change', voters });
-  yield* checkAnswer(session, ['voter', 'acknowledges'], a, log.prepare(term, index, 1));
+  yield* checkResponse(session, ['voter', 'acknowledges'], a, log.prepare(term, index, 1));
   log.commit = log.end.lastIndex;
-  yield* exchange(session, a, cluster.beatOf(a));
-  yield* checkBeat(session, ['commits']);
+  yield* exchange(session, a, cluster.createHeartbeat(a));
+  yield* checkHeartbeat(session, ['commits']);
   return committedMs;
 }
 
 /** Checks that the node stopped requesting admission after it was admitted. */
 export const checkAdmitted = (session: Session, committedMs: number): void => {
   const { retryMs } = session.cluster.timing;
-  const isLong = session.now - committedMs > retryMs * 2;
-  const more = admissions(session).filter(({ message: { at } }) => at > committedMs + retryMs / 2);
+  const isObservable = session.now - committedMs > retryMs * 2;
+  const lateRequests = admissionRequests(session).filter(({ message: { at } }) => at > committedMs + retryMs / 2);
   const detail = () =>
-    `the node requested admission ${more.length} more times after it was admitted`;
-  if (isLong) session.verdicts.check('admitted', more.length === 0, detail);
+    `the node requested admission ${lateRequests.length} more times after it was admitted`;
+  if (isObservable) session.results.check('admitted', lateRequests.length === 0, detail);
 };

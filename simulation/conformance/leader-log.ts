@@ -8,20 +8,20 @@ import type { Message, Only } from '../../protocol/cluster/event.ts';
 import type { Command, Entry, State } from '../../protocol/cluster/log-commands.ts';
 
 /** The snapshot that a new member fetches. It covers all entries up to and including `index`. */
-export interface Base {
+export interface LogSnapshot {
   readonly index: number;
   readonly term: number;
   readonly state: State;
 }
 
 export class LeaderLog {
-  readonly base: Base;
+  readonly base: LogSnapshot;
   commit: number;
   #entries: Entry[] = [];
 
-  constructor(ground: Base) {
-    this.base = ground;
-    this.commit = ground.index;
+  constructor(base: LogSnapshot) {
+    this.base = base;
+    this.commit = base.index;
   }
 
   get end(): { readonly lastTerm: number; readonly lastIndex: number } {

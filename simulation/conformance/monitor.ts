@@ -3,18 +3,18 @@
  * which test is running.
  */
 import type { Message, Only } from '../../protocol/cluster/event.ts';
-import { isOfType, type ReceivedMessage, type Subject } from './recorder.ts';
+import { isOfType, type ReceivedMessage, type NodeUnderTest } from './recorder.ts';
 import type { ReferenceNode } from './reference-node.ts';
 import type { RequirementId } from './requirements.ts';
-import type { Verdicts } from './verdicts.ts';
+import type { RequirementResults } from './verdicts.ts';
 
 /**
  * Maximum ratio of a message timestamp to the current Unix time. Timestamps are informational and a
  * host's clock may be wrong, so this limit only detects a wrong unit.
  */
-const TIMESTAMP_FACTOR = 20;
+const TIMESTAMP_RATIO_MAX = 20;
 /** Message types that carry the sender's current term. */
-const WITH_TERM: ReadonlySet<string> = new Set([
+const TYPES_WITH_TERM: ReadonlySet<string> = new Set([
   'detector.beat',
   'election.vote',
   'replica.ack',
@@ -23,25 +23,25 @@ const WITH_TERM: ReadonlySet<string> = new Set([
 ]);
 
 export interface MonitorOptions {
-  readonly verdicts: Verdicts;
+  readonly results: RequirementResults;
   readonly wall: () => number;
 }
 
 interface NumberedMessage {
   readonly counter: number;
-  readonly what: string;
+  readonly label: string;
 }
 
 export class Monitor {
   readonly #options: MonitorOptions;
   readonly #counters = new Map<number, string>();
   /** The last counter value received on each route: multicast, or unicast to a particular peer. */
-  readonly #last = new Map<string, NumberedMessage>();
+  readonly #lastByRoute = new Map<string, NumberedMessage>();
   /** The candidate that the node voted for, by term. */
   readonly #votes = new Map<number, string>();
-  readonly #terms: { counter: number; term: number; what: string }[] = [];
+  readonly #terms: { counter: number; term: number; label: string }[] = [];
   /** The highest match index that the node's log can have reached so far. */
-  #matched = 0;
+  #highestMatchIndex = 0;
 
   constructor(options: MonitorOptions) {
     this.#options = options;
@@ -50,20 +50,20 @@ export class Monitor {
   /**
    * Updates the highest match index. Must be called after the reference node receives a message.
    */
-  noteReference({ status }: ReferenceNode): void {
-    this.#matched = Math.max(this.#matched, status.index);
+  updateMatchIndex({ status }: ReferenceNode): void {
+    this.#highestMatchIndex = Math.max(this.#highestMatchIndex, status.index);
   }
 
-  inspect(received: ReceivedMessage, subject: Subject, reference: ReferenceNode | undefined): void {
+  inspect(received: ReceivedMessage, target: NodeUnderTest, reference: ReferenceNode | undefined): void {
     this.#check('form', true, received);
-    this.#checkHeader(received, subject);
+    this.#checkHeader(received, target);
     this.#checkCounter(received);
-    if (WITH_TERM.has(received.message.type)) {
+    if (TYPES_WITH_TERM.has(received.message.type)) {
       const { term } = received.message as unknown as { term: number };
-      this.#terms.push({ counter: received.counter, term, what: received.message.type });
+      this.#terms.push({ counter: received.counter, term, label: received.message.type });
     }
     if (reference) this.#checkLog(received, reference);
-    this.#checkLeadership(received, subject);
+    this.#checkLeadership(received, target);
   }
 
   /**
@@ -72,72 +72,72 @@ export class Monitor {
    */
   finish(): void {
     const ordered = [...this.#terms].sort((a, b) => a.counter - b.counter);
-    for (const [k, { term, what, counter }] of ordered.entries()) {
-      const before = ordered[k - 1];
-      const isBack = before !== undefined && before.term > term;
-      this.#options.verdicts.check(
+    for (const [k, { term, label, counter }] of ordered.entries()) {
+      const previous = ordered[k - 1];
+      const hasDecreased = previous !== undefined && previous.term > term;
+      this.#options.results.check(
         'terms',
-        !isBack,
+        !hasDecreased,
         () =>
-          `${what} with counter ${counter} has term ${term}, but an earlier message had term ${before?.term}`,
+          `${label} with counter ${counter} has term ${term}, but an earlier message had term ${previous?.term}`,
       );
     }
   }
 
-  #checkHeader({ message, timestamp }: ReceivedMessage, subject: Subject): void {
-    const { verdicts, wall } = this.#options;
+  #checkHeader({ message, timestamp }: ReceivedMessage, target: NodeUnderTest): void {
+    const { results, wall } = this.#options;
     const { incarnation } = message;
-    const store = 'store' in message ? (message as { store: string }).store : subject.store;
-    const limit = (wall() / 1000) * TIMESTAMP_FACTOR;
-    const isRight =
-      incarnation === subject.incarnation && store === subject.store && timestamp <= limit;
-    verdicts.check(
+    const store = 'store' in message ? (message as { store: string }).store : target.store;
+    const limit = (wall() / 1000) * TIMESTAMP_RATIO_MAX;
+    const isValid =
+      incarnation === target.incarnation && store === target.store && timestamp <= limit;
+    results.check(
       'header',
-      isRight,
+      isValid,
       () =>
-        `${message.type}: incarnation ${incarnation} (announced ${subject.incarnation}), store ${store} (announced ${subject.store}), timestamp ${timestamp}`,
+        `${message.type}: incarnation ${incarnation} (announced ${target.incarnation}), store ${store} (announced ${target.store}), timestamp ${timestamp}`,
     );
   }
 
   #checkCounter({ message, counter, via, peer }: ReceivedMessage): void {
-    const way = via === 'all' ? 'to all' : `to ${peer.id}`;
-    const what = `${message.type} ${way}`;
-    const same = this.#counters.get(counter);
-    const before = this.#last.get(way);
-    const isBack = before !== undefined && counter <= before.counter;
-    this.#options.verdicts.check('counter', same === undefined && !isBack, () =>
-      same === undefined
-        ? `${what} has counter ${counter}, but the earlier ${before?.what} had counter ${before?.counter}`
-        : `counter ${counter} was used twice: for ${same} and for ${what}`,
+    const route = via === 'all' ? 'to all' : `to ${peer.id}`;
+    const label = `${message.type} ${route}`;
+    const duplicate = this.#counters.get(counter);
+    const previous = this.#lastByRoute.get(route);
+    const hasDecreased = previous !== undefined && counter <= previous.counter;
+    this.#options.results.check('counter', duplicate === undefined && !hasDecreased, () =>
+      duplicate === undefined
+        ? `${label} has counter ${counter}, but the earlier ${previous?.label} had counter ${previous?.counter}`
+        : `counter ${counter} was used twice: for ${duplicate} and for ${label}`,
     );
-    this.#counters.set(counter, what);
-    this.#last.set(way, { counter, what });
+    this.#counters.set(counter, label);
+    this.#lastByRoute.set(route, { counter, label });
   }
 
   #checkLog(received: ReceivedMessage, { status }: ReferenceNode): void {
     if (isOfType(received, 'replica.ack')) {
       const { index } = received.message;
-      const most = status.index;
+      const maxIndex = status.index;
       this.#check(
         'honest',
-        index <= most,
+        index <= maxIndex,
         received,
-        `the node's log matches only up to index ${most}`,
+        `the node's log matches only up to index ${maxIndex}`,
       );
     }
     if (isOfType(received, 'detector.beat')) {
       const { index } = received.message;
-      const most = this.#matched;
+      const maxIndex = this.#highestMatchIndex;
       this.#check(
         'honest',
-        index <= most,
+        index <= maxIndex,
         received,
-        `the node's log never matched beyond index ${most}`,
+        `the node's log never matched beyond index ${maxIndex}`,
       );
     }
   }
 
-  #checkLeadership(received: ReceivedMessage, { id }: Subject): void {
+  #checkLeadership(received: ReceivedMessage, { id }: NodeUnderTest): void {
     if (isOfType(received, 'election.vote') && received.message.granted) {
       const { term } = received.message;
       const first = this.#votes.get(term) ?? received.peer.id;
@@ -157,9 +157,9 @@ export class Monitor {
     );
   }
 
-  #check(id: RequirementId, held: boolean, { message }: ReceivedMessage, why = ''): void {
+  #check(id: RequirementId, isSatisfied: boolean, { message }: ReceivedMessage, reason = ''): void {
     const { index } = message as unknown as Partial<Only<Message, 'replica.ack'>>;
-    const where = index === undefined ? '' : ` ${index}`;
-    this.#options.verdicts.check(id, held, () => `${message.type}${where}: ${why}`);
+    const indexSuffix = index === undefined ? '' : ` ${index}`;
+    this.#options.results.check(id, isSatisfied, () => `${message.type}${indexSuffix}: ${reason}`);
   }
 }

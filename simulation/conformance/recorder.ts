@@ -3,7 +3,7 @@
  * received each one. Reports malformed messages.
  */
 import { decode } from '../../protocol/cluster/codec.ts';
-import type { Heard, HeardAs, MessageType } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf, MessageType } from '../../protocol/cluster/event.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,
@@ -13,7 +13,7 @@ import {
 import type { FakePeer } from './fake-peer.ts';
 
 /** A message received from the node under test. */
-export interface ReceivedMessage<M extends Heard = Heard> {
+export interface ReceivedMessage<M extends InboundMessage = InboundMessage> {
   readonly message: M;
   readonly counter: number;
   /** The header's timestamp, which should be in Unix seconds. */
@@ -23,7 +23,7 @@ export interface ReceivedMessage<M extends Heard = Heard> {
   readonly peer: FakePeer;
 }
 
-export interface Subject {
+export interface NodeUnderTest {
   readonly id: string;
   readonly incarnation: number;
   readonly store: string;
@@ -31,9 +31,9 @@ export interface Subject {
 }
 
 export const isOfType = <K extends MessageType>(
-  said: ReceivedMessage,
+  received: ReceivedMessage,
   type: K,
-): said is ReceivedMessage<HeardAs<K>> => said.message.type === type;
+): received is ReceivedMessage<InboundMessageOf<K>> => received.message.type === type;
 
 export interface RecorderOptions {
   readonly target: Address;
@@ -42,16 +42,16 @@ export interface RecorderOptions {
   /** Returns true if the id belongs to a fake peer. */
   readonly isFakePeer: (id: string) => boolean;
   readonly now: () => number;
-  readonly received: (said: ReceivedMessage) => void;
+  readonly onMessage: (received: ReceivedMessage) => void;
   /** Called when the node sends a malformed message. */
-  readonly malformed: (why: string) => void;
+  readonly onMalformed: (reason: string) => void;
 }
 
-const text = new TextDecoder();
+const decoder = new TextDecoder();
 
 export class Recorder {
   /** The node under test. Undefined until a node announces the target address. */
-  subject: Subject | undefined;
+  nodeUnderTest: NodeUnderTest | undefined;
   /** Addresses of the other nodes in the district that have announced themselves, by node id. */
   readonly others = new Map<string, string>();
   readonly #options: RecorderOptions;
@@ -64,48 +64,48 @@ export class Recorder {
     const limit = via === 'all' ? DATAGRAM_BYTES_MAX : FRAME_BYTES_MAX;
     const decoded = decode(bytes);
     if ('refused' in decoded || bytes.length > limit) {
-      const why =
+      const reason =
         'refused' in decoded ? decoded.refused : `message too long (${bytes.length} bytes)`;
       // Only the node under test connects to a fake peer, but a multicast datagram may also come
       // from another district.
-      if (via === 'one' || senderOf(bytes) === this.subject?.id) {
-        this.#options.malformed(`${why}: ${text.decode(bytes.slice(0, 200))}`);
+      if (via === 'one' || parseSenderId(bytes) === this.nodeUnderTest?.id) {
+        this.#options.onMalformed(`${reason}: ${decoder.decode(bytes.slice(0, 200))}`);
       }
       return;
     }
     const { message, counter } = decoded;
-    const { now, received } = this.#options;
-    const arrived = Object.assign({}, message, { at: now() }) as Heard;
-    if (arrived.type === 'membership.announce') this.#noteAnnouncement(arrived);
-    if (arrived.from !== this.subject?.id || this.#isFromNamesake(arrived)) return;
-    const { timestamp } = JSON.parse(text.decode(bytes)) as { timestamp: number };
-    received({ message: arrived, counter, timestamp, via, peer });
+    const { now, onMessage } = this.#options;
+    const stamped = Object.assign({}, message, { at: now() }) as InboundMessage;
+    if (stamped.type === 'membership.announce') this.#recordAnnouncement(stamped);
+    if (stamped.from !== this.nodeUnderTest?.id || this.#isFromOtherNodeWithSameId(stamped)) return;
+    const { timestamp } = JSON.parse(decoder.decode(bytes)) as { timestamp: number };
+    onMessage({ message: stamped, counter, timestamp, via, peer });
   }
 
   /**
    * True if the message comes from a different node with the same id, which may exist in another
    * district on the same network.
    */
-  #isFromNamesake(message: Heard): boolean {
+  #isFromOtherNodeWithSameId(message: InboundMessage): boolean {
     const { district, group } = this.#options;
     if ('district' in message && message.district !== district) return true;
-    const isElsewhere = message.group !== '' && message.group !== group;
-    return isElsewhere && message.incarnation !== this.subject?.incarnation;
+    const isOtherCluster = message.group !== '' && message.group !== group;
+    return isOtherCluster && message.incarnation !== this.nodeUnderTest?.incarnation;
   }
 
-  #noteAnnouncement(announce: HeardAs<'membership.announce'>): void {
+  #recordAnnouncement(announce: InboundMessageOf<'membership.announce'>): void {
     const { target, district, isFakePeer } = this.#options;
     const { from: id, host, port, incarnation, store } = announce;
     if (announce.district !== district || isFakePeer(id)) return;
     const isTarget = host === target.host && port === target.port;
-    if (isTarget) this.subject ??= { id, incarnation, store, address: { host, port } };
+    if (isTarget) this.nodeUnderTest ??= { id, incarnation, store, address: { host, port } };
     else this.others.set(id, `${host}:${port}`);
   }
 }
 
-const senderOf = (bytes: Uint8Array): unknown => {
+const parseSenderId = (bytes: Uint8Array): unknown => {
   try {
-    return (JSON.parse(text.decode(bytes)) as { sender_id?: unknown } | null)?.sender_id;
+    return (JSON.parse(decoder.decode(bytes)) as { sender_id?: unknown } | null)?.sender_id;
   } catch {
     return undefined;
   }

@@ -5,8 +5,8 @@
  * only responses to messages are compared. The effects of timeouts are injected as local events.
  */
 import { type AnyActorRef, createActor } from 'xstate';
-import { createBusQueue, type OnBus, routingTableOf } from '../../actors/bus/bus.ts';
-import { nothingStored } from '../../actors/storage.ts';
+import { createBusQueue, type TimestampedEvent, createRoutingTable } from '../../actors/bus/bus.ts';
+import { emptyStoredState } from '../../actors/storage.ts';
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import { concerns } from '../../machines/node.ts';
 import type { BusEvent, Emitted, Message, Send } from '../../protocol/cluster/event.ts';
@@ -39,35 +39,35 @@ const machines = { detector, election, replica, lease };
  * Virtual time between two messages. The interval is long enough that no rate limit suppresses a
  * request.
  */
-const APART_MS = 3_600_000;
-const stillClock = { setTimeout: () => 0, clearTimeout: () => {} };
+const MESSAGE_INTERVAL_MS = 3_600_000;
+const frozenClock = { setTimeout: () => 0, clearTimeout: () => {} };
 
 export class ReferenceNode {
   readonly #actors: Readonly<Record<string, AnyActorRef>>;
-  readonly #publish: (event: { readonly type: string }, by?: string) => void;
+  readonly #publish: (event: { readonly type: string }, publisher?: string) => void;
   readonly #group: string;
   #nowMs = 0;
   #sent: Send[] = [];
 
   constructor({ id, store, timing, group }: ReferenceNodeOptions) {
     this.#group = group;
-    const { vote, log } = nothingStored;
-    const own = { id, store, timing };
-    const clock = stillClock;
+    const { vote, log } = emptyStoredState;
+    const commonInput = { id, store, timing };
+    const clock = frozenClock;
     this.#actors = {
-      detector: createActor(detector, { clock, input: own }),
-      election: createActor(election, { clock, input: { ...own, stored: vote } }),
-      replica: createActor(replica, { clock, input: { ...own, stored: log } }),
-      lease: createActor(lease, { clock, input: own }),
+      detector: createActor(detector, { clock, input: commonInput }),
+      election: createActor(election, { clock, input: { ...commonInput, stored: vote } }),
+      replica: createActor(replica, { clock, input: { ...commonInput, stored: log } }),
+      lease: createActor(lease, { clock, input: commonInput }),
     };
     const effects: Readonly<Record<string, (event: BusEvent) => void>> = {
       storage: (event) => this.#write(event),
       wire: (event) => this.#send(event),
     };
     this.#publish = createBusQueue({
-      audience: routingTableOf(machines, { storage: ['storage.write'], wire: ['wire.send'] }),
+      routes: createRoutingTable(machines, { storage: ['storage.write'], wire: ['wire.send'] }),
       receiver: (name) =>
-        this.#actors[name] ?? { send: (event: OnBus) => effects[name]?.(event as BusEvent) },
+        this.#actors[name] ?? { send: (event: TimestampedEvent) => effects[name]?.(event as BusEvent) },
       now: () => this.#nowMs,
       observe: () => {},
     });
@@ -77,7 +77,7 @@ export class ReferenceNode {
       actor.subscribe({ error: (error) => this.#fail(error) });
       actor.start();
     }
-    this.applyFact({ type: 'genesis.formed', group });
+    this.applyLocalEvent({ type: 'genesis.formed', group });
   }
 
   /** Delivers a message to the machines and returns their responses. */
@@ -90,8 +90,8 @@ export class ReferenceNode {
    * Delivers a local event, such as a failure detector timeout, and returns the messages that the
    * machines send.
    */
-  applyFact(fact: Emitted): Send[] {
-    return this.#deliver(fact);
+  applyLocalEvent(event: Emitted): Send[] {
+    return this.#deliver(event);
   }
 
   get status(): NodeStatus {
@@ -105,7 +105,7 @@ export class ReferenceNode {
   }
 
   #deliver(event: { readonly type: string }): Send[] {
-    this.#nowMs += APART_MS;
+    this.#nowMs += MESSAGE_INTERVAL_MS;
     this.#sent = [];
     this.#publish(event);
     if (this.#failure) throw this.#failure;

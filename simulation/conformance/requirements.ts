@@ -5,148 +5,148 @@
  */
 
 /** A location in docs/protocol.md: a section and, for `Life cycle`, a step number. */
-export interface Place {
+export interface SpecLocation {
   readonly section: 'Bytes' | 'The contract' | 'Life cycle' | 'Messages';
   readonly step?: number;
   /** The message type, for a requirement in the `Messages` section. */
   readonly message?: string;
 }
 
-export interface Requirement extends Place {
-  readonly says: string;
+export interface Requirement extends SpecLocation {
+  readonly text: string;
 }
 
-const bytes = (says: string): Requirement => ({ section: 'Bytes', says });
-const step = (number: number, says: string): Requirement => ({
+const bytesRequirement = (text: string): Requirement => ({ section: 'Bytes', text });
+const lifeCycleRequirement = (number: number, text: string): Requirement => ({
   section: 'Life cycle',
   step: number,
-  says,
+  text,
 });
 
 export const requirements = {
-  form: bytes('Every message matches its schema and fits into a datagram or a frame'),
-  header: bytes(
+  form: bytesRequirement('Every message matches its schema and fits into a datagram or a frame'),
+  header: bytesRequirement(
     'The node’s incarnation and store id never change, and its timestamps are in seconds',
   ),
-  counter: bytes(
+  counter: bytesRequirement(
     'The node’s message counter increases with every message, regardless of the recipient',
   ),
-  repeated: bytes('The node ignores a message whose counter value it has already received'),
-  window: bytes('The node accepts reordered messages, unless their counter is 1024 or more behind'),
-  unknown: bytes(
+  repeated: bytesRequirement('The node ignores a message whose counter value it has already received'),
+  window: bytesRequirement('The node accepts reordered messages, unless their counter is 1024 or more behind'),
+  unknown: bytesRequirement(
     'The node ignores unknown fields, and tolerates unknown types and malformed messages',
   ),
-  frames: bytes('The node acknowledges frames and keeps its connections open'),
+  frames: bytesRequirement('The node acknowledges frames and keeps its connections open'),
   contract: {
     section: 'The contract',
-    says: 'The node announces the digest of the cluster configuration',
+    text: 'The node announces the digest of the cluster configuration',
   },
-  joins: step(
+  joins: lifeCycleRequirement(
     1,
     'The node announces the phase `joining` at least twice, then `member`, each with `asks` set',
   ),
-  asked: step(1, 'The node responds to an announcement that has `asks` set'),
-  challenged: step(
+  asked: lifeCycleRequirement(1, 'The node responds to an announcement that has `asks` set'),
+  challenged: lifeCycleRequirement(
     1,
     'The node responds with its store id to a challenge from a node with the same id',
   ),
-  group: step(2, 'The node joins the announced cluster and announces itself again as its member'),
-  strangers: step(2, 'The node ignores messages from other clusters and from earlier incarnations'),
-  beats: step(3, 'The node multicasts a heartbeat every beatMs'),
-  probed: step(3, 'The node responds to a probe immediately and copies its `for` field'),
-  helps: step(
+  group: lifeCycleRequirement(2, 'The node joins the announced cluster and announces itself again as its member'),
+  strangers: lifeCycleRequirement(2, 'The node ignores messages from other clusters and from earlier incarnations'),
+  beats: lifeCycleRequirement(3, 'The node multicasts a heartbeat every beatMs'),
+  probed: lifeCycleRequirement(3, 'The node responds to a probe immediately and copies its `for` field'),
+  helps: lifeCycleRequirement(
     3,
     'The node probes a peer on request, and sends an indirect ack if the peer responds',
   ),
-  follows: step(
+  follows: lifeCycleRequirement(
     4,
     'The node follows the leader of its own term or of a higher term, and adopts that term',
   ),
-  keeps: step(4, 'The node keeps following a leader whose heartbeats arrive on time'),
-  resigned: step(4, 'The node stops following a leader that has stepped down'),
-  silence: step(
+  keeps: lifeCycleRequirement(4, 'The node keeps following a leader whose heartbeats arrive on time'),
+  resigned: lifeCycleRequirement(4, 'The node stops following a leader that has stepped down'),
+  silence: lifeCycleRequirement(
     4,
     'The node considers its leader lost after leaderSilenceMs without a message from it',
   ),
-  fetches: step(
+  fetches: lifeCycleRequirement(
     5,
     'The node requests the snapshot from the leader at offset 0, and retries every retryMs',
   ),
-  parts: step(5, 'The node requests the next snapshot chunk and reassembles the chunks'),
-  empty: step(5, 'The node accepts no log entries before it has the snapshot'),
-  gap: step(
+  parts: lifeCycleRequirement(5, 'The node requests the next snapshot chunk and reassembles the chunks'),
+  empty: lifeCycleRequirement(5, 'The node accepts no log entries before it has the snapshot'),
+  gap: lifeCycleRequirement(
     6,
     'On a gap, the node leaves its log unchanged and requests the entries after its last entry',
   ),
-  contradiction: step(6, 'On a log conflict, the node requests the entries after its commit index'),
-  replaces: step(6, 'The node replaces its log entries from the first entry whose term differs'),
-  anew: step(6, 'When the leader changes, the node resets its match index to its commit index'),
-  commits: step(
+  contradiction: lifeCycleRequirement(6, 'On a log conflict, the node requests the entries after its commit index'),
+  replaces: lifeCycleRequirement(6, 'The node replaces its log entries from the first entry whose term differs'),
+  anew: lifeCycleRequirement(6, 'When the leader changes, the node resets its match index to its commit index'),
+  commits: lifeCycleRequirement(
     6,
     'The node applies entries up to `commit` or its match index, whichever is lower',
   ),
-  lost: step(
+  lost: lifeCycleRequirement(
     6,
     'The node requests entries when the leader’s heartbeat is ahead of its match index',
   ),
-  stale: step(6, 'The node ignores log entries sent in an older term'),
-  admits: step(
+  stale: lifeCycleRequirement(6, 'The node ignores log entries sent in an older term'),
+  admits: lifeCycleRequirement(
     7,
     'The node requests admission with its id and store id, and retries every retryMs',
   ),
-  admitted: step(7, 'The node stops requesting admission once it is admitted'),
-  learner: step(8, 'The node sends no acknowledgements until it is a voter'),
-  voter: step(8, 'The node acts as a voter as soon as the `voters.change` entry is in its log'),
-  acknowledges: step(
+  admitted: lifeCycleRequirement(7, 'The node stops requesting admission once it is admitted'),
+  learner: lifeCycleRequirement(8, 'The node sends no acknowledgements until it is a voter'),
+  voter: lifeCycleRequirement(8, 'The node acts as a voter as soon as the `voters.change` entry is in its log'),
+  acknowledges: lifeCycleRequirement(
     8,
     'The node acknowledges entries that fit its log, including entries that it already has',
   ),
-  honest: step(8, 'The node never acknowledges an index above its match index'),
-  led: step(9, 'The node grants no pre-vote while it has a leader'),
-  late: step(
+  honest: lifeCycleRequirement(8, 'The node never acknowledges an index above its match index'),
+  led: lifeCycleRequirement(9, 'The node grants no pre-vote while it has a leader'),
+  late: lifeCycleRequirement(
     9,
     'When the node loses its leader, it grants a pre-vote that it rejected because of that leader',
   ),
-  leans: step(
+  leans: lifeCycleRequirement(
     9,
     'Without a leader, the node grants a pre-vote for a higher term and an up-to-date log',
   ),
-  polled: step(9, 'A pre-vote request does not change the node’s state'),
-  heeds: step(
+  polled: lifeCycleRequirement(9, 'A pre-vote request does not change the node’s state'),
+  heeds: lifeCycleRequirement(
     9,
     'While the node has a leader, it ignores vote requests other than leadership transfers',
   ),
-  transfer: step(
+  transfer: lifeCycleRequirement(
     9,
     'While the node has a leader, it grants a leadership transfer only for an up-to-date log',
   ),
-  votes: step(
+  votes: lifeCycleRequirement(
     9,
     'The node votes only for an up-to-date log, compared by last term and then by last index',
   ),
-  enters: step(
+  enters: lifeCycleRequirement(
     9,
     'The node adopts the higher term of a vote request even if it rejects the request',
   ),
-  once: step(9, 'The node votes for at most one candidate in each term'),
-  again: step(9, 'The node gives the same response to a repeated vote request'),
-  old: step(9, 'The node rejects a vote request from an older term and responds with its own term'),
-  terms: step(9, 'The node’s term never decreases'),
-  alone: step(9, 'The node never acts as leader without a majority of the votes'),
+  once: lifeCycleRequirement(9, 'The node votes for at most one candidate in each term'),
+  again: lifeCycleRequirement(9, 'The node gives the same response to a repeated vote request'),
+  old: lifeCycleRequirement(9, 'The node rejects a vote request from an older term and responds with its own term'),
+  terms: lifeCycleRequirement(9, 'The node’s term never decreases'),
+  alone: lifeCycleRequirement(9, 'The node never acts as leader without a majority of the votes'),
   lease: {
     section: 'Messages',
     message: 'lease.grant',
-    says: 'A voter grants a lease only for its current term',
+    text: 'A voter grants a lease only for its current term',
   },
   order: {
     section: 'Life cycle',
-    says: 'The node responds to a random message sequence in the same way as the reference node',
+    text: 'The node responds to a random message sequence in the same way as the reference node',
   },
-  leaves: step(10, 'The node sends `membership.goodbye` twice when it stops'),
+  leaves: lifeCycleRequirement(10, 'The node sends `membership.goodbye` twice when it stops'),
 } as const satisfies Readonly<Record<string, Requirement>>;
 
 export type RequirementId = keyof typeof requirements;
 
 /** Formats a location in docs/protocol.md for display in a table. */
-export const placeText = ({ section, step: number, message }: Place): string =>
+export const formatSpecLocation = ({ section, step: number, message }: SpecLocation): string =>
   [section, number, message].filter((part) => part !== undefined).join(' ');

@@ -17,7 +17,7 @@ export class ScriptRunner {
   #script: Script | undefined;
   #wait: Wait | undefined;
   #timer: unknown;
-  #ended: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | undefined;
+  #completion: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -26,10 +26,10 @@ export class ScriptRunner {
   /**
    * Runs the script. The promise resolves when the script returns and rejects if the script throws.
    */
-  play(script: Script): Promise<void> {
+  run(script: Script): Promise<void> {
     this.#script = script;
     return new Promise((resolve, reject) => {
-      this.#ended = { resolve, reject };
+      this.#completion = { resolve, reject };
       this.#step();
     });
   }
@@ -59,7 +59,7 @@ export class ScriptRunner {
     try {
       const next = this.#script?.next();
       if (!next || next.done) {
-        this.#ended?.resolve();
+        this.#completion?.resolve();
         return;
       }
       this.#wait = next.value;
@@ -68,7 +68,7 @@ export class ScriptRunner {
       // to a millisecond early.
       this.#timer = this.#clock.setTimeout(() => this.#step(), ms);
     } catch (error) {
-      this.#ended?.reject(error);
+      this.#completion?.reject(error);
     }
   }
 }

@@ -6,12 +6,12 @@
 import type { Message, Send } from '../../protocol/cluster/event.ts';
 import type { Address, Transport } from '../../transport/transport.ts';
 import { FakeCluster, type FakeClusterOptions } from './fake-cluster.ts';
-import type { FakePeer, Override } from './fake-peer.ts';
+import type { FakePeer, MessageOverride } from './fake-peer.ts';
 import { Monitor } from './monitor.ts';
-import { isOfType, type ReceivedMessage, Recorder, type Subject } from './recorder.ts';
+import { isOfType, type ReceivedMessage, Recorder, type NodeUnderTest } from './recorder.ts';
 import { ReferenceNode } from './reference-node.ts';
 import { type Script, ScriptRunner } from './script-runner.ts';
-import { Verdicts } from './verdicts.ts';
+import { RequirementResults } from './verdicts.ts';
 
 export interface SessionOptions extends FakeClusterOptions {
   readonly transports: readonly [Transport, Transport];
@@ -19,7 +19,7 @@ export interface SessionOptions extends FakeClusterOptions {
 }
 
 export class Session {
-  readonly verdicts = new Verdicts();
+  readonly results = new RequirementResults();
   readonly cluster: FakeCluster;
   readonly recorder: Recorder;
   /** All messages received from the node under test. */
@@ -28,12 +28,12 @@ export class Session {
   /** The reason for each lost connection to the node under test. */
   readonly connectionLosses: string[] = [];
   /** Number of consecutive barrier probes that the node did not answer. */
-  unanswered = 0;
+  unansweredBarriers = 0;
   /**
    * Counter and arrival time of the node's response to the last barrier probe. That response proves
    * that the node had received all earlier messages.
    */
-  fence = { counter: 0, at: 0 };
+  lastBarrier = { counter: 0, at: 0 };
   readonly options: SessionOptions;
   readonly #monitor: Monitor;
   readonly #runner: ScriptRunner;
@@ -41,29 +41,29 @@ export class Session {
    * Arrival time of the node's last heartbeat, and the longest interval between two of its
    * heartbeats.
    */
-  #lastBeatMs: number | undefined;
-  #longestPauseMs = 0;
+  #lastHeartbeatMs: number | undefined;
+  #longestHeartbeatGapMs = 0;
 
   constructor(options: SessionOptions) {
     this.options = options;
     const { clock, wall, district, target } = options;
     this.cluster = new FakeCluster(options);
     this.#runner = new ScriptRunner(clock);
-    this.#monitor = new Monitor({ verdicts: this.verdicts, wall });
+    this.#monitor = new Monitor({ results: this.results, wall });
     this.recorder = new Recorder({
       target,
       district: district.name,
       group: this.cluster.name,
       isFakePeer: (id) => this.cluster.peers.some((peer) => peer.id === id),
       now: clock.now,
-      received: (message) => this.#receive(message),
-      malformed: (why) => this.verdicts.check('form', false, () => why),
+      onMessage: (message) => this.#receive(message),
+      onMalformed: (reason) => this.results.check('form', false, () => reason),
     });
   }
 
-  get subject(): Subject {
-    if (!this.recorder.subject) throw new Error('the node under test has not announced itself yet');
-    return this.recorder.subject;
+  get nodeUnderTest(): NodeUnderTest {
+    if (!this.recorder.nodeUnderTest) throw new Error('the node under test has not announced itself yet');
+    return this.recorder.nodeUnderTest;
   }
 
   get now(): number {
@@ -81,29 +81,29 @@ export class Session {
           if (origin.via === 'one' || peer === first) this.recorder.receive(bytes, origin, peer);
           this.#runner.check();
         },
-        (to, why) => {
-          if (to.host === target.host && to.port === target.port) this.connectionLosses.push(why);
+        (to, reason) => {
+          if (to.host === target.host && to.port === target.port) this.connectionLosses.push(reason);
         },
       );
     }
-    const ask = (peer: FakePeer, message: Message) => {
+    const multicast = (peer: FakePeer, message: Message) => {
       if (message.type === 'membership.announce') this.send(peer, message, 'all');
-      else this.ask(peer, message);
+      else this.sendToBoth(peer, message);
     };
-    this.cluster.start(ask, () => this.#runner.check());
+    this.cluster.start(multicast, () => this.#runner.check());
   }
 
-  play(script: Script): Promise<void> {
-    return this.#runner.play(script);
+  run(script: Script): Promise<void> {
+    return this.#runner.run(script);
   }
 
   async close(): Promise<void> {
     this.#monitor.finish();
-    await this.cluster.end();
+    await this.cluster.stop();
   }
 
-  until(ms: number, is: () => boolean): Script<boolean> {
-    return this.#runner.until(ms, is);
+  until(ms: number, isMet: () => boolean): Script<boolean> {
+    return this.#runner.until(ms, isMet);
   }
 
   pause(ms: number): Script {
@@ -114,14 +114,14 @@ export class Session {
    * Sends a message to both the node under test and the reference node. Returns the reference
    * node's responses.
    */
-  ask(peer: FakePeer, message: Message, via: 'all' | 'one' = 'all'): Send[] {
+  sendToBoth(peer: FakePeer, message: Message, via: 'all' | 'one' = 'all'): Send[] {
     this.send(peer, message, via);
     if (!this.reference) return [];
     const expected = this.reference.receive(message, peer);
-    this.#monitor.noteReference(this.reference);
+    this.#monitor.updateMatchIndex(this.reference);
     // Limit the index in heartbeats to the entries already sent. Otherwise every heartbeat would
     // make the node request the missing entries.
-    this.cluster.sent = this.reference.status.index;
+    this.cluster.sentIndex = this.reference.status.index;
     return expected;
   }
 
@@ -130,9 +130,9 @@ export class Session {
     peer: FakePeer,
     message: Message,
     via: 'all' | 'one' = 'one',
-    override: Override = {},
+    override: MessageOverride = {},
   ): void {
-    this.sendBytes(peer, peer.bytesOf(message, override), via);
+    this.sendBytes(peer, peer.encode(message, override), via);
   }
 
   sendBytes(peer: FakePeer, bytes: Uint8Array, via: 'all' | 'one' = 'one'): void {
@@ -144,46 +144,46 @@ export class Session {
    * The longest interval between two heartbeats, whether from a fake peer or from the node under
    * test.
    */
-  get pauseMs(): number {
-    return Math.max(this.cluster.pauseMs, this.#longestPauseMs);
+  get longestHeartbeatGapMs(): number {
+    return Math.max(this.cluster.longestHeartbeatGapMs, this.#longestHeartbeatGapMs);
   }
 
   /**
    * True if the host delayed heartbeats for so long that the node may have considered its leader
    * lost.
    */
-  get isBusy(): boolean {
+  get isHostBusy(): boolean {
     const { beatMs, acceptablePauseMs } = this.cluster.timing;
-    return this.pauseMs > beatMs + acceptablePauseMs / 2;
+    return this.longestHeartbeatGapMs > beatMs + acceptablePauseMs / 2;
   }
 
   /** True if the node sent the message after its response to the last barrier probe. */
-  isAfterFence({ counter, message: { at } }: ReceivedMessage): boolean {
-    const { fence, cluster } = this;
+  isAfterBarrier({ counter, message: { at } }: ReceivedMessage): boolean {
+    const { lastBarrier, cluster } = this;
     // Fall back to the arrival time in case the node's counter does not increase as required.
-    return counter > fence.counter || at > fence.at + cluster.timing.beatMs;
+    return counter > lastBarrier.counter || at > lastBarrier.at + cluster.timing.beatMs;
   }
 
   /** Starts the reference node. Must be called once the node under test has joined the cluster. */
   startReference(): void {
-    const { id, store } = this.subject;
+    const { id, store } = this.nodeUnderTest;
     const { timing, name: group, peers } = this.cluster;
     this.reference = new ReferenceNode({ id, store, timing, group });
-    for (const { id: peer, incarnation, store: kept, address } of peers) {
-      const life = { peer, peerIncarnation: incarnation, store: kept };
-      this.reference.applyFact({ type: 'membership.joined', ...life, ...address });
+    for (const { id: peer, incarnation, store: peerStore, address } of peers) {
+      const identity = { peer, peerIncarnation: incarnation, store: peerStore };
+      this.reference.applyLocalEvent({ type: 'membership.joined', ...identity, ...address });
     }
   }
 
   #receive(received: ReceivedMessage): void {
     this.received.push(received);
-    this.#monitor.inspect(received, this.subject, this.reference);
+    this.#monitor.inspect(received, this.nodeUnderTest, this.reference);
     if (!isOfType(received, 'detector.beat')) return;
     const { at, leader } = received.message;
-    if (this.#lastBeatMs !== undefined)
-      this.#longestPauseMs = Math.max(this.#longestPauseMs, at - this.#lastBeatMs);
-    this.#lastBeatMs = at;
-    if (this.isAfterFence(received)) this.#compareLeader(leader);
+    if (this.#lastHeartbeatMs !== undefined)
+      this.#longestHeartbeatGapMs = Math.max(this.#longestHeartbeatGapMs, at - this.#lastHeartbeatMs);
+    this.#lastHeartbeatMs = at;
+    if (this.isAfterBarrier(received)) this.#compareLeader(leader);
   }
 
   /**
@@ -193,18 +193,18 @@ export class Session {
    */
   #compareLeader(leader: string | undefined): void {
     const { reference, cluster } = this;
-    const known = reference?.status.leader ?? null;
-    if (!reference || known === null || cluster.isHeld || cluster.isLeaderSilent) return;
+    const expectedLeader = reference?.status.leader ?? null;
+    if (!reference || expectedLeader === null || cluster.areHeartbeatsPaused || cluster.isLeaderSilent) return;
     if (leader !== undefined) {
-      this.verdicts.check(
+      this.results.check(
         'keeps',
-        leader === known,
-        () => `the node follows ${leader} instead of ${known}`,
+        leader === expectedLeader,
+        () => `the node follows ${leader} instead of ${expectedLeader}`,
       );
       return;
     }
-    const detail = () => `the node reports no leader although ${known} is sending heartbeats`;
-    if (!this.isBusy) this.verdicts.check('keeps', false, detail);
-    reference.applyFact({ type: 'detector.suspected', peer: known, reason: 'lost', phi: 8 });
+    const detail = () => `the node reports no leader although ${expectedLeader} is sending heartbeats`;
+    if (!this.isHostBusy) this.results.check('keeps', false, detail);
+    reference.applyLocalEvent({ type: 'detector.suspected', peer: expectedLeader, reason: 'lost', phi: 8 });
   }
 }

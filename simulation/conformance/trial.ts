@@ -5,25 +5,25 @@
 
 import {
   becomeLeader,
-  electionInOneTerm,
-  electionsByLog,
-  leaderSilence,
+  testCompetingCandidates,
+  testLogComparison,
+  testLeaderTimeout,
   logEndOf,
   requestVote,
 } from './elections.ts';
-import { entriesInOrder, entriesOfNewLeader } from './entries.ts';
-import { checkAnswer, SilentError } from './exchange.ts';
-import { AbsentError, admission, checkAdmitted, stateTransfer, waitForNode } from './joining.ts';
-import { announcementsAndChallenges, checkBeatInterval, leases, probes } from './liveness.ts';
-import { type RandomOptions, randomMessages } from './random-messages.ts';
+import { testReplication, testDivergentLog } from './entries.ts';
+import { checkResponse, UnresponsiveNodeError } from './exchange.ts';
+import { NodeNotFoundError, testAdmission, checkAdmitted, testSnapshotTransfer, waitForNode } from './joining.ts';
+import { testAnnouncementsAndChallenges, checkHeartbeatInterval, testLeases, testProbes } from './liveness.ts';
+import { type RandomMessageOptions, testRandomMessages } from './random-messages.ts';
 import { isOfType } from './recorder.ts';
 import type { Script } from './script-runner.ts';
 import { Session, type SessionOptions } from './session.ts';
-import { unusualMessages } from './unusual-messages.ts';
-import type { Verdict } from './verdicts.ts';
+import { testUnusualMessages } from './unusual-messages.ts';
+import type { RequirementResult } from './verdicts.ts';
 
-export interface TrialOptions extends SessionOptions {
-  readonly chance: RandomOptions;
+export interface ConformanceOptions extends SessionOptions {
+  readonly randomMessages: RandomMessageOptions;
   /** Timeout for the node's first announcement. */
   readonly waitMs: number;
   /**
@@ -32,12 +32,12 @@ export interface TrialOptions extends SessionOptions {
    */
   readonly leaveMs?: number;
   /** Called with a progress message at each stage of the test. */
-  readonly tell?: (what: string) => void;
+  readonly onProgress?: (message: string) => void;
 }
 
-export interface Findings {
+export interface ConformanceReport {
   readonly node: string | null;
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly RequirementResult[];
   /** The reason why the run was aborted, if it was. */
   readonly ended?: string;
   /**
@@ -49,76 +49,76 @@ export interface Findings {
   readonly others: readonly string[];
 }
 
-export const tryNode = async (options: TrialOptions): Promise<Findings> => {
+export const runConformanceTest = async (options: ConformanceOptions): Promise<ConformanceReport> => {
   const session = new Session(options);
-  let ended: string | undefined;
+  let abortReason: string | undefined;
   try {
     await session.open();
-    await session.play(trialScript(session, options));
+    await session.run(runAllTests(session, options));
   } catch (error) {
-    if (!(error instanceof SilentError || error instanceof AbsentError)) throw error;
-    ended = error.message;
+    if (!(error instanceof UnresponsiveNodeError || error instanceof NodeNotFoundError)) throw error;
+    abortReason = error.message;
   } finally {
     await session.close();
   }
   return {
-    node: session.recorder.subject?.id ?? null,
-    verdicts: session.verdicts.list(),
-    ...(ended !== undefined && { ended }),
-    ...(session.isBusy && { pauseMs: Math.round(session.pauseMs) }),
+    node: session.recorder.nodeUnderTest?.id ?? null,
+    verdicts: session.results.list(),
+    ...(abortReason !== undefined && { ended: abortReason }),
+    ...(session.isHostBusy && { pauseMs: Math.round(session.longestHeartbeatGapMs) }),
     others: [...session.recorder.others].map(([id, address]) => `${id} at ${address}`),
   };
 };
 
-function* trialScript(session: Session, options: TrialOptions): Script {
-  const { chance, waitMs, leaveMs, tell = () => {} } = options;
-  const { cluster, verdicts } = session;
+function* runAllTests(session: Session, options: ConformanceOptions): Script {
+  const { randomMessages: randomOptions, waitMs, leaveMs, onProgress = () => {} } = options;
+  const { cluster, results } = session;
   const [, b] = cluster.peers;
-  tell(`waiting for a node at ${options.target.host}:${options.target.port}`);
+  onProgress(`waiting for a node at ${options.target.host}:${options.target.port}`);
   yield* waitForNode(session, waitMs);
-  tell(`found node ${session.subject.id}`);
-  yield* stateTransfer(session);
-  const committedMs = yield* admission(session);
-  tell('the node is now a voter');
-  yield* probes(session);
-  yield* entriesInOrder(session);
-  yield* electionInOneTerm(session);
+  onProgress(`found node ${session.nodeUnderTest.id}`);
+  yield* testSnapshotTransfer(session);
+  const committedMs = yield* testAdmission(session);
+  onProgress('the node is now a voter');
+  yield* testProbes(session);
+  yield* testReplication(session);
+  yield* testCompetingCandidates(session);
   const end = logEndOf(session);
-  yield* checkAnswer(session, ['votes'], b, requestVote(cluster.term + 1, end));
+  yield* checkResponse(session, ['votes'], b, requestVote(cluster.term + 1, end));
   yield* becomeLeader(session, b, cluster.term + 1);
-  yield* entriesOfNewLeader(session, b);
-  yield* electionsByLog(session);
-  yield* leaderSilence(session);
-  yield* leases(session);
-  yield* announcementsAndChallenges(session);
-  yield* unusualMessages(session);
-  tell(`sending ${chance.steps} random messages (seed ${chance.seed})`);
-  yield* randomMessages(session, chance);
+  yield* testDivergentLog(session, b);
+  yield* testLogComparison(session);
+  yield* testLeaderTimeout(session);
+  yield* testLeases(session);
+  yield* testAnnouncementsAndChallenges(session);
+  yield* testUnusualMessages(session);
+  onProgress(`sending ${randomOptions.steps} random messages (seed ${randomOptions.seed})`);
+  yield* testRandomMessages(session, randomOptions);
   checkAdmitted(session, committedMs);
-  checkBeatInterval(session);
+  checkHeartbeatInterval(session);
   if (leaveMs === undefined) {
-    verdicts.skip('leaves', 'the test of leaving the cluster was not requested (--leave)');
+    results.skip('leaves', 'the test of leaving the cluster was not requested (--leave)');
     return;
   }
-  tell('stop the node now');
-  yield* leaving(session, leaveMs);
+  onProgress('stop the node now');
+  yield* testLeaving(session, leaveMs);
 }
 
 /** Timeout for the second `membership.goodbye` after the first. Allows for a busy host. */
-const AGAIN_MS = 2_000;
+const SECOND_GOODBYE_TIMEOUT_MS = 2_000;
 
 /**
  * Waits for the operator to stop the node, and checks that the node sends `membership.goodbye`
  * twice.
  */
-function* leaving(session: Session, waitMs: number): Script {
-  const { received, verdicts } = session;
-  const farewells = () => received.filter((one) => isOfType(one, 'membership.goodbye'));
-  yield* session.until(waitMs, () => farewells().length > 0);
-  const isTwice = yield* session.until(AGAIN_MS, () => farewells().length > 1);
-  verdicts.check(
+function* testLeaving(session: Session, waitMs: number): Script {
+  const { received, results } = session;
+  const goodbyes = () => received.filter((item) => isOfType(item, 'membership.goodbye'));
+  yield* session.until(waitMs, () => goodbyes().length > 0);
+  const hasSentTwo = yield* session.until(SECOND_GOODBYE_TIMEOUT_MS, () => goodbyes().length > 1);
+  results.check(
     'leaves',
-    isTwice,
-    () => `the node sent membership.goodbye ${farewells().length} times`,
+    hasSentTwo,
+    () => `the node sent membership.goodbye ${goodbyes().length} times`,
   );
 }

@@ -2,27 +2,27 @@
  * Collects the result for each requirement: how often it was checked, and the details of its first
  * failure.
  */
-import { placeText, type Requirement, type RequirementId, requirements } from './requirements.ts';
+import { formatSpecLocation, type Requirement, type RequirementId, requirements } from './requirements.ts';
 
 /**
  * `not reached` means that the run ended before the requirement was checked. `not asked` means that
  * the check was skipped, because the operator did not request it or started the run too late to
  * observe it.
  */
-export type Result = 'passed' | 'failed' | 'not reached' | 'not asked';
+export type ResultStatus = 'passed' | 'failed' | 'not reached' | 'not asked';
 
-export interface Verdict {
+export interface RequirementResult {
   readonly id: RequirementId;
   readonly place: string;
   readonly sentence: string;
-  readonly verdict: Result;
+  readonly verdict: ResultStatus;
   /** Number of times that the requirement was checked. */
   readonly times: number;
   /** Details of the first failure, or the reason why the check was skipped. */
   readonly detail?: string;
 }
 
-interface Found {
+interface Tally {
   times: number;
   failed?: string;
   skipped?: string;
@@ -34,46 +34,46 @@ interface Found {
  */
 const DETAIL_CHARS_MAX = 600;
 
-export class Verdicts {
-  readonly #found = new Map<RequirementId, Found>();
+export class RequirementResults {
+  readonly #tallies = new Map<RequirementId, Tally>();
 
   /** Records the outcome of one check of a requirement. */
-  check(id: RequirementId, held: boolean, detail: () => string): void {
-    const found = this.#of(id);
-    found.times += 1;
-    if (!held) found.failed ??= detail().slice(0, DETAIL_CHARS_MAX);
+  check(id: RequirementId, isSatisfied: boolean, detail: () => string): void {
+    const tally = this.#tallyOf(id);
+    tally.times += 1;
+    if (!isSatisfied) tally.failed ??= detail().slice(0, DETAIL_CHARS_MAX);
   }
 
   /** Records that a requirement was skipped, and why. */
-  skip(id: RequirementId, why: string): void {
-    this.#of(id).skipped = why;
+  skip(id: RequirementId, reason: string): void {
+    this.#tallyOf(id).skipped = reason;
   }
 
-  failed(id: RequirementId): boolean {
-    return this.#found.get(id)?.failed !== undefined;
+  hasFailed(id: RequirementId): boolean {
+    return this.#tallies.get(id)?.failed !== undefined;
   }
 
-  list(): Verdict[] {
+  list(): RequirementResult[] {
     return (Object.keys(requirements) as RequirementId[]).map((id) => {
-      const sentence: Requirement = requirements[id];
-      const { times = 0, failed, skipped } = this.#found.get(id) ?? {};
+      const requirement: Requirement = requirements[id];
+      const { times = 0, failed, skipped } = this.#tallies.get(id) ?? {};
       const detail = failed ?? (times === 0 ? skipped : undefined);
-      const tried = failed === undefined ? 'passed' : 'failed';
-      const untried = skipped === undefined ? 'not reached' : 'not asked';
+      const checkedStatus = failed === undefined ? 'passed' : 'failed';
+      const uncheckedStatus = skipped === undefined ? 'not reached' : 'not asked';
       return {
         id,
-        place: placeText(sentence),
-        sentence: sentence.says,
-        verdict: times > 0 ? tried : untried,
+        place: formatSpecLocation(requirement),
+        sentence: requirement.text,
+        verdict: times > 0 ? checkedStatus : uncheckedStatus,
         times,
         ...(detail !== undefined && { detail }),
       };
     });
   }
 
-  #of(id: RequirementId): Found {
-    const known = this.#found.get(id) ?? { times: 0 };
-    this.#found.set(id, known);
-    return known;
+  #tallyOf(id: RequirementId): Tally {
+    const tally = this.#tallies.get(id) ?? { times: 0 };
+    this.#tallies.set(id, tally);
+    return tally;
   }
 }

@@ -7,13 +7,13 @@
  */
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
-import type { HearSensors } from '../../actors/sensors.ts';
+import type { SensorListener } from '../../actors/sensors.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { NodeMachines } from '../../machines/node.ts';
-import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
-import type { Seal } from '../../protocol/cluster/message-authentication.ts';
+import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
@@ -21,10 +21,10 @@ import type { Transport } from '../../transport/transport.ts';
 import type { ObservedNode } from '../checks/group-record.ts';
 import { decodeOnce } from './decode-cache.ts';
 import type { Cabinet } from './simulated-cabinet.ts';
-import type { Disk, Loss } from './simulated-disk.ts';
+import type { Disk, DiskLoss } from './simulated-disk.ts';
 import { EventLoop, type HostClock } from './simulated-host.ts';
 
-export interface CityNodeOptions {
+export interface SimulatedNodeOptions {
   readonly id: string;
   readonly district: District;
   readonly machines: NodeMachines;
@@ -38,7 +38,7 @@ export interface CityNodeOptions {
   /** Whether the journal includes message payloads. */
   readonly hasContents: boolean;
   readonly stopwatch?: Stopwatch | undefined;
-  readonly seal?: Seal | undefined;
+  readonly seal?: MessageAuthenticator | undefined;
   readonly heard: (node: ObservedNode, event: Emitted) => void;
   readonly failed: (reason: string) => void;
   readonly reportBusyLoop: (message: string) => void;
@@ -52,7 +52,7 @@ export interface CityNodeOptions {
 }
 
 /** The wall-clock time at the start of a simulation, in milliseconds since the Unix epoch. */
-const TIME_OF_DAY_MS = 1_000_000_000_000;
+const START_WALL_MS = 1_000_000_000_000;
 
 export type ProcessState = 'running' | 'stopping' | 'down';
 
@@ -61,19 +61,19 @@ export type ProcessState = 'running' | 'stopping' | 'down';
  * it commands or sensor readings. Inject faults through the `Simulation`, which also updates the
  * network and the journal.
  */
-export class CityNode {
+export class SimulatedNode {
   /** The node's id. */
   readonly id: string;
   /** The node's simulated disk, which survives restarts. */
   readonly disk: Disk;
   /** The monotonic clock of the node's host. */
   readonly clock: HostClock;
-  readonly #options: CityNodeOptions;
-  #standing: ProcessState = 'down';
+  readonly #options: SimulatedNodeOptions;
+  #processState: ProcessState = 'down';
   #loop: EventLoop | undefined;
   #node: GreenwaveNode | undefined;
   /** Delivers sensor readings to the current incarnation. */
-  #deliverReadings: HearSensors | undefined;
+  #deliverReadings: SensorListener | undefined;
   /** The invariant checker's view of the current incarnation. */
   observed: ObservedNode;
   /**
@@ -86,17 +86,17 @@ export class CityNode {
   /** The virtual time at which the suspended host resumes, in milliseconds. */
   wakesMs = 0;
 
-  constructor(options: CityNodeOptions) {
+  constructor(options: SimulatedNodeOptions) {
     this.id = options.id;
     this.disk = options.disk;
     this.clock = options.clock;
     this.#options = options;
-    this.observed = this.#observedAs(0);
+    this.observed = this.#createObservedNode(0);
   }
 
   /** The state of the node's process: `running`, `stopping` or `down`. */
   get standing(): ProcessState {
-    return this.#standing;
+    return this.#processState;
   }
 
   /** Returns the snapshot of one of the node's machines, or undefined if it is not running. */
@@ -114,22 +114,22 @@ export class CityNode {
    * @param loss The data that the disk lost while the node was down.
    * @param knownIncarnation An incarnation that peers have seen. The new one will be higher.
    */
-  start(loss: Loss = {}, known?: number): void {
-    if (this.#standing !== 'down') return;
+  start(loss: DiskLoss = {}, knownIncarnation?: number): void {
+    if (this.#processState !== 'down') return;
     const { id, district, cabinet, wall, journal, hasContents, disk } = this.#options;
-    const { heard, failed, yielded, outlived } = this.#options;
+    const { heard: onEvent, failed: onFailure, yielded: onClusterChanged, outlived: onSuperseded } = this.#options;
     disk.settle(loss);
-    this.#incarnationBumps = known === undefined ? 0 : this.#incarnationBumps + 1;
+    this.#incarnationBumps = knownIncarnation === undefined ? 0 : this.#incarnationBumps + 1;
     const loop = new EventLoop(this.clock, this.#options.reportBusyLoop);
-    const wallMs = TIME_OF_DAY_MS + wall() + this.wallAheadMs;
-    const store = disk.open(loop.enqueue, () => this.#handleExit(loop), { wallMs, known });
-    const observed = this.#observedAs(store.incarnation);
+    const wallMs = START_WALL_MS + wall() + this.wallAheadMs;
+    const store = disk.open(loop.enqueue, () => this.#handleExit(loop), { wallMs, known: knownIncarnation });
+    const observed = this.#createObservedNode(store.incarnation);
     this.observed = observed;
     const options: NodeOptions = {
       id,
       district,
       store,
-      transport: this.#transportThrough(loop),
+      transport: this.#wrapTransport(loop),
       lamps: cabinet ? cabinet.openFor(loop.enqueue) : noLamps,
       sensors: (_, deliver) => {
         this.#deliverReadings = deliver;
@@ -140,21 +140,21 @@ export class CityNode {
         };
       },
       clock: loop,
-      suspension: (jumped) => this.clock.watch(loop, jumped),
+      suspension: (onJump) => this.clock.watch(loop, onJump),
       wall,
       minute: () => Math.floor(wall() / 60_000) % 1440,
       decode: decodeOnce,
       seal: this.#options.seal,
       stopwatch: this.#options.stopwatch,
       ...(journal && { journal, hasContents }),
-      failed,
-      yielded,
-      outlived,
+      failed: onFailure,
+      yielded: onClusterChanged,
+      outlived: onSuperseded,
       outbids: this.#incarnationBumps,
     };
     const node = createNode(options, this.#options.machines);
-    node.watch((event) => heard(observed, event));
-    this.#standing = 'running';
+    node.watch((event) => onEvent(observed, event));
+    this.#processState = 'running';
     this.#loop = loop;
     this.#node = node;
     node.start();
@@ -162,17 +162,17 @@ export class CityNode {
 
   /** Kills the process, like SIGKILL. The caller must notify the simulated network first. */
   kill(): void {
-    if (this.#standing === 'down') return;
+    if (this.#processState === 'down') return;
     this.#loop?.end();
     this.disk.crash();
     this.#node?.kill();
-    this.#standing = 'down';
+    this.#processState = 'down';
   }
 
   /** Starts a graceful stop, which completes as virtual time advances. */
   stop(): void {
-    if (this.#standing !== 'running') return;
-    this.#standing = 'stopping';
+    if (this.#processState !== 'running') return;
+    this.#processState = 'stopping';
     this.#loop?.enqueue(() => void this.#node?.stop());
   }
 
@@ -188,8 +188,8 @@ export class CityNode {
   }
 
   /** Delivers a frame of sensor readings to the node. */
-  sense(read: Read): void {
-    this.#loop?.enqueue(() => this.#deliverReadings?.(read));
+  sense(frame: SensorFrame): void {
+    this.#loop?.enqueue(() => this.#deliverReadings?.(frame));
   }
 
   /** The simulated cabinet that this node controls. */
@@ -224,7 +224,7 @@ export class CityNode {
    * Proposes a command for the replicated log, if the node is running. The response is discarded.
    */
   propose(command: Command): void {
-    if (this.#standing !== 'running') return;
+    if (this.#processState !== 'running') return;
     this.#loop?.enqueue(() => void this.#node?.propose(command));
   }
 
@@ -233,16 +233,16 @@ export class CityNode {
    * discarded.
    */
   read(): void {
-    if (this.#standing !== 'running') return;
+    if (this.#processState !== 'running') return;
     this.#loop?.enqueue(() => void this.#node?.read());
   }
 
   #handleExit(loop: EventLoop): void {
     loop.end();
-    if (this.#loop === loop) this.#standing = 'down';
+    if (this.#loop === loop) this.#processState = 'down';
   }
 
-  #transportThrough(loop: EventLoop): Transport {
+  #wrapTransport(loop: EventLoop): Transport {
     return {
       open: (handlers) => {
         return this.#options.transport.open({
@@ -254,7 +254,7 @@ export class CityNode {
     };
   }
 
-  #observedAs(incarnation: number): ObservedNode {
+  #createObservedNode(incarnation: number): ObservedNode {
     const { id, disk } = this;
     return {
       id,

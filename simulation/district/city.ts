@@ -9,27 +9,27 @@
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import { concerns } from '../../machines/node.ts';
 import { assert } from '../../protocol/assert.ts';
-import type { LampsSeen } from '../../protocol/cabinet/lamp-safety-judge.ts';
-import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
-import type { Seal } from '../../protocol/cluster/message-authentication.ts';
+import type { LampObservation } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type Faults, MemoryNetwork } from '../../transport/memory.ts';
 import { Invariants } from '../checks/invariants.ts';
 import { compiledNodeMachines } from '../stepper/compiled-copies.ts';
-import { type ClockErrors, createCityNodes } from './city-layout.ts';
-import type { CityNode } from './city-node.ts';
+import { type ClockErrors, createSimulatedNodes } from './city-layout.ts';
+import type { SimulatedNode } from './city-node.ts';
 import { faultNotes } from './fault-notes.ts';
-import { type Random, random } from './random.ts';
-import type { Loss } from './simulated-disk.ts';
-import { town } from './town.ts';
+import { type Random, createRandom } from './random.ts';
+import type { DiskLoss } from './simulated-disk.ts';
+import { createDistrict } from './town.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /**
  * Options for {@link createSimulation}. By default the network has no faults and all clocks agree.
  */
-export interface CityOptions {
+export interface SimulationOptions {
   /** The seed for all randomness. The same seed and options always produce the same run. */
   readonly seed: number;
   /** The district to simulate, or the number of nodes of a generated district. */
@@ -45,9 +45,9 @@ export interface CityOptions {
   /** Hooks for measuring how long the nodes take to process each bus event. */
   readonly stopwatch?: Stopwatch | undefined;
   /** The message authenticator, shared by all nodes. If omitted, messages are not authenticated. */
-  readonly seal?: Seal | undefined;
+  readonly seal?: MessageAuthenticator | undefined;
   /** Called with the lamp states of an intersection whenever they change. */
-  readonly shown?: (seen: LampsSeen) => void;
+  readonly shown?: (observation: LampObservation) => void;
   /**
    * Runs the machines on XState's own interpreter instead of compiling them. This is slower and
    * gives the same results.
@@ -74,7 +74,7 @@ export interface FaultCounts {
   suspensions: number;
 }
 
-const noCounts = (): FaultCounts => ({
+const createFaultCounts = (): FaultCounts => ({
   events: 0,
   starts: 0,
   crashes: 0,
@@ -89,7 +89,7 @@ const noCounts = (): FaultCounts => ({
 });
 
 /** Maximum random delay before each node starts. */
-const START_MS_MAX = 300;
+const START_JITTER_MS = 300;
 /** The lamp hardware flashes red after this long without a refresh from the driver. */
 const WATCHDOG_MS = 100;
 /** Upper bound on the number of microtask turns that opening a transport takes. */
@@ -110,14 +110,14 @@ const PROMISE_TURNS = 12;
  * await simulation.run(60_000);
  * console.log(simulation.violations);
  */
-export const createCity = (options: CityOptions): City => new City(options);
+export const createSimulation = (options: SimulationOptions): Simulation => new Simulation(options);
 
 /**
  * A simulated district, as returned by {@link createSimulation}. All timestamps are virtual
  * milliseconds since the start of the simulation. Methods that look up a node or an intersection
  * throw if the district does not contain it.
  */
-export class City {
+export class Simulation {
   /** The simulated district. */
   readonly district: District;
   /** The invariant checker, which observes every node. */
@@ -125,27 +125,27 @@ export class City {
   /** The in-memory network that connects the nodes. */
   readonly network: MemoryNetwork;
   /** Counts of the events and injected faults so far. */
-  readonly counts: FaultCounts = noCounts();
+  readonly counts: FaultCounts = createFaultCounts();
   readonly #clock = new VirtualClock();
   readonly #seed: number;
-  readonly #nodes: ReadonlyMap<string, CityNode>;
+  readonly #nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #journal: ((line: JournalLine) => void) | undefined;
   /** Hosts that are down and therefore unreachable, in addition to any partition. */
   readonly #isolated = new Set<string>();
   #sides: readonly (readonly string[])[] = [];
   #isOpening = false;
 
-  constructor({ seed, district, network = {}, clocks, journal, ...rest }: CityOptions) {
+  constructor({ seed, district, network = {}, clocks, journal, ...rest }: SimulationOptions) {
     this.#seed = seed;
     this.#journal = journal;
-    this.district = typeof district === 'number' ? town(district) : district;
+    this.district = typeof district === 'number' ? createDistrict(district) : district;
     this.network = new MemoryNetwork({
       random: this.random('network').next,
       later: this.#clock.setTimeout,
       faults: network,
     });
     this.invariants = new Invariants(this.district.intersections, this.now);
-    this.#nodes = createCityNodes({
+    this.#nodes = createSimulatedNodes({
       seed,
       virtual: this.#clock,
       network: this.network,
@@ -157,10 +157,10 @@ export class City {
       seal: rest.seal,
       stopwatch: rest.stopwatch,
       wall: this.#wall,
-      yielded: (id) => this.#startNextIncarnation(id),
-      outlived: (id, by) => this.#startNextIncarnation(id, by),
+      onClusterChanged: (id) => this.#startNextIncarnation(id),
+      onSuperseded: (id, by) => this.#startNextIncarnation(id, by),
       ...(clocks && { clocks }),
-      ...(rest.shown && { shown: rest.shown }),
+      ...(rest.shown && { onLampsChanged: rest.shown }),
     });
   }
 
@@ -182,7 +182,7 @@ export class City {
    * gives the same sequence.
    */
   random(name: string): Random {
-    return random(this.#seed, name);
+    return createRandom(this.#seed, name);
   }
 
   /**
@@ -190,10 +190,10 @@ export class City {
    *
    * @throws If the district has no such node.
    */
-  place(id: string): CityNode {
-    const place = this.#nodes.get(id);
-    assert(place, `no node ${id} in this simulation`);
-    return place;
+  place(id: string): SimulatedNode {
+    const node = this.#nodes.get(id);
+    assert(node, `no node ${id} in this simulation`);
+    return node;
   }
 
   /** Returns the ids of the running nodes. */
@@ -202,8 +202,8 @@ export class City {
   }
 
   /** Schedules a callback at the virtual time `atMs`. */
-  at(atMs: number, act: () => void): void {
-    this.#clock.setTimeout(act, atMs - this.now());
+  at(atMs: number, callback: () => void): void {
+    this.#clock.setTimeout(callback, atMs - this.now());
   }
 
   /**
@@ -212,9 +212,9 @@ export class City {
    * @param ids The nodes to start. Defaults to all nodes.
    */
   start(ids = this.ids): void {
-    const draw = this.random('start');
+    const rng = this.random('start');
     for (const id of ids) {
-      this.at(this.now() + draw.between(0, START_MS_MAX), () => this.restart(id));
+      this.at(this.now() + rng.between(0, START_JITTER_MS), () => this.restart(id));
     }
   }
 
@@ -232,10 +232,10 @@ export class City {
   }
 
   /** Delivers a frame of sensor readings to the nodes of an intersection. */
-  sense(intersection: string, read: Read): void {
-    const served = this.district.intersections.find(({ id }) => id === intersection);
-    assert(served, `no intersection ${intersection} in this simulation`);
-    for (const id of nodesOf(served)) this.place(id).sense(read);
+  sense(intersection: string, frame: SensorFrame): void {
+    const match = this.district.intersections.find(({ id }) => id === intersection);
+    assert(match, `no intersection ${intersection} in this simulation`);
+    for (const id of nodesOf(match)) this.place(id).sense(frame);
   }
 
   /**
@@ -243,26 +243,26 @@ export class City {
    * see their connections close.
    */
   kill(id: string, { silent = false } = {}): void {
-    const place = this.place(id);
-    if (place.standing === 'down') return;
+    const node = this.place(id);
+    if (node.standing === 'down') return;
     this.counts.crashes += 1;
-    this.#noteFault(silent ? faultNotes.killHost(id) : faultNotes.kill(id));
+    this.#recordFault(silent ? faultNotes.killHost(id) : faultNotes.kill(id));
     if (silent) {
       this.#isolated.add(id);
       this.#applyPartition();
     }
     this.network.crash(id);
-    place.kill();
+    node.kill();
   }
 
   /**
    * Calls `callback` immediately, or once the node's host has resumed if it is suspended. No
    * process can start on a suspended host.
    */
-  whenAwake(id: string, act: () => void): void {
+  whenAwake(id: string, callback: () => void): void {
     const { clock, wakesMs } = this.place(id);
-    if (clock.isSuspended) this.at(wakesMs, () => this.whenAwake(id, act));
-    else act();
+    if (clock.isSuspended) this.at(wakesMs, () => this.whenAwake(id, callback));
+    else callback();
   }
 
   /**
@@ -273,39 +273,39 @@ export class City {
    * @param loss The data that the disk lost while the node was down.
    * @param knownIncarnation An incarnation that peers have seen. The new one will be higher.
    */
-  restart(id: string, loss: Loss = {}, known?: number): void {
-    const place = this.place(id);
-    if (place.standing !== 'down') return;
-    if (place.clock.isSuspended) {
-      this.whenAwake(id, () => this.restart(id, loss, known));
+  restart(id: string, loss: DiskLoss = {}, knownIncarnation?: number): void {
+    const node = this.place(id);
+    if (node.standing !== 'down') return;
+    if (node.clock.isSuspended) {
+      this.whenAwake(id, () => this.restart(id, loss, knownIncarnation));
       return;
     }
     this.counts.starts += 1;
     if (loss.wipe) this.counts.wipes += 1;
-    this.#noteFault(loss.wipe ? faultNotes.startWiped(id) : faultNotes.start(id));
+    this.#recordFault(loss.wipe ? faultNotes.startWiped(id) : faultNotes.start(id));
     if (this.#isolated.delete(id)) this.#applyPartition();
     this.invariants.started({ id });
     this.#isOpening = true;
-    place.start(loss, known);
+    node.start(loss, knownIncarnation);
   }
 
   /** Starts a graceful stop of a node. */
   stop(id: string): void {
     this.counts.stops += 1;
-    this.#noteFault(faultNotes.stop(id));
+    this.#recordFault(faultNotes.stop(id));
     this.place(id).stop();
   }
 
   /** Cuts the link from one node to another. The opposite direction is not affected. */
   cut(from: string, to: string): void {
     this.counts.cuts += 1;
-    this.#noteFault(faultNotes.cut(from, to));
+    this.#recordFault(faultNotes.cut(from, to));
     this.network.cut(from, to);
   }
 
   /** Restores a link that `cut` has cut. */
   mend(from: string, to: string): void {
-    this.#noteFault(faultNotes.mend(from, to));
+    this.#recordFault(faultNotes.mend(from, to));
     this.network.mend(from, to);
   }
 
@@ -313,7 +313,7 @@ export class City {
    * Delays all messages from one node to another by `ms` milliseconds. Pass 0 to remove the delay.
    */
   delay(from: string, to: string, ms: number): void {
-    this.#noteFault(faultNotes.slow(from, to, ms));
+    this.#recordFault(faultNotes.slow(from, to, ms));
     this.network.delay(from, to, ms);
   }
 
@@ -325,7 +325,7 @@ export class City {
    */
   partition(sides: readonly (readonly string[])[]): void {
     this.counts.partitions += 1;
-    this.#noteFault(faultNotes.partition(sides));
+    this.#recordFault(faultNotes.partition(sides));
     this.#sides = sides;
     this.#applyPartition();
   }
@@ -337,14 +337,14 @@ export class City {
    */
   reunite(sides: readonly (readonly string[])[]): void {
     if (this.#sides !== sides) return;
-    this.#noteFault(faultNotes.reunite());
+    this.#recordFault(faultNotes.reunite());
     this.#sides = [];
     this.#applyPartition();
   }
 
   /** Removes all link cuts, delays and partitions. */
   heal(): void {
-    this.#noteFault(faultNotes.heal());
+    this.#recordFault(faultNotes.heal());
     this.network.heal();
     this.#sides = [];
     this.#applyPartition();
@@ -352,24 +352,24 @@ export class City {
 
   /** Stalls a node's event loop for `ms` milliseconds. Its clock and lamp driver keep running. */
   stall(id: string, ms: number): void {
-    const place = this.place(id);
-    if (place.standing === 'down') return;
+    const node = this.place(id);
+    if (node.standing === 'down') return;
     this.counts.stalls += 1;
-    this.#noteFault(faultNotes.stall(id, ms));
-    this.at(this.now() + ms, place.stall());
+    this.#recordFault(faultNotes.stall(id, ms));
+    this.at(this.now() + ms, node.stall());
   }
 
   /**
    * Suspends a node's host for `ms` milliseconds, which freezes its clock and all its processes.
    */
   suspend(id: string, ms: number): void {
-    const place = this.place(id);
-    if (place.clock.isSuspended) return;
+    const node = this.place(id);
+    if (node.clock.isSuspended) return;
     this.counts.suspensions += 1;
-    this.#noteFault(faultNotes.suspend(id, ms));
-    place.suspend(this.now() + ms);
-    this.at(this.now() + WATCHDOG_MS, () => place.flash());
-    this.at(place.wakesMs, () => place.wake());
+    this.#recordFault(faultNotes.suspend(id, ms));
+    node.suspend(this.now() + ms);
+    this.at(this.now() + WATCHDOG_MS, () => node.flash());
+    this.at(node.wakesMs, () => node.wake());
   }
 
   /**
@@ -377,19 +377,19 @@ export class City {
    * clock run fast.
    */
   drift(id: string, ppm: number): void {
-    this.#noteFault(faultNotes.drift(id, ppm));
+    this.#recordFault(faultNotes.drift(id, ppm));
     this.place(id).clock.drift(ppm);
   }
 
   /** Sets the offset of a host's wall clock. A positive value puts the clock ahead. */
   setWall(id: string, aheadMs: number): void {
-    this.#noteFault(`time of day of ${id} is ${aheadMs} ms ahead`);
+    this.#recordFault(`time of day of ${id} is ${aheadMs} ms ahead`);
     this.place(id).wallAheadMs = aheadMs;
   }
 
   /** Multiplies the write latency of a node's disk by `times`. Pass 1 to restore normal speed. */
   slow(id: string, times: number): void {
-    this.#noteFault(`disk of ${id} is ${times} × as slow`);
+    this.#recordFault(`disk of ${id} is ${times} × as slow`);
     this.place(id).disk.slowness = times;
   }
 
@@ -398,7 +398,7 @@ export class City {
    * Omitted fields keep their values.
    */
   weather(faults: Partial<Faults>): void {
-    this.#noteFault(faultNotes.weather(faults));
+    this.#recordFault(faultNotes.weather(faults));
     Object.assign(this.network.faults, faults);
   }
 
@@ -406,12 +406,12 @@ export class City {
    * Restarts a node on its existing disk, after it has changed cluster or been superseded by a
    * newer incarnation.
    */
-  #startNextIncarnation(id: string, known?: number): void {
-    if (known === undefined) this.counts.yields += 1;
+  #startNextIncarnation(id: string, knownIncarnation?: number): void {
+    if (knownIncarnation === undefined) this.counts.yields += 1;
     else this.counts.outbids += 1;
     this.network.crash(id);
     this.place(id).kill();
-    this.restart(id, {}, known);
+    this.restart(id, {}, knownIncarnation);
   }
 
   async #awaitPromises(): Promise<void> {
@@ -426,7 +426,7 @@ export class City {
   #wall = (): number => Math.floor(this.now());
 
   /** Records an injected fault in the journal. */
-  #noteFault(message: string): void {
+  #recordFault(message: string): void {
     this.#journal?.({ t: this.#wall(), node: 'city', kind: 'error', message });
   }
 }

@@ -10,9 +10,9 @@
  * Rejected alternative: simulating with fewer machines or a different bus, which would test a
  * different program.
  */
-import { lruCache } from '../../machines/collections/lru-cache.ts';
+import { createLruCache } from '../../machines/collections/lru-cache.ts';
 import { type Decoded, decode } from '../../protocol/cluster/codec.ts';
-import type { Heard, HeardAs } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 
 /**
@@ -22,29 +22,29 @@ import type { Command } from '../../protocol/cluster/log-commands.ts';
 const COMMANDS_MAX = 512;
 
 const decoded = new WeakMap<Uint8Array, Decoded>();
-const commands = lruCache<Command>(COMMANDS_MAX);
+const commands = createLruCache<Command>(COMMANDS_MAX);
 
 export const decodeOnce = (bytes: Uint8Array): Decoded => {
-  const known = decoded.get(bytes);
-  if (known) return known;
-  const fresh = withSharedEntries(decode(bytes));
-  freeze(fresh);
-  decoded.set(bytes, fresh);
-  return fresh;
+  const cached = decoded.get(bytes);
+  if (cached) return cached;
+  const result = internCommands(decode(bytes));
+  deepFreeze(result);
+  decoded.set(bytes, result);
+  return result;
 };
 
-const withSharedEntries = (fresh: Decoded): Decoded => {
-  if (!('message' in fresh) || fresh.message.type !== 'replica.prepare') return fresh;
-  const message = fresh.message as Omit<HeardAs<'replica.prepare'>, 'at'>;
+const internCommands = (result: Decoded): Decoded => {
+  if (!('message' in result) || result.message.type !== 'replica.prepare') return result;
+  const message = result.message as Omit<InboundMessageOf<'replica.prepare'>, 'at'>;
   const entries = message.entries.map(({ term, command }) => ({
     term,
     command: commands(JSON.stringify(command), () => command),
   }));
-  return { ...fresh, message: { ...message, entries } as Omit<Heard, 'at'> };
+  return { ...result, message: { ...message, entries } as Omit<InboundMessage, 'at'> };
 };
 
-const freeze = (value: unknown): void => {
+const deepFreeze = (value: unknown): void => {
   if (value === null || typeof value !== 'object' || Object.isFrozen(value)) return;
   Object.freeze(value);
-  for (const inner of Object.values(value)) freeze(inner);
+  for (const inner of Object.values(value)) deepFreeze(inner);
 };

@@ -16,7 +16,7 @@ export interface Random {
   /** Returns an integer in the range [0, `count`). */
   below(count: number): number;
   /** Returns a number in the range [`min`, `max`). */
-  between(least: number, most: number): number;
+  between(min: number, max: number): number;
   /** Returns true with probability `ratio`. */
   chance(ratio: number): boolean;
   /** Returns a random element of a non-empty list. */
@@ -26,34 +26,34 @@ export interface Random {
 }
 
 /** Creates the random number stream for a seed and a stream name. */
-export const random = (seed: number, name: string): Random => {
+export const createRandom = (seed: number, name: string): Random => {
   const next = sfc32(seed | 0, Math.floor(seed / 0x1_0000_0000) | 0, hash(name));
   const below = (count: number) => Math.floor(next() * count);
   return {
     next,
     below,
-    between: (least, most) => least + next() * (most - least),
+    between: (min, max) => min + next() * (max - min),
     chance: (ratio) => ratio > 0 && next() < ratio,
     pick: (list) => {
       assert(list.length > 0, 'cannot pick from an empty list');
       return list[below(list.length)] as (typeof list)[number];
     },
     shuffle: (list) => {
-      const mixed = [...list];
-      for (let k = mixed.length - 1; k > 0; k -= 1) {
+      const shuffled = [...list];
+      for (let k = shuffled.length - 1; k > 0; k -= 1) {
         const other = below(k + 1);
-        [mixed[k], mixed[other]] = [mixed[other] as never, mixed[k] as never];
+        [shuffled[k], shuffled[other]] = [shuffled[other] as never, shuffled[k] as never];
       }
-      return mixed;
+      return shuffled;
     },
   };
 };
 
-const ROUNDS = 12;
+const WARM_UP_ROUNDS = 12;
 
 const sfc32 = (first: number, second: number, third: number) => {
   let [a, b, c, counter] = [first, second, third, 1];
-  const draw = () => {
+  const nextUint32 = () => {
     const sum = (((a + b) | 0) + counter) | 0;
     counter = (counter + 1) | 0;
     a = b ^ (b >>> 9);
@@ -61,8 +61,8 @@ const sfc32 = (first: number, second: number, third: number) => {
     c = (((c << 21) | (c >>> 11)) + sum) | 0;
     return sum >>> 0;
   };
-  for (let round = 0; round < ROUNDS; round += 1) draw();
-  return () => draw() / 0x1_0000_0000;
+  for (let round = 0; round < WARM_UP_ROUNDS; round += 1) nextUint32();
+  return () => nextUint32() / 0x1_0000_0000;
 };
 
 /** Computes the 32-bit FNV-1a hash of a string. */

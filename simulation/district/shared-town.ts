@@ -11,19 +11,19 @@
 import type { Intersection } from '../../protocol/district/district.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { random } from './random.ts';
-import { crossroads, group, links } from './town.ts';
+import { createRandom } from './random.ts';
+import { createCrossroads, createSignalGroup, createLinks } from './town.ts';
 
 /** The approaches of a shared crossroads, by compass direction. */
 const APPROACHES = ['N', 'E', 'S', 'W'] as const;
 type Approach = (typeof APPROACHES)[number];
 
-export const sharerCounts = [2, 3, 4] as const;
+export const nodesPerIntersectionChoices = [2, 3, 4] as const;
 /** The number of nodes that control a shared intersection. */
-export type Sharers = (typeof sharerCounts)[number];
+export type NodesPerIntersection = (typeof nodesPerIntersectionChoices)[number];
 
 /** Maps each approach to the id suffix of its node. The suffix lists the node's approaches. */
-const NODE_OF_APPROACH: Readonly<Record<Sharers, Readonly<Record<Approach, string>>>> = {
+const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Approach, string>>>> = {
   2: { N: 'ns', E: 'ew', S: 'ns', W: 'ew' },
   3: { N: 'ns', E: 'e', S: 'ns', W: 'w' },
   4: { N: 'n', E: 'e', S: 's', W: 'w' },
@@ -33,62 +33,62 @@ const NODE_OF_APPROACH: Readonly<Record<Sharers, Readonly<Record<Approach, strin
  * Returns the node count of each intersection for a district in which every intersection has
  * `sharers` nodes. The total is at least `nodes`.
  */
-export const equalSharers = (nodes: number, sharers: Sharers): Sharers[] =>
-  Array.from({ length: Math.ceil(nodes / sharers) }, () => sharers);
+export const createUniformNodeCounts = (nodes: number, nodeCount: NodesPerIntersection): NodesPerIntersection[] =>
+  Array.from({ length: Math.ceil(nodes / nodeCount) }, () => nodeCount);
 
 /**
  * The node counts to sample from. Two is listed twice, because it costs half as much to simulate as
  * four.
  */
-const DRAWN_COUNTS: readonly Sharers[] = [2, 2, 3, 4];
+const WEIGHTED_COUNTS: readonly NodesPerIntersection[] = [2, 2, 3, 4];
 
 /**
  * Generates a random node count for each intersection. The counts sum to `nodes`, with a minimum of
  * two.
  */
-export const drawSharers = (seed: number, nodes: number): Sharers[] => {
-  const draw = random(seed, 'sharers');
-  const mix: Sharers[] = [];
-  for (let left = Math.max(2, nodes); left > 0; ) {
+export const generateNodeCounts = (seed: number, nodes: number): NodesPerIntersection[] => {
+  const rng = createRandom(seed, 'sharers');
+  const nodeCounts: NodesPerIntersection[] = [];
+  for (let remaining = Math.max(2, nodes); remaining > 0; ) {
     // Never leave a remainder of one node, because a shared intersection needs at least two.
-    const some = draw.pick(DRAWN_COUNTS.filter((count) => count === left || count < left - 1));
-    mix.push(some);
-    left -= some;
+    const picked = rng.pick(WEIGHTED_COUNTS.filter((count) => count === remaining || count < remaining - 1));
+    nodeCounts.push(picked);
+    remaining -= picked;
   }
-  return mix;
+  return nodeCounts;
 };
 
 /**
  * Generates a district from the node count of each intersection. At every third crossroads, the
  * northern node also controls a pedestrian crossing.
  */
-export const sharedTown = (mix: readonly Sharers[], name = 'shared'): District => {
-  const count = mix.length;
-  const label = (place: number) => String(place + 1).padStart(String(count).length, '0');
+export const createSharedDistrict = (nodeCounts: readonly NodesPerIntersection[], name = 'shared'): District => {
+  const count = nodeCounts.length;
+  const label = (index: number) => String(index + 1).padStart(String(count).length, '0');
   return {
     name,
-    expect: mix.reduce<number>((sum, sharers) => sum + sharers, 0),
-    intersections: mix.map((sharers, place) => sharedCrossroads(label(place), place, sharers)),
-    links: mix.flatMap((_, place) => links(place, { width: count, count, label })),
+    expect: nodeCounts.reduce<number>((sum, nodeCount) => sum + nodeCount, 0),
+    intersections: nodeCounts.map((nodeCount, index) => createSharedCrossroads(label(index), index, nodeCount)),
+    links: nodeCounts.flatMap((_, index) => createLinks(index, { width: count, count, label })),
     plans: [],
     timing: lan(),
     discovery: discoveryDefault,
   };
 };
 
-const sharedCrossroads = (label: string, place: number, sharers: Sharers): Intersection => {
-  const walk = place % 3 === 0 ? ['walk'] : [];
-  const { node: _, ...crossing } = crossroads(label, place, place + 1);
-  const holder = (approach: Approach) => `n${label}${NODE_OF_APPROACH[sharers][approach]}`;
+const createSharedCrossroads = (label: string, index: number, nodeCount: NodesPerIntersection): Intersection => {
+  const walk = index % 3 === 0 ? ['walk'] : [];
+  const { node: _, ...crossing } = createCrossroads(label, index, index + 1);
+  const nodeIdOf = (approach: Approach) => `n${label}${NODE_OF_APPROACH[nodeCount][approach]}`;
   return {
     ...crossing,
     nodes: {
-      ...Object.fromEntries(APPROACHES.map((approach) => [approach, holder(approach)])),
-      ...Object.fromEntries(walk.map((id) => [id, holder('N')])),
+      ...Object.fromEntries(APPROACHES.map((approach) => [approach, nodeIdOf(approach)])),
+      ...Object.fromEntries(walk.map((id) => [id, nodeIdOf('N')])),
     },
     groups: [
-      ...APPROACHES.map((approach) => group(approach)),
-      ...walk.map((id) => group(id, 'pedestrian')),
+      ...APPROACHES.map((approach) => createSignalGroup(approach)),
+      ...walk.map((id) => createSignalGroup(id, 'pedestrian')),
     ],
     conflicts: [
       ...['N', 'S'].flatMap((a) => ['E', 'W'].map((b): [string, string] => [a, b])),

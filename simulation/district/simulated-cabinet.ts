@@ -4,22 +4,22 @@
  */
 import type { LampHandlers, OpenLamps } from '../../actors/lamps.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
-import { Inputs } from '../../cabinet/inputs.ts';
+import { CabinetInputs } from '../../cabinet/inputs.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LampsInput } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../../protocol/cabinet/latch-refusal.ts';
-import { isLater, type LastSequence } from '../../protocol/cluster/incarnation.ts';
+import { isNewerSequence, type LastSequence } from '../../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { HostClock } from './simulated-host.ts';
 
 /** Latency between two processes on the same host. */
 const LATENCY_MS = 0.2;
 /** The time that the driver needs to accept a node's connection and synchronise clocks with it. */
-const ENTER_MS = 5;
+const HANDSHAKE_MS = 5;
 
 /** The cause of a lamp state that does not come from a node's sequence. */
-export interface ShownBy {
+export interface LampChangeCause {
   /** True if the lamp hardware set the state while the driver was suspended. */
   readonly byHardware: boolean;
   /** True if an operator override switched the lamps to flashing or dark. */
@@ -29,7 +29,7 @@ export interface ShownBy {
 export interface CabinetOptions {
   readonly intersection: Intersection;
   readonly clock: HostClock;
-  readonly shown: (lamps: Lamps, by: ShownBy) => void;
+  readonly onLampsChanged: (lamps: Lamps, by: LampChangeCause) => void;
   readonly report: (message: string) => void;
 }
 
@@ -45,34 +45,34 @@ export class Cabinet {
   readonly #clock: HostClock;
   readonly #driver: Driver;
   readonly #intersection: string;
-  readonly #inputs: Inputs;
-  readonly #shown: CabinetOptions['shown'];
-  #isFlashed = false;
+  readonly #inputs: CabinetInputs;
+  readonly #onLampsChanged: CabinetOptions['onLampsChanged'];
+  #isHardwareFlashing = false;
   /**
    * True while the driver resumes from a suspension. It may then flash immediately, as the hardware
    * would have done.
    */
-  #isWaking = false;
+  #isResuming = false;
   readonly #connections = new Set<Connection>();
 
-  constructor({ intersection, clock, shown, report }: CabinetOptions) {
+  constructor({ intersection, clock, onLampsChanged, report }: CabinetOptions) {
     this.#clock = clock;
     this.#intersection = intersection.id;
-    this.#inputs = new Inputs({
+    this.#inputs = new CabinetInputs({
       intersection,
       clock,
-      tell: (input) => {
+      onChange: (input) => {
         for (const connection of this.#connections)
           this.#send(connection, () => connection.handlers.input(input));
       },
     });
-    this.#shown = shown;
+    this.#onLampsChanged = onLampsChanged;
     this.#driver = createDriver({
       intersection,
       clock,
       latch: memoryLatch(),
       show: (lamps, _, byOrder) => {
-        this.#showUnlessFlashed(lamps, byOrder);
+        this.#applyUnlessFlashing(lamps, byOrder);
         for (const connection of this.#connections)
           this.#send(connection, () => connection.handlers.shown(lamps));
       },
@@ -94,12 +94,12 @@ export class Cabinet {
     ({ node, incarnation }, handlers) => {
       const connection: Connection = { enqueue, handlers, isOpen: true };
       let counter = 0;
-      const command = (obey: () => { refused?: string }, ticket: number | undefined) => {
-        const word = { incarnation, counter };
+      const sendCommand = (execute: () => { refused?: string }, ticket: number | undefined) => {
+        const commandId = { incarnation, counter };
         const send = () => {
-          const { refused } = obey();
-          const last = this.#driver.lastWordOf(node);
-          if (last && isLater(last, word)) {
+          const { refused } = execute();
+          const last = this.#driver.lastAcceptedFrom(node);
+          if (last && isNewerSequence(last, commandId)) {
             this.#send(connection, () => handlers.outlived(last.incarnation));
           } else if (refused !== undefined) {
             this.#send(connection, () => handlers.refused(refused, parseRefusalCode(refused)));
@@ -107,31 +107,31 @@ export class Cabinet {
         };
         this.#clock.setTimeout(send, LATENCY_MS);
       };
-      const enter = () => {
+      const completeHandshake = () => {
         if (!connection.isOpen) return;
         this.#connections.add(connection);
-        const last = this.#driver.lastWordOf(node);
-        if (last && isLater(last, { incarnation, counter })) {
+        const last = this.#driver.lastAcceptedFrom(node);
+        if (last && isNewerSequence(last, { incarnation, counter })) {
           this.#send(connection, () => handlers.outlived(last.incarnation));
           return;
         }
         this.#send(connection, () => handlers.ready({ boundMs: 0 }));
         const lamps = this.#driver.lamps();
         this.#send(connection, () => handlers.shown(lamps));
-        for (const input of this.#inputs.standing())
+        for (const input of this.#inputs.listActive())
           this.#send(connection, () => handlers.input(input));
       };
-      this.#clock.setTimeout(enter, ENTER_MS);
+      this.#clock.setTimeout(completeHandshake, HANDSHAKE_MS);
       return {
         show: ({ timelines, notAfterMs, ticket }) => {
           counter += 1;
           const sequence = { incarnation, counter, notAfterMs, timelines };
-          command(() => this.#driver.accept(sequence), ticket);
+          sendCommand(() => this.#driver.accept(sequence), ticket);
         },
         flash: ({ lamps, untilMs, ticket }) => {
           counter += 1;
           const order = { incarnation, counter, lamps, untilMs };
-          command(() => this.#driver.flash(node, order), ticket);
+          sendCommand(() => this.#driver.flash(node, order), ticket);
         },
         leave: () => {
           this.#clock.setTimeout(() => this.#driver.leave(node, incarnation), LATENCY_MS);
@@ -145,7 +145,7 @@ export class Cabinet {
 
   /** Returns the last command that the driver accepted from a node. */
   lastWordOf(node: string): LastSequence | undefined {
-    return this.#driver.lastWordOf(node);
+    return this.#driver.lastAcceptedFrom(node);
   }
 
   /**
@@ -153,10 +153,10 @@ export class Cabinet {
    * suspended.
    */
   flash(): void {
-    this.#isFlashed = true;
+    this.#isHardwareFlashing = true;
     const groups = Object.keys(this.#driver.lamps());
     const red = Object.fromEntries(groups.map((group) => [group, 'flashingRed' as const]));
-    this.#shown(red, { byHardware: true, byOrder: false });
+    this.#onLampsChanged(red, { byHardware: true, byOrder: false });
   }
 
   /**
@@ -164,18 +164,18 @@ export class Cabinet {
    * before any other event.
    */
   wake(byMs: number): void {
-    this.#isWaking = true;
-    this.#driver.suspended(byMs);
-    this.#isWaking = false;
+    this.#isResuming = true;
+    this.#driver.handleSuspension(byMs);
+    this.#isResuming = false;
   }
 
   /**
    * Applies the driver's output, unless the hardware is flashing. The hardware follows the driver
    * again once the driver shows only red or dark lamps.
    */
-  #showUnlessFlashed(lamps: Lamps, byOrder: boolean): void {
-    if (Object.values(lamps).every((lamp) => UNLIT.has(lamp))) this.#isFlashed = false;
-    if (!this.#isFlashed) this.#shown(lamps, { byHardware: this.#isWaking, byOrder });
+  #applyUnlessFlashing(lamps: Lamps, byOrder: boolean): void {
+    if (Object.values(lamps).every((lamp) => UNLIT.has(lamp))) this.#isHardwareFlashing = false;
+    if (!this.#isHardwareFlashing) this.#onLampsChanged(lamps, { byHardware: this.#isResuming, byOrder });
   }
 
   #send(connection: Connection, handle: () => void): void {

@@ -5,7 +5,7 @@
  *
  * After a restart the disk recovers the same state as `runtime/store/level-store.ts` would.
  */
-import { type Batch, nothingStored, type Store } from '../../actors/storage.ts';
+import { type Batch, emptyStoredState, type Store } from '../../actors/storage.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
@@ -16,8 +16,8 @@ import type { VirtualClock } from './virtual-clock.ts';
 const LATENCY_MS_MIN = 0.3;
 const LATENCY_MS_MAX = 1.2;
 /** Probability that a write has a latency spike, as happens on any shared disk. */
-const HICCUP_RATIO = 0.002;
-const HICCUP_MS_MAX = 80;
+const SPIKE_RATIO = 0.002;
+const SPIKE_MS_MAX = 80;
 
 interface PendingWrite {
   readonly batch: Batch;
@@ -34,7 +34,7 @@ interface DiskOptions {
 }
 
 /** The data that a disk lost while its node was down. */
-export interface Loss {
+export interface DiskLoss {
   /** The number of most recent unconfirmed writes that are lost. Defaults to all of them. */
   readonly lost?: number;
   /** If true, all data is lost and the node restarts with a new store. */
@@ -53,7 +53,7 @@ export class Disk {
   readonly #clock: VirtualClock;
   readonly #random: Random;
   #content = new Map<string, unknown>();
-  #lastKey = '';
+  #lastLogKey = '';
   #storeId: string;
   /** The last incarnation number that this store issued. */
   #incarnation = 0;
@@ -70,7 +70,7 @@ export class Disk {
   constructor({ clock, random }: DiskOptions) {
     this.#clock = clock;
     this.#random = random;
-    this.#storeId = this.#drawStoreId();
+    this.#storeId = this.#generateStoreId();
   }
 
   get storeId(): string {
@@ -85,7 +85,7 @@ export class Disk {
   /** Returns the last index of the durable log, or the snapshot's index if that is greater. */
   lastIndex(): number {
     const base = this.#content.get('base') as Stored['log']['base'] | undefined;
-    const last = this.#lastKey === '' ? 0 : Number(this.#lastKey.slice(logKey(0).indexOf('/') + 1));
+    const last = this.#lastLogKey === '' ? 0 : Number(this.#lastLogKey.slice(logKey(0).indexOf('/') + 1));
     return Math.max(last, base?.index ?? 0);
   }
 
@@ -94,28 +94,28 @@ export class Disk {
    * event loop.
    */
   open(
-    arrive: (done: () => void) => void,
-    closed: () => void,
+    enqueue: (done: () => void) => void,
+    onClosed: () => void,
     { wallMs, known }: StartConditions = { wallMs: 0 },
   ): Store {
-    const draw = known === undefined ? 0 : this.#random.next();
-    this.#incarnation = nextIncarnation({ stored: this.#incarnation, wallMs, known, draw });
+    const sample = known === undefined ? 0 : this.#random.next();
+    this.#incarnation = nextIncarnation({ stored: this.#incarnation, wallMs, known, draw: sample });
     return {
       id: this.#storeId,
       incarnation: this.#incarnation,
       recovered: this.#recover(),
       write: (batch, done) => {
-        this.#pending.push({ batch, done: () => arrive(done) });
-        if (!this.#writing) this.#begin();
+        this.#pending.push({ batch, done: () => enqueue(done) });
+        if (!this.#writing) this.#startWrite();
       },
       reset: (puts, done) => {
         const batch = { puts: [], removes: [] };
-        this.#pending.push({ batch, newStore: puts, done: () => arrive(done) });
-        if (!this.#writing) this.#begin();
+        this.#pending.push({ batch, newStore: puts, done: () => enqueue(done) });
+        if (!this.#writing) this.#startWrite();
       },
       close: async () => {
         this.#close();
-        closed();
+        onClosed();
       },
     };
   }
@@ -130,9 +130,9 @@ export class Disk {
   }
 
   /** Applies a prefix of the writes that were unconfirmed at the crash, and discards the rest. */
-  settle({ lost = Number.POSITIVE_INFINITY, wipe = false }: Loss): void {
-    const kept = Math.max(0, this.#unfinished.length - lost);
-    for (const waiting of this.#unfinished.slice(0, kept)) this.#apply(waiting);
+  settle({ lost = Number.POSITIVE_INFINITY, wipe = false }: DiskLoss): void {
+    const durableCount = Math.max(0, this.#unfinished.length - lost);
+    for (const write of this.#unfinished.slice(0, durableCount)) this.#apply(write);
     this.#unfinished = [];
     if (!wipe) return;
     this.#startNewStore();
@@ -141,8 +141,8 @@ export class Disk {
 
   #startNewStore(): void {
     this.#content = new Map();
-    this.#lastKey = '';
-    this.#storeId = this.#drawStoreId();
+    this.#lastLogKey = '';
+    this.#storeId = this.#generateStoreId();
   }
 
   /**
@@ -151,12 +151,12 @@ export class Disk {
    */
   lie(keys: readonly string[]): void {
     for (const key of keys) this.#content.delete(key);
-    this.#lastKey = this.#findLast();
+    this.#lastLogKey = this.#findLastLogKey();
   }
 
   /** Closes the store gracefully: completes the write in progress and drops the queued writes. */
   #close(): void {
-    for (const waiting of this.#stopWriting()) this.#apply(waiting);
+    for (const write of this.#stopWriting()) this.#apply(write);
     this.#pending = [];
   }
 
@@ -168,7 +168,7 @@ export class Disk {
     return batch;
   }
 
-  #drawStoreId(): string {
+  #generateStoreId(): string {
     return Array.from({ length: 3 }, () =>
       this.#random.below(0x10000).toString(16).padStart(4, '0'),
     ).join('');
@@ -178,20 +178,20 @@ export class Disk {
    * Starts writing all queued batches. Batches that arrive in the meantime are combined into the
    * next write.
    */
-  #begin(): void {
+  #startWrite(): void {
     const batch = this.#pending;
     this.#pending = [];
-    const hiccupMs = this.#random.chance(HICCUP_RATIO) ? this.#random.between(0, HICCUP_MS_MAX) : 0;
-    const ms = this.#random.between(LATENCY_MS_MIN, LATENCY_MS_MAX) + hiccupMs;
-    const timer = this.#clock.setTimeout(() => this.#finish(batch), ms * this.slowness);
+    const spikeMs = this.#random.chance(SPIKE_RATIO) ? this.#random.between(0, SPIKE_MS_MAX) : 0;
+    const ms = this.#random.between(LATENCY_MS_MIN, LATENCY_MS_MAX) + spikeMs;
+    const timer = this.#clock.setTimeout(() => this.#finishWrite(batch), ms * this.slowness);
     this.#writing = { batch, timer };
   }
 
-  #finish(batch: readonly PendingWrite[]): void {
+  #finishWrite(batch: readonly PendingWrite[]): void {
     this.#writing = null;
-    for (const waiting of batch) this.#apply(waiting);
+    for (const write of batch) this.#apply(write);
     for (const { done } of batch) done();
-    if (this.#pending.length > 0 && !this.#writing) this.#begin();
+    if (this.#pending.length > 0 && !this.#writing) this.#startWrite();
   }
 
   #apply({ batch, newStore }: PendingWrite): void {
@@ -199,35 +199,35 @@ export class Disk {
     const { removes } = batch;
     const puts = newStore ? newStore(this.#storeId) : batch.puts;
     for (const { from, until } of removes) {
-      if (from > this.#lastKey) continue;
+      if (from > this.#lastLogKey) continue;
       for (const key of this.#content.keys()) {
         if (key >= from && key < until) this.#content.delete(key);
       }
-      if (until > this.#lastKey) this.#lastKey = this.#findLast();
+      if (until > this.#lastLogKey) this.#lastLogKey = this.#findLastLogKey();
     }
     for (const { key, value } of puts) {
       this.#content.set(key, value);
-      if (isOfLog(key) && key > this.#lastKey) this.#lastKey = key;
+      if (isLogKey(key) && key > this.#lastLogKey) this.#lastLogKey = key;
     }
   }
 
-  #findLast(): string {
+  #findLastLogKey(): string {
     let last = '';
-    for (const key of this.#content.keys()) if (isOfLog(key) && key > last) last = key;
+    for (const key of this.#content.keys()) if (isLogKey(key) && key > last) last = key;
     return last;
   }
 
   #recover(): Stored {
-    const keys = [...this.#content.keys()].filter(isOfLog).sort();
+    const keys = [...this.#content.keys()].filter(isLogKey).sort();
     const [first = logKey(1)] = keys;
     const stored: Stored = {
-      group: (this.#content.get('group') as Stored['group']) ?? nothingStored.group,
-      ballot: (this.#content.get('genesis') as Stored['ballot']) ?? nothingStored.ballot,
-      settled: (this.#content.get('settled') as Stored['settled']) ?? nothingStored.settled,
-      contract: (this.#content.get('contract') as Stored['contract']) ?? nothingStored.contract,
-      vote: (this.#content.get('vote') as Stored['vote']) ?? nothingStored.vote,
+      group: (this.#content.get('group') as Stored['group']) ?? emptyStoredState.group,
+      ballot: (this.#content.get('genesis') as Stored['ballot']) ?? emptyStoredState.ballot,
+      settled: (this.#content.get('settled') as Stored['settled']) ?? emptyStoredState.settled,
+      contract: (this.#content.get('contract') as Stored['contract']) ?? emptyStoredState.contract,
+      vote: (this.#content.get('vote') as Stored['vote']) ?? emptyStoredState.vote,
       log: {
-        base: (this.#content.get('base') as Stored['log']['base']) ?? nothingStored.log.base,
+        base: (this.#content.get('base') as Stored['log']['base']) ?? emptyStoredState.log.base,
         first: Number(first.slice(first.indexOf('/') + 1)),
         entries: keys.map((key) => this.#content.get(key) as Entry),
       },
@@ -238,4 +238,4 @@ export class Disk {
   }
 }
 
-const isOfLog = (key: string): boolean => key >= logKey(0) && key < LOG_END;
+const isLogKey = (key: string): boolean => key >= logKey(0) && key < LOG_END;

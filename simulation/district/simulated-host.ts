@@ -14,15 +14,15 @@ import type { VirtualClock } from './virtual-clock.ts';
  * Latency added to every timer, because real timers are never exact. It also prevents rounding
  * errors from firing a timer early.
  */
-const LATE_MS = 0.001;
+const TIMER_LATENCY_MS = 0.001;
 /** Delay after a resume before a process checks whether the host was suspended. */
-const CHECK_MS = 50;
+const SUSPENSION_CHECK_DELAY_MS = 50;
 /**
  * Maximum number of timer firings per second before a process counts as being in a busy loop. Busy
  * nodes, and nodes that are recovering from a suspension, stay below a tenth of this limit.
  */
 const FIRINGS_MAX = 500;
-const FIRINGS_WITHIN_MS = 1_000;
+const FIRINGS_WINDOW_MS = 1_000;
 
 interface HostTimer {
   readonly fire: () => void;
@@ -42,7 +42,7 @@ export class HostClock implements Clock {
   #isSuspended = false;
   /** The total duration of all suspensions. */
   #suspendedMs = 0;
-  #held: (() => void)[] = [];
+  #deferredTimers: (() => void)[] = [];
   readonly #resumeListeners = new Set<() => void>();
 
   constructor(virtual: VirtualClock, { offsetMs = 0, driftPpm = 0 } = {}) {
@@ -72,36 +72,36 @@ export class HostClock implements Clock {
    * Resumes the host. `beforeTimers` is called with the duration of the suspension before anything
    * else runs on the host.
    */
-  resume(first: (byMs: number) => void): void {
+  resume(beforeTimers: (byMs: number) => void): void {
     const byMs = this.#virtual.now() - this.#sinceVirtualMs;
     this.#sinceVirtualMs = this.#virtual.now();
     this.#isSuspended = false;
     this.#suspendedMs += byMs;
-    first(byMs);
-    const held = this.#held;
-    this.#held = [];
-    for (const fire of held) fire();
-    for (const wake of this.#resumeListeners) wake();
+    beforeTimers(byMs);
+    const deferred = this.#deferredTimers;
+    this.#deferredTimers = [];
+    for (const fire of deferred) fire();
+    for (const listener of this.#resumeListeners) listener();
   }
 
   /** Calls `listener` whenever the host resumes. Returns a function that removes the listener. */
-  onResume(wake: () => void): () => void {
-    this.#resumeListeners.add(wake);
-    return () => this.#resumeListeners.delete(wake);
+  onResume(listener: () => void): () => void {
+    this.#resumeListeners.add(listener);
+    return () => this.#resumeListeners.delete(listener);
   }
 
   /**
    * Creates a suspension detector for a process on this host. It reports the duration of each
    * suspension shortly after the host resumes.
    */
-  watch(loop: Clock, jumped: (byMs: number) => void): Suspension {
-    let knownMs = this.#suspendedMs;
-    const look = () => {
-      const byMs = this.#suspendedMs - knownMs;
-      knownMs = this.#suspendedMs;
-      if (byMs > 0) jumped(byMs);
+  watch(loop: Clock, onJump: (byMs: number) => void): Suspension {
+    let reportedMs = this.#suspendedMs;
+    const check = () => {
+      const byMs = this.#suspendedMs - reportedMs;
+      reportedMs = this.#suspendedMs;
+      if (byMs > 0) onJump(byMs);
     };
-    return { look, stop: this.onResume(() => loop.setTimeout(look, CHECK_MS)) };
+    return { look: check, stop: this.onResume(() => loop.setTimeout(check, SUSPENSION_CHECK_DELAY_MS)) };
   }
 
   /** Sets the clock's drift in parts per million, without making the clock jump. */
@@ -114,19 +114,19 @@ export class HostClock implements Clock {
   setTimeout = (fire: () => void, ms: number): HostTimer => {
     const delayMs = Math.max(0, ms);
     const fireWhenDue = () => {
-      if (armed.isCleared) return;
-      const earlyMs = armed.dueMs - this.now();
-      if (this.#isSuspended) this.#held.push(fireWhenDue);
+      if (hostTimer.isCleared) return;
+      const earlyMs = hostTimer.dueMs - this.now();
+      if (this.#isSuspended) this.#deferredTimers.push(fireWhenDue);
       else if (earlyMs <= 0) fire();
-      else armed.timer = this.#arm(fireWhenDue, earlyMs);
+      else hostTimer.timer = this.#arm(fireWhenDue, earlyMs);
     };
-    const armed: HostTimer = {
+    const hostTimer: HostTimer = {
       fire,
       dueMs: this.now() + delayMs,
       timer: this.#arm(fireWhenDue, delayMs),
       isCleared: false,
     };
-    return armed;
+    return hostTimer;
   };
 
   clearTimeout = (timer: unknown): void => {
@@ -136,7 +136,7 @@ export class HostClock implements Clock {
   };
 
   #arm(fire: () => void, ms: number) {
-    return this.#virtual.setTimeout(fire, ms / this.#rate + LATE_MS);
+    return this.#virtual.setTimeout(fire, ms / this.#rate + TIMER_LATENCY_MS);
   }
 }
 
@@ -156,7 +156,7 @@ export class EventLoop implements Clock {
   readonly #stopListening: () => void;
   readonly #reportBusyLoop: (message: string) => void;
   #timers: (() => void)[] = [];
-  #arrivals: (() => void)[] = [];
+  #queuedInput: (() => void)[] = [];
   #firings = 0;
   #firingsSinceMs = Number.NEGATIVE_INFINITY;
 
@@ -175,7 +175,7 @@ export class EventLoop implements Clock {
     const timer: LoopTimer = { hostTimer: undefined, isCleared: false };
     const run = () => {
       if (timer.isCleared || this.#isEnded) return;
-      if (this.#isHeld) this.#timers.push(run);
+      if (this.#isPaused) this.#timers.push(run);
       else this.#fire(fire);
     };
     timer.hostTimer = this.#host.setTimeout(run, ms);
@@ -194,7 +194,7 @@ export class EventLoop implements Clock {
    */
   enqueue = (handle: () => void): void => {
     if (this.#isEnded) return;
-    if (this.#isHeld) this.#arrivals.push(handle);
+    if (this.#isPaused) this.#queuedInput.push(handle);
     else handle();
   };
 
@@ -210,7 +210,7 @@ export class EventLoop implements Clock {
 
   #fire(fire: () => void): void {
     const nowMs = this.now();
-    if (nowMs - this.#firingsSinceMs >= FIRINGS_WITHIN_MS)
+    if (nowMs - this.#firingsSinceMs >= FIRINGS_WINDOW_MS)
       [this.#firings, this.#firingsSinceMs] = [0, nowMs];
     this.#firings += 1;
     if (this.#firings === FIRINGS_MAX + 1) {
@@ -220,16 +220,16 @@ export class EventLoop implements Clock {
     fire();
   }
 
-  get #isHeld(): boolean {
+  get #isPaused(): boolean {
     return this.#isStalled || this.#host.isSuspended;
   }
 
   #flush(): void {
-    if (this.#isHeld) return;
-    const held = [...this.#timers, ...this.#arrivals];
+    if (this.#isPaused) return;
+    const deferred = [...this.#timers, ...this.#queuedInput];
     this.#timers = [];
-    this.#arrivals = [];
-    for (const run of held) if (!this.#isEnded) run();
+    this.#queuedInput = [];
+    for (const run of deferred) if (!this.#isEnded) run();
   }
 
   /** Terminates the process. None of its timers or handlers run afterwards. */
@@ -237,6 +237,6 @@ export class EventLoop implements Clock {
     this.#isEnded = true;
     this.#stopListening();
     this.#timers = [];
-    this.#arrivals = [];
+    this.#queuedInput = [];
   }
 }

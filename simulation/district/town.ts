@@ -11,7 +11,7 @@ const BLOCK_M = 300;
 const SPEED_MPS = 14;
 
 /** Options for {@link createDistrict}. */
-export interface TownOptions {
+export interface DistrictOptions {
   /** The layout of the intersections. Defaults to `grid`. */
   readonly shape?: 'grid' | 'line';
   /** The district's name. Defaults to `town`. */
@@ -29,16 +29,16 @@ export interface TownOptions {
  * const district = createDistrict(5, { shape: 'line', name: 'main-street' });
  * const simulation = createSimulation({ seed: 1, district });
  */
-export const town = (count: number, { shape = 'grid', name = 'town' }: TownOptions = {}) => {
+export const createDistrict = (count: number, { shape = 'grid', name = 'town' }: DistrictOptions = {}) => {
   const width = shape === 'line' ? count : Math.ceil(Math.sqrt(count));
   const digits = String(count).length;
-  const places = Array.from({ length: count }, (_, k) => k);
-  const label = (place: number) => String(place + 1).padStart(digits, '0');
+  const indices = Array.from({ length: count }, (_, k) => k);
+  const label = (index: number) => String(index + 1).padStart(digits, '0');
   const district: District = {
     name,
     expect: count,
-    intersections: places.map((place) => crossroads(label(place), place, width)),
-    links: places.flatMap((place) => links(place, { width, count, label })),
+    intersections: indices.map((index) => createCrossroads(label(index), index, width)),
+    links: indices.flatMap((index) => createLinks(index, { width, count, label })),
     plans: [],
     timing: lan(),
     discovery: discoveryDefault,
@@ -47,7 +47,7 @@ export const town = (count: number, { shape = 'grid', name = 'town' }: TownOptio
 };
 
 /** Creates a signal group with short green times. */
-export const group = (id: string, kind: Group['kind'] = 'vehicle'): Group => ({
+export const createSignalGroup = (id: string, kind: Group['kind'] = 'vehicle'): Group => ({
   id,
   kind,
   minGreenS: 4,
@@ -57,14 +57,14 @@ export const group = (id: string, kind: Group['kind'] = 'vehicle'): Group => ({
 });
 
 /** Creates a simple crossroads of two streets. */
-export const crossroads = (label: string, place: number, width: number): Intersection => {
-  const hasWalk = place % 3 === 0;
+export const createCrossroads = (label: string, index: number, width: number): Intersection => {
+  const hasWalk = index % 3 === 0;
   const walk = hasWalk ? ['walk'] : [];
   return {
     id: `x${label}`,
     node: `n${label}`,
-    position: [(place % width) * BLOCK_M, Math.floor(place / width) * BLOCK_M],
-    groups: [group('NS'), group('EW'), ...walk.map((id) => group(id, 'pedestrian'))],
+    position: [(index % width) * BLOCK_M, Math.floor(index / width) * BLOCK_M],
+    groups: [createSignalGroup('NS'), createSignalGroup('EW'), ...walk.map((id) => createSignalGroup(id, 'pedestrian'))],
     conflicts: [['NS', 'EW'], ...walk.map((id): [string, string] => [id, 'EW'])],
     yields: [],
     stages: [
@@ -76,34 +76,34 @@ export const crossroads = (label: string, place: number, width: number): Interse
         id: '0',
         offsetS: 0,
         steps: [
-          { stage: 'ns', greenS: 8 + (place % 4) },
-          { stage: 'ew', greenS: 7 + (place % 3) },
+          { stage: 'ns', greenS: 8 + (index % 4) },
+          { stage: 'ew', greenS: 7 + (index % 3) },
         ],
       },
     ],
   };
 };
 
-interface Streets {
+interface GridLayout {
   readonly width: number;
   readonly count: number;
-  readonly label: (place: number) => string;
+  readonly label: (index: number) => string;
 }
 
 /**
  * Creates the links in both directions between an intersection and its neighbours in the next
  * column and the next row.
  */
-export const links = (place: number, { width, count, label }: Streets): Link[] => {
-  const right = (place + 1) % width === 0 ? [] : [place + 1];
-  return [...right, place + width]
+export const createLinks = (index: number, { width, count, label }: GridLayout): Link[] => {
+  const right = (index + 1) % width === 0 ? [] : [index + 1];
+  return [...right, index + width]
     .filter((other) => other < count)
     .flatMap((other) => {
-      const [here, there] = [`x${label(place)}`, `x${label(other)}`];
+      const [ownId, neighbourId] = [`x${label(index)}`, `x${label(other)}`];
       const street = { lengthM: BLOCK_M, speedMps: SPEED_MPS };
       return [
-        { from: here, to: there, ...street },
-        { from: there, to: here, ...street },
+        { from: ownId, to: neighbourId, ...street },
+        { from: neighbourId, to: ownId, ...street },
       ];
     });
 };

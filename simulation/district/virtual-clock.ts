@@ -103,38 +103,38 @@ export class VirtualClock {
 
   #removeCleared(): void {
     // A sorted array is a valid min-heap.
-    this.#heap = this.#heap.filter(({ isCleared }) => !isCleared).sort(order);
+    this.#heap = this.#heap.filter(({ isCleared }) => !isCleared).sort(compareTimers);
     this.#cleared = 0;
   }
 
   /** Appends a timer to the heap and moves it up past all later timers. */
   #siftUp(timer: Timer): void {
     const heap = this.#heap;
-    let place = heap.length;
-    while (place > 0) {
-      const above = (place - 1) >> 1;
-      const parent = heap[above] as Timer;
-      if (order(parent, timer) < 0) break;
-      heap[place] = parent;
-      place = above;
+    let index = heap.length;
+    while (index > 0) {
+      const parentIndex = (index - 1) >> 1;
+      const parent = heap[parentIndex] as Timer;
+      if (compareTimers(parent, timer) < 0) break;
+      heap[index] = parent;
+      index = parentIndex;
     }
-    heap[place] = timer;
+    heap[index] = timer;
   }
 
   /** Replaces the root of the heap with a timer and moves it down past all earlier timers. */
   #siftDown(timer: Timer): void {
     const heap = this.#heap;
-    let place = 0;
-    for (let below = 1; below < heap.length; below = place * 2 + 1) {
-      const hasRight = below + 1 < heap.length;
-      if (hasRight && order(heap[below + 1] as Timer, heap[below] as Timer) < 0) below += 1;
-      const child = heap[below] as Timer;
-      if (order(timer, child) < 0) break;
-      heap[place] = child;
-      place = below;
+    let index = 0;
+    for (let childIndex = 1; childIndex < heap.length; childIndex = index * 2 + 1) {
+      const hasRight = childIndex + 1 < heap.length;
+      if (hasRight && compareTimers(heap[childIndex + 1] as Timer, heap[childIndex] as Timer) < 0) childIndex += 1;
+      const child = heap[childIndex] as Timer;
+      if (compareTimers(timer, child) < 0) break;
+      heap[index] = child;
+      index = childIndex;
     }
-    heap[place] = timer;
+    heap[index] = timer;
   }
 }
 
-const order = (a: Timer, b: Timer): number => a.atMs - b.atMs || a.order - b.order;
+const compareTimers = (a: Timer, b: Timer): number => a.atMs - b.atMs || a.order - b.order;

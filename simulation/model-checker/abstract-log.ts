@@ -13,7 +13,7 @@ import type { Transition } from './model.ts';
 import type { NodeView } from './node-model.ts';
 
 /** One possible effect of a transition on the abstract log. */
-export interface Outcome {
+export interface LogOutcome {
   /** The resulting log, as plain data. */
   readonly log: unknown;
   /** The kind of fault that this outcome charges to the fault budget, or null. */
@@ -24,7 +24,7 @@ export interface Outcome {
 export const OUTCOMES_MAX = 3;
 
 /** An event that the abstract log can deliver to a node in the current state. */
-export interface Offer {
+export interface LogOffer {
   readonly event: Emitted;
   readonly fault: FaultKind | null;
 }
@@ -37,13 +37,13 @@ export interface AbstractLog {
    * Returns the possible outcomes of a node's transition, the fault-free outcome first. There are
    * at most `OUTCOMES_MAX`.
    */
-  readonly outcomes: (log: unknown, transition: Transition) => readonly Outcome[];
+  readonly outcomes: (log: unknown, transition: Transition) => readonly LogOutcome[];
   /**
    * Returns the outcomes of the log's own transitions, in each of which one in-flight request
    * arrives.
    */
-  readonly arrivals: (log: unknown) => readonly Outcome[];
-  readonly offers: (log: unknown, view: NodeView) => readonly Offer[];
+  readonly arrivals: (log: unknown) => readonly LogOutcome[];
+  readonly offers: (log: unknown, view: NodeView) => readonly LogOffer[];
   /**
    * Returns a key for the node's position in the log. Nodes at equal positions are offered the same
    * events.

@@ -12,10 +12,10 @@ import { StateTable } from './state-table.ts';
  * Callback for each successor state. `next` is valid only during the call. `violation` is set if
  * the transition violates a property.
  */
-export type Visit = (next: Int32Array, move: number, wrong: string | undefined) => void;
+export type SuccessorVisitor = (next: Int32Array, move: number, violation: string | undefined) => void;
 
 /** A transition system that the search can explore. Its move numbers are opaque to the search. */
-export interface Searchable {
+export interface TransitionSystem {
   /** Length of the state vector, in 32-bit words. */
   readonly width: number;
   readonly initial: Int32Array;
@@ -23,12 +23,12 @@ export interface Searchable {
    * Calls `visit` for each successor state. Returns the number of transitions that the bounds
    * pruned.
    */
-  expand(state: Int32Array, visit: Visit): number;
+  expand(state: Int32Array, visit: SuccessorVisitor): number;
   /**
    * Checks the invariant and returns a description of the violation, if any. Called once per
    * distinct state.
    */
-  wrongWith(state: Int32Array): string | undefined;
+  checkInvariant(state: Int32Array): string | undefined;
 }
 
 export interface Progress {
@@ -58,21 +58,21 @@ export interface ExploreOptions {
 
 const STATES_MAX = 100_000_000;
 
-export const explore = (model: Searchable, options: ExploreOptions = {}): SearchResult =>
+export const explore = (model: TransitionSystem, options: ExploreOptions = {}): SearchResult =>
   new Search(model, options).run();
 
 class Search {
-  readonly #model: Searchable;
+  readonly #model: TransitionSystem;
   readonly #options: ExploreOptions;
   readonly #table: StateTable;
   #parents = new Int32Array(1 << 16);
   #transitions = 0;
-  #cut = 0;
+  #prunedCount = 0;
   #depth = 0;
-  #expanding = -1;
-  #wrong: { readonly text: string; readonly from: number; readonly move?: number } | undefined;
+  #currentId = -1;
+  #violation: { readonly text: string; readonly from: number; readonly move?: number } | undefined;
 
-  constructor(model: Searchable, options: ExploreOptions) {
+  constructor(model: TransitionSystem, options: ExploreOptions) {
     this.#model = model;
     this.#options = options;
     this.#table = new StateTable(model.width);
@@ -83,9 +83,9 @@ class Search {
     this.#add(this.#model.initial);
     let next = 0;
     for (let levelEnd = 1; next < this.#table.size; ) {
-      if (this.#wrong || this.#table.size >= statesMax) break;
-      this.#expanding = next;
-      this.#cut += this.#model.expand(this.#table.at(next), this.#visit);
+      if (this.#violation || this.#table.size >= statesMax) break;
+      this.#currentId = next;
+      this.#prunedCount += this.#model.expand(this.#table.at(next), this.#visit);
       next += 1;
       if (next < levelEnd || next === this.#table.size) continue;
       levelEnd = this.#table.size;
@@ -95,10 +95,10 @@ class Search {
     const isDone = next === this.#table.size;
     return {
       ...this.#progress(),
-      verdict: this.#wrong ? 'violated' : isDone ? 'exhausted' : 'capped',
-      cut: this.#cut,
-      ...(this.#wrong && { wrong: this.#wrong.text }),
-      moves: this.#wrong ? this.#movesTo(this.#wrong) : [],
+      verdict: this.#violation ? 'violated' : isDone ? 'exhausted' : 'capped',
+      cut: this.#prunedCount,
+      ...(this.#violation && { wrong: this.#violation.text }),
+      moves: this.#violation ? this.#reconstructTrace(this.#violation) : [],
     };
   }
 
@@ -106,38 +106,38 @@ class Search {
     return { states: this.#table.size, transitions: this.#transitions, depth: this.#depth };
   }
 
-  #visit: Visit = (next, move, wrong) => {
-    if (this.#wrong) return;
+  #visit: SuccessorVisitor = (next, move, violation) => {
+    if (this.#violation) return;
     this.#transitions += 1;
-    if (wrong !== undefined) this.#wrong = { text: wrong, from: this.#expanding, move };
+    if (violation !== undefined) this.#violation = { text: violation, from: this.#currentId, move };
     else if (this.#table.find(next) < 0) this.#add(next);
   };
 
   #add(state: Int32Array): void {
     const id = this.#table.add(state);
     if (id >= this.#parents.length) {
-      const more = new Int32Array(this.#parents.length * 2);
-      more.set(this.#parents);
-      this.#parents = more;
+      const grown = new Int32Array(this.#parents.length * 2);
+      grown.set(this.#parents);
+      this.#parents = grown;
     }
-    this.#parents[id] = this.#expanding;
-    const text = this.#model.wrongWith(state);
-    if (text !== undefined && !this.#wrong) this.#wrong = { text, from: id };
+    this.#parents[id] = this.#currentId;
+    const text = this.#model.checkInvariant(state);
+    if (text !== undefined && !this.#violation) this.#violation = { text, from: id };
   }
 
   /** Reconstructs the moves of a counterexample by expanding the states on its path again. */
-  #movesTo({ from, move }: { readonly from: number; readonly move?: number }): number[] {
+  #reconstructTrace({ from, move }: { readonly from: number; readonly move?: number }): number[] {
     const path: number[] = [];
     for (let id = from; id > 0; id = this.#parents[id] as number) path.unshift(id);
     const moves: number[] = [];
     let state = 0;
     for (const id of path) {
-      let taken = -1;
-      this.#model.expand(this.#table.at(state), (next, tried) => {
-        if (taken < 0 && this.#table.find(next) === id) taken = tried;
+      let foundMove = -1;
+      this.#model.expand(this.#table.at(state), (next, candidateMove) => {
+        if (foundMove < 0 && this.#table.find(next) === id) foundMove = candidateMove;
       });
-      if (taken < 0) throw new Error('the model is not deterministic');
-      moves.push(taken);
+      if (foundMove < 0) throw new Error('the model is not deterministic');
+      moves.push(foundMove);
       state = id;
     }
     return move === undefined ? moves : [...moves, move];

@@ -12,18 +12,18 @@
  */
 
 import { canonicalText } from '../canonical-text.ts';
-import { type AbstractLog, OUTCOMES_MAX, type Outcome } from './abstract-log.ts';
-import type { Searchable, Visit } from './breadth-first-search.ts';
+import { type AbstractLog, OUTCOMES_MAX, type LogOutcome } from './abstract-log.ts';
+import type { TransitionSystem, SuccessorVisitor } from './breadth-first-search.ts';
 import { FaultBudget, faultKinds } from './fault-budget.ts';
 import { extendHistory, type History, type HistoryStep } from './history-variables.ts';
-import { playOpening } from './initial-state.ts';
+import { computeInitialState } from './initial-state.ts';
 import { Interner } from './interner.ts';
 import { MessageRelevance } from './message-relevance.ts';
 import type { Model } from './model.ts';
 import { NodeModel, type NodeView, type Stimulus } from './node-model.ts';
-import { type Choice, NodeTransitions, type Result, type Tick } from './node-transitions.ts';
+import { type LocalStep, NodeTransitions, type TransitionResult, type Tick } from './node-transitions.ts';
 import { BY_CRASH, BY_TIMEOUT, findReachable, type SearchStart } from './reachable-node-states.ts';
-import { Bag, type Layout, layoutOf } from './state-encoding.ts';
+import { MessageBagWriter, type StateVectorLayout, computeLayout } from './state-encoding.ts';
 import { findRepresentatives } from './state-merging.ts';
 
 /**
@@ -51,7 +51,7 @@ const [CRASHES, DROPS, DUPLICATES, TIMEOUTS, STALLS, TICKS] = [
   faultKinds.indexOf('stalls'),
   faultKinds.indexOf('ticks'),
 ];
-const nothing: readonly number[] = [];
+const NO_ENVELOPES: readonly number[] = [];
 
 /** A decoded transition of the global state. */
 export interface Move {
@@ -59,7 +59,7 @@ export interface Move {
   readonly kind: (typeof moveKinds)[number];
   readonly stimulus: Stimulus;
   /** The result of the node's local transition. */
-  readonly result: Result;
+  readonly result: TransitionResult;
   /**
    * The amount by which each clock advances in a tick. For a tick, the other fields describe the
    * first node.
@@ -68,15 +68,15 @@ export interface Move {
 }
 
 /** The interned id of the history, or of the abstract log, after a transition. */
-interface NumberedOutcome {
+interface InternedOutcome {
   readonly number: number;
-  readonly wrong: string | undefined;
+  readonly violation: string | undefined;
   /** Index of the fault kind that this outcome charges to the fault budget, or -1. */
   readonly fault: number;
 }
 
 /** A candidate transition, which may or may not be enabled in the current state. */
-interface Attempt {
+interface CandidateMove {
   readonly node: number;
   readonly stimulus: number;
   readonly kind: number;
@@ -86,15 +86,15 @@ interface Attempt {
   readonly position: number;
 }
 
-export class StateSpace implements Searchable {
+export class StateSpace implements TransitionSystem {
   readonly model: Model;
   readonly width: number;
   readonly initial: Int32Array;
   /** Names of the model's reachability properties (`sometimes`) that the search has satisfied. */
   readonly reached = new Set<string>();
   readonly transitions: NodeTransitions;
-  readonly #layout: Layout;
-  readonly #bag: Bag;
+  readonly #layout: StateVectorLayout;
+  readonly #bag: MessageBagWriter;
   readonly #next: Int32Array;
   readonly #budget: FaultBudget;
   /**
@@ -104,70 +104,70 @@ export class StateSpace implements Searchable {
   readonly #relevance: MessageRelevance | undefined;
   readonly #histories = new Interner<History>();
   readonly #logs = new Interner<unknown>();
-  readonly #outcomes = new Map<string, readonly NumberedOutcome[]>();
-  readonly #arrivals: (readonly NumberedOutcome[])[] = [];
-  readonly #offers = new Map<string, readonly Choice[]>();
-  readonly #positionOf: string[] = [];
+  readonly #outcomes = new Map<string, readonly InternedOutcome[]>();
+  readonly #arrivals: (readonly InternedOutcome[])[] = [];
+  readonly #offers = new Map<string, readonly LocalStep[]>();
+  readonly #logPositions: string[] = [];
   readonly #summaries = new Interner<unknown>();
-  readonly #summaryOf: number[] = [];
-  readonly #verdicts = new Map<string, string | undefined>();
+  readonly #summaryIds: number[] = [];
+  readonly #invariantCache = new Map<string, string | undefined>();
 
   constructor(model: Model) {
     this.model = model;
     const { setup, bounds } = model;
     const nodes = new NodeModel(setup);
     this.transitions = new NodeTransitions(model, nodes);
-    this.#layout = layoutOf(setup.nodes.length, bounds.letters);
+    this.#layout = computeLayout(setup.nodes.length, bounds.letters);
     this.width = this.#layout.width;
-    this.#bag = new Bag(this.#layout);
+    this.#bag = new MessageBagWriter(this.#layout);
     this.#next = new Int32Array(this.width);
     this.#budget = new FaultBudget(bounds);
-    this.#faultsLeft = Int32Array.from({ length: this.#budget.whole + 1 }, (_, left) => {
-      const byCrash = this.#budget.has(left, CRASHES) ? BY_CRASH : 0;
-      return byCrash | (this.#budget.has(left, TIMEOUTS) ? BY_TIMEOUT : 0);
+    this.#faultsLeft = Int32Array.from({ length: this.#budget.initial + 1 }, (_, remaining) => {
+      const byCrash = this.#budget.has(remaining, CRASHES) ? BY_CRASH : 0;
+      return byCrash | (this.#budget.has(remaining, TIMEOUTS) ? BY_TIMEOUT : 0);
     });
-    const opening = playOpening(nodes, model);
-    const envelopes = opening.envelopes.map((envelope) =>
-      this.transitions.numberEnvelope(envelope),
+    const initialState = computeInitialState(nodes, model);
+    const envelopes = initialState.envelopes.map((envelope) =>
+      this.transitions.internEnvelope(envelope),
     );
-    const locals = opening.locals.map((local) => this.transitions.number(local));
+    const locals = initialState.locals.map((local) => this.transitions.internState(local));
     this.#relevance = this.#reduce({ locals, envelopes });
-    this.#next.set(locals.map((local) => this.transitions.merged(local)));
+    this.#next.set(locals.map((local) => this.transitions.representativeOf(local)));
     this.#next[this.#layout.history] = model.abstractLog
-      ? this.#logNumber(opening.log)
-      : this.#historyNumber(opening.history);
-    const start = { budget: this.#budget.whole, out: -1, envelopes };
-    if (!this.#fill(this.#next, start))
+      ? this.#internLog(initialState.log)
+      : this.#internHistory(initialState.history);
+    const start = { budget: this.#budget.initial, out: -1, envelopes };
+    if (!this.#writeBudgetAndBag(this.#next, start))
       throw new Error(
         `model ${model.name} starts with more in-flight messages than its bounds allow`,
       );
     this.initial = this.#next.slice();
   }
 
-  expand(state: Int32Array, visit: Visit): number {
-    const cut = this.#expandChoices(state, visit) + this.#expandDeliveries(state, visit);
+  expand(state: Int32Array, visit: SuccessorVisitor): number {
+    const pruned = this.#expandChoices(state, visit) + this.#expandDeliveries(state, visit);
     if (this.model.abstractLog) this.#expandArrivals(state, this.model.abstractLog, visit);
     if (this.model.setup.time) this.#expandTicks(state, visit);
-    return cut;
+    return pruned;
   }
 
-  wrongWith(state: Int32Array): string | undefined {
+  checkInvariant(state: Int32Array): string | undefined {
     const { invariant } = this.model;
     if (!invariant) return undefined;
     let key = '';
     for (let node = 0; node < this.#layout.nodes; node += 1) {
       key += `${this.#summarise(state[node] as number)} `;
     }
-    const known = this.#verdicts.get(key);
-    if (known !== undefined || this.#verdicts.has(key)) return known;
-    const wrong = invariant(
+    const cached = this.#invariantCache.get(key);
+    if (cached !== undefined || this.#invariantCache.has(key)) return cached;
+    const violation = invariant(
       key
         .trim()
         .split(' ')
-        .map((number) => this.#summaries.of(+number)),
+        .map((number) => this.#summaries.get(+number)),
     );
-    this.#verdicts.set(key, wrong);
-    return wrong;
+    this.#invariantCache.set(key, violation);
+    return violation;
   }
 
   /** Returns a view of each node in a global state, for inspection. */
@@ -180,18 +180,18 @@ export class StateSpace implements Searchable {
     const node = move % NODES_MAX;
     const stimulus = Math.floor(move / NODES_MAX / MOVE_KINDS_MAX);
     let next = state;
-    this.expand(state, (reached, taken) => {
-      if (taken === move) next = reached.slice();
+    this.expand(state, (reached, stimulusId) => {
+      if (stimulusId === move) next = reached.slice();
     });
     const kind = moveKinds[Math.floor(move / NODES_MAX) % MOVE_KINDS_MAX] ?? 'act';
     const [tick] = this.transitions.ticksOf(state[node] as number);
-    const isOfAll = kind === 'tick' || kind === 'arrive';
-    const taken = isOfAll ? (tick as Tick).stimulus : stimulus;
+    const isGlobal = kind === 'tick' || kind === 'arrive';
+    const stimulusId = isGlobal ? (tick as Tick).stimulus : stimulus;
     const details: Move = {
       node: this.model.setup.nodes[node] as string,
       kind,
-      stimulus: this.transitions.stimuli.of(taken),
-      result: this.transitions.take(state[node] as number, taken),
+      stimulus: this.transitions.stimuli.get(stimulusId),
+      result: this.transitions.apply(state[node] as number, stimulusId),
       advances: kind === 'tick' ? this.#advances(state, stimulus) : [],
     };
     return { details, next };
@@ -214,114 +214,114 @@ export class StateSpace implements Searchable {
     this.transitions.merge(
       findRepresentatives(reachability, this.transitions, (local) => this.#summarise(local)),
     );
-    const merged = locals.map((local) => this.transitions.merged(local));
-    const again = findReachable(
+    const merged = locals.map((local) => this.transitions.representativeOf(local));
+    const mergedReachability = findReachable(
       this.transitions,
       { locals: merged, envelopes },
       reachabilityStepsMax,
     );
-    return again && new MessageRelevance(again, this.transitions);
+    return mergedReachability && new MessageRelevance(mergedReachability, this.transitions);
   }
 
-  #expandChoices(state: Int32Array, visit: Visit): number {
-    const left = state[this.#layout.budget] as number;
-    let cut = 0;
+  #expandChoices(state: Int32Array, visit: SuccessorVisitor): number {
+    const remaining = state[this.#layout.budget] as number;
+    let pruned = 0;
     for (let node = 0; node < this.#layout.nodes; node += 1) {
-      const choices = this.transitions.choicesOf(state[node] as number);
+      const choices = this.transitions.enabledSteps(state[node] as number);
       for (const { stimulus, fault } of [...choices, ...this.#offersTo(state, node)]) {
-        const budget = this.#spend(left, fault);
+        const budget = this.#spend(remaining, fault);
         if (budget < 0) continue;
-        if (!this.#attempt(state, { node, stimulus, kind: ACT, budget, position: -1 }, visit))
-          cut += 1;
+        if (!this.#tryMove(state, { node, stimulus, kind: ACT, budget, position: -1 }, visit))
+          pruned += 1;
       }
     }
-    return cut;
+    return pruned;
   }
 
   /**
    * Returns the fault budget after one more fault. A negative `fault` leaves the budget unchanged.
    */
-  #spend(left: number, fault: number): number {
-    return fault < 0 ? left : this.#budget.spend(left, fault);
+  #spend(remaining: number, fault: number): number {
+    return fault < 0 ? remaining : this.#budget.spend(remaining, fault);
   }
 
   /** Returns the events that the abstract log can deliver to a node. */
-  #offersTo(state: Int32Array, node: number): readonly Choice[] {
+  #offersTo(state: Int32Array, node: number): readonly LocalStep[] {
     const { abstractLog } = this.model;
     if (!abstractLog) return [];
     const [local, log] = [state[node] as number, state[this.#layout.history] as number];
     const view = () => this.transitions.view(local);
-    this.#positionOf[local] ??= abstractLog.positionOf(view());
-    const key = `${log} ${node} ${this.#positionOf[local]}`;
-    const known = this.#offers.get(key);
-    if (known) return known;
-    const offers = abstractLog.offers(this.#logs.of(log), view());
-    const choices = offers.map(({ event, fault }) => this.transitions.choiceOf(event, fault));
+    this.#logPositions[local] ??= abstractLog.positionOf(view());
+    const key = `${log} ${node} ${this.#logPositions[local]}`;
+    const cached = this.#offers.get(key);
+    if (cached) return cached;
+    const offers = abstractLog.offers(this.#logs.get(log), view());
+    const choices = offers.map(({ event, fault }) => this.transitions.logEventStep(event, fault));
     this.#offers.set(key, choices);
     return choices;
   }
 
   /** Generates the successor states in which an in-flight request reaches the abstract log. */
-  #expandArrivals(state: Int32Array, { arrivals }: AbstractLog, visit: Visit): void {
+  #expandArrivals(state: Int32Array, { arrivals }: AbstractLog, visit: SuccessorVisitor): void {
     const log = state[this.#layout.history] as number;
-    this.#arrivals[log] ??= arrivals(this.#logs.of(log)).map((outcome) =>
-      this.#numberOutcome(outcome),
+    this.#arrivals[log] ??= arrivals(this.#logs.get(log)).map((outcome) =>
+      this.#internOutcome(outcome),
     );
-    this.#arrivals[log].forEach(({ number, fault }, turn) => {
+    this.#arrivals[log].forEach(({ number, fault }, index) => {
       const budget = this.#spend(state[this.#layout.budget] as number, fault);
       if (budget < 0) return;
       this.#next.set(state);
       this.#next[this.#layout.history] = number;
-      this.#fill(state, { budget, out: -1, envelopes: nothing });
-      visit(this.#next, moveOf(0, turn, ARRIVE), undefined);
+      this.#writeBudgetAndBag(state, { budget, out: -1, envelopes: NO_ENVELOPES });
+      visit(this.#next, encodeMove(0, index, ARRIVE), undefined);
     });
   }
 
-  #expandDeliveries(state: Int32Array, visit: Visit): number {
-    const left = state[this.#layout.budget] as number;
-    const whenDropped = this.#budget.spend(left, DROPS);
-    const whenKept = this.#budget.spend(left, DUPLICATES);
+  #expandDeliveries(state: Int32Array, visit: SuccessorVisitor): number {
+    const remaining = state[this.#layout.budget] as number;
+    const budgetAfterDrop = this.#budget.spend(remaining, DROPS);
+    const budgetAfterDuplicate = this.#budget.spend(remaining, DUPLICATES);
     const { bag, width } = this.#layout;
-    let cut = 0;
+    let pruned = 0;
     for (let position = bag; position < width && state[position] !== 0; position += 1) {
       if (position > bag && state[position] === state[position - 1]) continue;
       const envelope = (state[position] as number) - 1;
       const node = this.transitions.receivers[envelope] as number;
       const stimulus = this.transitions.deliveries[envelope] as number;
-      if (whenDropped >= 0) {
-        this.#drop(state, { node, stimulus, position, kind: DROP, budget: whenDropped }, visit);
+      if (budgetAfterDrop >= 0) {
+        this.#drop(state, { node, stimulus, position, kind: DROP, budget: budgetAfterDrop }, visit);
       }
       if (!this.transitions.isUp(state[node] as number)) continue;
-      const tried = { node, stimulus, position, kind: ACT, budget: left };
-      if (!this.#attempt(state, tried, visit)) cut += 1;
-      if (whenKept < 0) continue;
-      if (!this.#attempt(state, { ...tried, kind: KEEP, budget: whenKept }, visit)) cut += 1;
+      const candidate = { node, stimulus, position, kind: ACT, budget: remaining };
+      if (!this.#tryMove(state, candidate, visit)) pruned += 1;
+      if (budgetAfterDuplicate < 0) continue;
+      if (!this.#tryMove(state, { ...candidate, kind: KEEP, budget: budgetAfterDuplicate }, visit)) pruned += 1;
     }
-    return cut;
+    return pruned;
   }
 
   /**
    * Generates the successor states in which all clocks advance together, one per allowed
    * combination of increments.
    */
-  #expandTicks(state: Int32Array, visit: Visit): void {
-    const ways = this.#tickCountOf(state);
-    const late = this.#stalledIn(state);
-    for (let way = 0; way < ways; way += 1) {
+  #expandTicks(state: Int32Array, visit: SuccessorVisitor): void {
+    const combinationCount = this.#countTickCombinations(state);
+    const stalled = this.#findStalledNodes(state);
+    for (let combination = 0; combination < combinationCount; combination += 1) {
       this.#next.set(state);
       let budget = state[this.#layout.budget] as number;
       if (this.model.bounds.ticks !== undefined) budget = this.#budget.spend(budget, TICKS);
-      for (let node = 0, rest = way; node < this.#layout.nodes; node += 1) {
+      for (let node = 0, rest = combination; node < this.#layout.nodes; node += 1) {
         const ticks = this.transitions.ticksOf(state[node] as number);
         const tick = ticks[rest % ticks.length] as Tick;
         rest = Math.floor(rest / ticks.length);
-        if ((tick.isStalled || late[node]) && budget >= 0)
+        if ((tick.isStalled || stalled[node]) && budget >= 0)
           budget = this.#budget.spend(budget, STALLS);
         this.#next[node] = tick.next;
       }
       if (budget < 0) continue;
-      this.#fill(state, { budget, out: -1, envelopes: nothing });
-      visit(this.#next, moveOf(0, way, TICK), undefined);
+      this.#writeBudgetAndBag(state, { budget, out: -1, envelopes: NO_ENVELOPES });
+      visit(this.#next, encodeMove(0, combination, TICK), undefined);
     }
   }
 
@@ -329,9 +329,9 @@ export class StateSpace implements Searchable {
    * Returns, for each node, whether it has a pending message or log event. With absolute clocks, a
    * tick counts as a stall for such a node.
    */
-  #stalledIn(state: Int32Array): readonly boolean[] {
+  #findStalledNodes(state: Int32Array): readonly boolean[] {
     const { setup } = this.model;
-    if (!setup.time?.runs) return [];
+    if (!setup.time?.hasAbsoluteClocks) return [];
     const envelopes = [...state.subarray(this.#layout.bag)].filter((envelope) => envelope > 0);
     const receivers = envelopes.map((envelope) => this.transitions.receivers[envelope - 1]);
     return setup.nodes.map(
@@ -341,16 +341,16 @@ export class StateSpace implements Searchable {
     );
   }
 
-  #tickCountOf(state: Int32Array): number {
-    let ways = 1;
+  #countTickCombinations(state: Int32Array): number {
+    let combinationCount = 1;
     for (let node = 0; node < this.#layout.nodes; node += 1) {
-      ways *= this.transitions.ticksOf(state[node] as number).length;
+      combinationCount *= this.transitions.ticksOf(state[node] as number).length;
     }
-    return ways;
+    return combinationCount;
   }
 
-  #advances(state: Int32Array, way: number): number[] {
-    let rest = way;
+  #advances(state: Int32Array, combination: number): number[] {
+    let rest = combination;
     return [...state.subarray(0, this.#layout.nodes)].map((local) => {
       const ticks = this.transitions.ticksOf(local);
       const { by } = ticks[rest % ticks.length] as Tick;
@@ -359,38 +359,38 @@ export class StateSpace implements Searchable {
     });
   }
 
-  #drop(state: Int32Array, { node, stimulus, budget, position }: Attempt, visit: Visit): void {
+  #drop(state: Int32Array, { node, stimulus, budget, position }: CandidateMove, visit: SuccessorVisitor): void {
     this.#next.set(state);
-    this.#fill(state, { budget, out: position, envelopes: nothing });
-    visit(this.#next, moveOf(node, stimulus, DROP), undefined);
+    this.#writeBudgetAndBag(state, { budget, out: position, envelopes: NO_ENVELOPES });
+    visit(this.#next, encodeMove(node, stimulus, DROP), undefined);
   }
 
   /**
    * Visits the successor states of a candidate transition. Returns false if the bounds prune the
    * transition.
    */
-  #attempt(
+  #tryMove(
     state: Int32Array,
-    { node, stimulus, kind, budget, position }: Attempt,
-    visit: Visit,
+    { node, stimulus, kind, budget, position }: CandidateMove,
+    visit: SuccessorVisitor,
   ): boolean {
-    const result = this.transitions.take(state[node] as number, stimulus);
-    const out = kind === ACT ? position : -1;
-    if (result.isWithin && !result.isSeen) this.#noteReached(result);
+    const result = this.transitions.apply(state[node] as number, stimulus);
+    const consumedIndex = kind === ACT ? position : -1;
+    if (result.isWithinBounds && !result.isSeen) this.#recordReached(result);
     // Skip stuttering steps: a transition that changes nothing and consumes no message would only
     // use up the fault budget.
-    if (result.isIdle && out < 0 && result.wrong === undefined) return true;
-    if (!result.isWithin) return false;
+    if (result.isStuttering && consumedIndex < 0 && result.violation === undefined) return true;
+    if (!result.isWithinBounds) return false;
     const history = state[this.#layout.history] as number;
-    const outcomes = result.isHistoric ? this.#outcomesOf(history, result) : undefined;
-    if (!outcomes) return this.#reach(state, { node, stimulus, kind, budget, out, result }, visit);
+    const outcomes = result.affectsHistory ? this.#outcomesOf(history, result) : undefined;
+    if (!outcomes) return this.#visitSuccessor(state, { node, stimulus, kind, budget, out: consumedIndex, result }, visit);
     let hasRoom = true;
     outcomes.forEach((outcome, k) => {
-      const left = this.#spend(budget, outcome.fault);
-      if (left < 0) return;
-      const taken = k === 0 ? kind : (kind === KEEP ? KEEP_SECOND : SECOND) + k - 1;
-      const reached = { node, stimulus, kind: taken, budget: left, out, result, outcome };
-      hasRoom = this.#reach(state, reached, visit) && hasRoom;
+      const remaining = this.#spend(budget, outcome.fault);
+      if (remaining < 0) return;
+      const moveKind = k === 0 ? kind : (kind === KEEP ? KEEP_SECOND : SECOND) + k - 1;
+      const reached = { node, stimulus, kind: moveKind, budget: remaining, out: consumedIndex, result, outcome };
+      hasRoom = this.#visitSuccessor(state, reached, visit) && hasRoom;
     });
     return hasRoom;
   }
@@ -399,25 +399,25 @@ export class StateSpace implements Searchable {
    * Builds and visits one successor state. Returns false if it is pruned because the message bag
    * overflows.
    */
-  #reach(
+  #visitSuccessor(
     state: Int32Array,
     {
       result,
       outcome,
-      out,
-      ...taken
-    }: Omit<Attempt, 'position'> & { result: Result; outcome?: NumberedOutcome; out: number },
-    visit: Visit,
+      out: consumedIndex,
+      ...move
+    }: Omit<CandidateMove, 'position'> & { result: TransitionResult; outcome?: InternedOutcome; out: number },
+    visit: SuccessorVisitor,
   ): boolean {
-    const { node, stimulus, kind, budget } = taken;
+    const { node, stimulus, kind, budget } = move;
     this.#next.set(state);
     this.#next[node] = result.next;
     if (outcome) this.#next[this.#layout.history] = outcome.number;
-    const wrong = result.wrong ?? outcome?.wrong;
+    const violation = result.violation ?? outcome?.violation;
     // A violation is reported even if the message bag overflows.
-    const hasRoom = this.#fill(state, { budget, out, envelopes: result.envelopes });
-    if (!hasRoom && wrong === undefined) return false;
-    visit(this.#next, moveOf(node, stimulus, kind), wrong);
+    const hasRoom = this.#writeBudgetAndBag(state, { budget, out: consumedIndex, envelopes: result.envelopes });
+    if (!hasRoom && violation === undefined) return false;
+    visit(this.#next, encodeMove(node, stimulus, kind), violation);
     return true;
   }
 
@@ -425,28 +425,28 @@ export class StateSpace implements Searchable {
    * Writes the fault budget and all still relevant messages into the successor state. Returns false
    * if the message bag overflows.
    */
-  #fill(
+  #writeBudgetAndBag(
     state: Int32Array,
-    { budget, out, envelopes }: { budget: number; out: number; envelopes: readonly number[] },
+    { budget, out: consumedIndex, envelopes }: { budget: number; out: number; envelopes: readonly number[] },
   ): boolean {
     const next = this.#next;
     const { bag, width } = this.#layout;
     next[this.#layout.budget] = budget;
     this.#bag.begin(next);
     const kind = this.#faultsLeft[budget] as number;
-    const future = this.#relevance;
+    const relevance = this.#relevance;
     for (let position = bag; position < width && state[position] !== 0; position += 1) {
       const envelope = (state[position] as number) - 1;
-      if (position !== out && (!future || future.matters(next, envelope, kind)))
+      if (position !== consumedIndex && (!relevance || relevance.isRelevant(next, envelope, kind)))
         this.#bag.put(envelope);
     }
     for (const envelope of envelopes) {
-      if (!future || future.matters(next, envelope, kind)) this.#bag.put(envelope);
+      if (!relevance || relevance.isRelevant(next, envelope, kind)) this.#bag.put(envelope);
     }
     return this.#bag.end();
   }
 
-  #noteReached(result: Result): void {
+  #recordReached(result: TransitionResult): void {
     result.isSeen = true;
     const { sometimes } = this.model;
     const names = Object.keys(sometimes).filter((name) => !this.reached.has(name));
@@ -455,19 +455,19 @@ export class StateSpace implements Searchable {
     for (const name of names) if (sometimes[name]?.(transition)) this.reached.add(name);
   }
 
-  #outcomesOf(history: number, result: Result): readonly NumberedOutcome[] {
-    const key = `${history} ${result.number}`;
-    const known = this.#outcomes.get(key);
-    if (known) return known;
+  #outcomesOf(history: number, result: TransitionResult): readonly InternedOutcome[] {
+    const key = `${history} ${result.id}`;
+    const cached = this.#outcomes.get(key);
+    if (cached) return cached;
     const transition = this.transitions.transitionOf(result);
     const { abstractLog } = this.model;
     const outcomes = abstractLog
       ? abstractLog
-          .outcomes(this.#logs.of(history), transition)
-          .map((outcome) => this.#numberOutcome(outcome))
+          .outcomes(this.#logs.get(history), transition)
+          .map((outcome) => this.#internOutcome(outcome))
       : [
-          this.#numberHistoryStep(
-            extendHistory(this.#histories.of(history), transition.after, transition.events),
+          this.#internHistoryStep(
+            extendHistory(this.#histories.get(history), transition.after, transition.events),
           ),
         ];
     if (outcomes.length > OUTCOMES_MAX)
@@ -478,32 +478,32 @@ export class StateSpace implements Searchable {
     return outcomes;
   }
 
-  #numberHistoryStep({ history, wrong }: HistoryStep): NumberedOutcome {
-    return { number: this.#historyNumber(history), wrong, fault: -1 };
+  #internHistoryStep({ history, violation }: HistoryStep): InternedOutcome {
+    return { number: this.#internHistory(history), violation, fault: -1 };
   }
 
-  #numberOutcome({ log, fault }: Outcome): NumberedOutcome {
-    const number = this.#logNumber(log);
-    return { number, wrong: undefined, fault: fault === null ? -1 : faultKinds.indexOf(fault) };
+  #internOutcome({ log, fault }: LogOutcome): InternedOutcome {
+    const number = this.#internLog(log);
+    return { number, violation: undefined, fault: fault === null ? -1 : faultKinds.indexOf(fault) };
   }
 
-  #logNumber(log: unknown): number {
+  #internLog(log: unknown): number {
     return this.#logs.intern(canonicalText(log), () => log);
   }
 
-  #historyNumber(history: History): number {
+  #internHistory(history: History): number {
     return this.#histories.intern(canonicalText(history), () => history);
   }
 
   #summarise(local: number): number {
-    const known = this.#summaryOf[local];
-    if (known !== undefined) return known;
+    const cached = this.#summaryIds[local];
+    if (cached !== undefined) return cached;
     const summary = this.model.summary(this.transitions.view(local));
     const number = this.#summaries.intern(canonicalText(summary), () => summary);
-    this.#summaryOf[local] = number;
+    this.#summaryIds[local] = number;
     return number;
   }
 }
 
-const moveOf = (node: number, stimulus: number, kind: number): number =>
+const encodeMove = (node: number, stimulus: number, kind: number): number =>
   (stimulus * MOVE_KINDS_MAX + kind) * NODES_MAX + node;

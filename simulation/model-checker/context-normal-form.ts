@@ -34,7 +34,7 @@ export type Normalise = (context: unknown, options: NormaliseOptions) => object;
 /** Inputs to normalisation other than the context itself. */
 export interface NormaliseOptions {
   /** The number to subtract from every ticket. */
-  readonly answered: number;
+  readonly ticketOffset: number;
   /** The machine's state, as a dotted path. */
   readonly state: string;
   /** The node's clock reading, in models with absolute clocks. */
@@ -42,65 +42,65 @@ export interface NormaliseOptions {
 }
 
 export const normalForms: Readonly<Record<string, Normalise>> = {
-  genesis: (context, { answered, state }) => {
+  genesis: (context, { ticketOffset, state }) => {
     const genesis = context as Genesis;
     const { accepted, tally } = genesis;
     const groupless = genesis.groupless.map(([node, seen]) => [node, { ...seen, round: 0 }]);
-    const isLate = tally && compareBallots(tally.ballot, accepted?.ballot ?? null) < 0;
-    const isOver = state === 'joining' || state === 'formed';
+    const isStaleTally = tally && compareBallots(tally.ballot, accepted?.ballot ?? null) < 0;
+    const hasCluster = state === 'joining' || state === 'formed';
     return {
       ...genesis,
       groupless,
       round: 0,
-      ticket: genesis.ticket - answered,
-      ...(state !== 'groupless.preparing' && { promises: [], best: null }),
-      ...(isLate && { tally: null }),
-      ...(isOver && { groupless: [], tally: null, promised: null, accepted: null }),
-      ...(isOver && { heard: 0, waited: 0, tries: 0 }),
+      ticket: genesis.ticket - ticketOffset,
+      ...(state !== 'groupless.preparing' && { promises: [], highestAccepted: null }),
+      ...(isStaleTally && { tally: null }),
+      ...(hasCluster && { groupless: [], tally: null, promised: null, accepted: null }),
+      ...(hasCluster && { highestRound: 0, windowsWaited: 0, retries: 0 }),
     };
   },
-  election: (context, { answered, state }) => {
+  election: (context, { ticketOffset, state }) => {
     const election = context as Election;
-    const { term, ticket, refusedPoll, granted } = election;
+    const { term, ticket, rejectedPreVote: refusedPoll, granted } = election;
     return {
       ...election,
       attempt: 0,
-      lost: null,
+      lostLeader: null,
       followers: {},
-      ticket: ticket - answered,
-      refusedPoll: refusedPoll !== null && refusedPoll.term > term ? refusedPoll : null,
+      ticket: ticket - ticketOffset,
+      rejectedPreVote: refusedPoll !== null && refusedPoll.term > term ? refusedPoll : null,
       granted: state === 'prospective' || state.startsWith('candidate') ? granted : [],
     };
   },
-  replica: (context, { answered, state }) => {
+  replica: (context, { ticketOffset, state }) => {
     const replica = context as Replica;
     const isLeading = state === 'primary' || state === 'draining';
-    const lower = <T extends { ticket: number }>(write: T) => ({
+    const renumber = <T extends { ticket: number }>(write: T) => ({
       ...write,
-      ticket: write.ticket - answered,
+      ticket: write.ticket - ticketOffset,
     });
     return {
       ...replica,
       nackedAt: null,
-      ticket: replica.ticket - answered,
-      writes: replica.writes.map(lower),
+      ticket: replica.ticket - ticketOffset,
+      writes: replica.writes.map(renumber),
       ...(!isLeading && { followers: {}, serving: null }),
       ...(replica.leader !== replica.id && { sent: 0 }),
     };
   },
   // The electorate's tickets are never compared, so they can be reset.
-  electorate: (context) => ({ ...(context as object), ticket: 0, ledAt: 0 }),
+  electorate: (context) => ({ ...(context as object), ticket: 0, electedAt: 0 }),
 };
 
 /** Machines that compare the tickets of their storage writes. */
-const NUMBERED = ['genesis', 'election', 'replica'];
+const MACHINES_WITH_TICKETS = ['genesis', 'election', 'replica'];
 
 /** Returns the number that can be subtracted from all tickets of a machine. */
-export const answeredOf = (concern: string, context: unknown, writes: readonly Write[]): number => {
-  if (!NUMBERED.includes(concern)) return 0;
+export const computeTicketOffset = (machineId: string, context: unknown, writes: readonly Write[]): number => {
+  if (!MACHINES_WITH_TICKETS.includes(machineId)) return 0;
   // The tickets of forwarded requests also appear in in-flight messages, so they must not be
   // renumbered.
-  if (concern === 'replica' && (context as Replica).asked.length > 0) return 0;
-  const waiting = writes.filter(({ owner }) => owner === concern);
-  return (waiting[0]?.ticket ?? (context as { ticket: number }).ticket + 1) - 1;
+  if (machineId === 'replica' && (context as Replica).asked.length > 0) return 0;
+  const pending = writes.filter(({ owner }) => owner === machineId);
+  return (pending[0]?.ticket ?? (context as { ticket: number }).ticket + 1) - 1;
 };

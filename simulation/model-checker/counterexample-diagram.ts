@@ -9,14 +9,14 @@
  *     T X S W ?       timeout, crash, start, completed write, request
  */
 
-import type { Heard } from '../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../protocol/cluster/event.ts';
 import type { Move, StateSpace } from './cluster-state-space.ts';
 import type { Transition } from './model.ts';
 import type { NodeView, Stimulus } from './node-model.ts';
 
-const COLUMN_MIN = 14;
+const COLUMN_WIDTH_MIN = 14;
 /** Distance from the last node's column to the notes, in characters. */
-const NOTE_AFTER = 4;
+const NOTE_OFFSET = 4;
 const [SENDER, TO_RIGHT, TO_LEFT, LOST] = ['○', '▶', '◀', '✗'];
 const [NODE_UP, NODE_DOWN] = ['│', '┊'];
 
@@ -38,17 +38,17 @@ interface Row {
 }
 
 /** Renders a trace from the initial state, followed by the violation, if any. */
-export const diagramOf = (space: StateSpace, moves: readonly number[], wrong = ''): string => {
+export const renderTrace = (space: StateSpace, moves: readonly number[], violation = ''): string => {
   const { nodes } = space.model.setup;
-  const rows = rowsOf(space, moves);
-  const width = widthOf(rows);
-  const lines = rows.map((row, k) => `${String(k + 1).padStart(4)}  ${drawn(row, width)}`);
+  const rows = buildRows(space, moves);
+  const width = computeColumnWidth(rows);
+  const lines = rows.map((row, k) => `${String(k + 1).padStart(4)}  ${renderRow(row, width)}`);
   const head = `      ${nodes.map((node) => node.padEnd(width)).join('')}`;
-  const last = wrong === '' ? [] : ['', `violation: ${wrong}`];
+  const last = violation === '' ? [] : ['', `violation: ${violation}`];
   return [head, ...lines, ...last, ''].map((line) => line.trimEnd()).join('\n');
 };
 
-const rowsOf = (space: StateSpace, moves: readonly number[]): Row[] => {
+const buildRows = (space: StateSpace, moves: readonly number[]): Row[] => {
   const sent = new Map<string, number>();
   let state = space.initial;
   return moves.map((move, k) => {
@@ -59,7 +59,7 @@ const rowsOf = (space: StateSpace, moves: readonly number[]): Row[] => {
     if (details.kind === 'arrive') return plainRow('a request reaches the log', isUp);
     const transition = space.transitions.transitionOf(details.result);
     // If an identical message was sent several times, the row refers to the most recent send.
-    const row = rowOf(space, { transition, kind: details.kind, sent });
+    const row = buildRow(space, { transition, kind: details.kind, sent });
     for (const { text } of transition.envelopes) if (details.kind !== 'drop') sent.set(text, k + 1);
     return { ...row, isUp };
   });
@@ -99,13 +99,13 @@ const outcomeTexts: Readonly<Partial<Record<Move['kind'], string>>> = {
   keepThird: ', duplicated, log outcome 3',
 };
 
-const rowOf = (space: StateSpace, { transition, kind, sent }: DrawnMove): Omit<Row, 'isUp'> => {
+const buildRow = (space: StateSpace, { transition, kind, sent }: DrawnMove): Omit<Row, 'isUp'> => {
   const { nodes } = space.model.setup;
   const { stimulus, before } = transition;
   const to = nodes.indexOf(before.local.node);
-  const changes = kind === 'drop' ? '' : changesOf(space, transition);
+  const changes = kind === 'drop' ? '' : formatStateChanges(space, transition);
   if (stimulus.kind !== 'receive') {
-    const { mark, text } = markOf(stimulus, before);
+    const { mark, text } = describeLocalStep(stimulus, before);
     const note = `${before.local.node} ${text}${outcomeTexts[kind] ?? ''}${changes}`;
     return { from: to, to, label: '', mark, shaft: '', note };
   }
@@ -113,23 +113,23 @@ const rowOf = (space: StateSpace, { transition, kind, sent }: DrawnMove): Omit<R
   const isRight = nodes.indexOf(from) < to;
   const row = sent.get(text);
   const origin = row === undefined ? 'sent before step 1' : `sent in step ${row}`;
-  const what = outcomeTexts[kind] ?? '';
+  const suffix = outcomeTexts[kind] ?? '';
   return {
     from: nodes.indexOf(from),
     to,
-    label: textOfFields(message),
+    label: formatMessage(message),
     mark: kind === 'drop' ? (LOST as string) : ((isRight ? TO_RIGHT : TO_LEFT) as string),
     shaft: kind.startsWith('keep') ? '═' : '─',
-    note: `${origin}${what}${changes === '' ? '' : `; ${before.local.node}${changes}`}`,
+    note: `${origin}${suffix}${changes === '' ? '' : `; ${before.local.node}${changes}`}`,
   };
 };
 
-const markOf = (stimulus: Stimulus, { local }: NodeView): { mark: string; text: string } => {
+const describeLocalStep = (stimulus: Stimulus, { local }: NodeView): { mark: string; text: string } => {
   switch (stimulus.kind) {
     case 'fire':
-      return { mark: 'T', text: `timeout ${nameOf(stimulus.timer.id)}` };
+      return { mark: 'T', text: `timeout ${parseDelayName(stimulus.timer.id)}` };
     case 'ring':
-      return { mark: 'T', text: `timer ${stimulus.alarm} fires` };
+      return { mark: 'T', text: `timer ${stimulus.timerId} fires` };
     case 'write': {
       const { owner, puts } = local.writes[0] ?? { owner: 'nothing', puts: [] };
       const keys = puts.map(({ key }) => key.replace(/\/0*/, ' ')).join(', ');
@@ -148,8 +148,8 @@ const markOf = (stimulus: Stimulus, { local }: NodeView): { mark: string; text: 
       return { mark: 'S', text: 'restarts' };
     case 'inject': {
       const { event } = stimulus;
-      const what = event.type === 'replica.request' ? event.command.kind : event.type;
-      return { mark: '?', text: `receives input ${what}` };
+      const input = event.type === 'replica.request' ? event.command.kind : event.type;
+      return { mark: '?', text: `receives input ${input}` };
     }
     case 'tick':
     case 'receive':
@@ -161,47 +161,47 @@ const markOf = (stimulus: Stimulus, { local }: NodeView): { mark: string; text: 
  * Extracts the delay name from a timer id: `xstate.after.place.election.follower.leaderless` gives
  * `place`.
  */
-const nameOf = (timer: string): string => /^xstate\.after\.(\w+)\./.exec(timer)?.[1] ?? timer;
+const parseDelayName = (timer: string): string => /^xstate\.after\.(\w+)\./.exec(timer)?.[1] ?? timer;
 
 /**
  * Formats the machine states that a transition changed, with the election term, as in ` →
  * candidate.writing t2`.
  */
-const changesOf = (space: StateSpace, { before, after }: Transition): string => {
+const formatStateChanges = (space: StateSpace, { before, after }: Transition): string => {
   if (!after.local.isUp) return '';
-  const changed = Object.keys(space.model.setup.concerns).flatMap((concern) => {
-    const [was, is] = [before, after].map((view) => standing(view, concern));
-    return was === is || is === undefined ? [] : [is];
+  const changed = Object.keys(space.model.setup.machines).flatMap((machineId) => {
+    const [previous, current] = [before, after].map((view) => formatMachineState(view, machineId));
+    return previous === current || current === undefined ? [] : [current];
   });
   return changed.length === 0 ? '' : ` → ${changed.join(', ')}`;
 };
 
-const standing = (view: NodeView, concern: string): string => {
-  const { term, commit } = (view.contextOf(concern) ?? {}) as { term?: number; commit?: number };
-  const state = view.stateOf(concern);
-  if (concern === 'election') return `${state} t${term}`;
-  return concern === 'replica' ? `${state} commit ${commit}` : state;
+const formatMachineState = (view: NodeView, machineId: string): string => {
+  const { term, commit } = (view.contextOf(machineId) ?? {}) as { term?: number; commit?: number };
+  const state = view.stateOf(machineId);
+  if (machineId === 'election') return `${state} t${term}`;
+  return machineId === 'replica' ? `${state} commit ${commit}` : state;
 };
 
 /**
  * Returns the smallest column width that fits all labels. An arrow that spans several columns has
  * more room.
  */
-const widthOf = (rows: readonly Row[]): number =>
+const computeColumnWidth = (rows: readonly Row[]): number =>
   rows.reduce((width, { from, to, label }) => {
     const span = Math.abs(to - from);
     return span === 0 ? width : Math.max(width, Math.ceil((label.length + 6) / span));
-  }, COLUMN_MIN);
+  }, COLUMN_WIDTH_MIN);
 
-const drawn = (row: Row, width: number): string => {
+const renderRow = (row: Row, width: number): string => {
   const { from, to, label, mark, shaft, note, isUp, clocks } = row;
   const cells = isUp.flatMap((up) => [up ? NODE_UP : NODE_DOWN, ...Array(width - 1).fill(' ')]);
   // Shorten the last column, because no arrow extends to the right of the last node.
-  cells.length -= width - NOTE_AFTER;
+  cells.length -= width - NOTE_OFFSET;
   if (clocks) {
-    clocks.forEach((gain, node) => {
-      [...gain].forEach((sign, k) => {
-        cells[node * width + k] = sign;
+    clocks.forEach((increment, node) => {
+      [...increment].forEach((character, k) => {
+        cells[node * width + k] = character;
       });
     });
   } else if (from === to) cells[to * width] = mark;
@@ -213,17 +213,17 @@ const drawn = (row: Row, width: number): string => {
     cells[last - step] = mark;
     const [low, high] = [Math.min(first, last), Math.max(first, last)];
     const start = low + Math.floor((high - low - label.length) / 2) + 1;
-    [...label].forEach((envelope, k) => {
-      cells[start + k] = envelope;
+    [...label].forEach((character, k) => {
+      cells[start + k] = character;
     });
   }
   return `${cells.join('')}${note}`;
 };
 
-type FieldText = (value: unknown, all: Readonly<Record<string, unknown>>) => string;
+type FieldFormatter = (value: unknown, all: Readonly<Record<string, unknown>>) => string;
 
 /** Formatters for message fields, in display order. Other fields are omitted. */
-const fieldTexts: Readonly<Record<string, FieldText>> = {
+const fieldFormatters: Readonly<Record<string, FieldFormatter>> = {
   term: (term) => `t${term}`,
   round: (round) => `round ${round}`,
   granted: (granted) => (granted === true ? 'granted' : 'refused'),
@@ -240,10 +240,10 @@ const fieldTexts: Readonly<Record<string, FieldText>> = {
  * Formats a message as an arrow label. For example, a granted `election.vote` in term 2 becomes
  * `vote t2 granted log 1@1`.
  */
-const textOfFields = (message: Heard): string => {
+const formatMessage = (message: InboundMessage): string => {
   const fields = message as unknown as Readonly<Record<string, unknown>>;
-  const texts = Object.entries(fieldTexts).map(([key, textOf]) =>
-    fields[key] === undefined ? '' : textOf(fields[key], fields),
+  const texts = Object.entries(fieldFormatters).map(([key, format]) =>
+    fields[key] === undefined ? '' : format(fields[key], fields),
   );
-  return [message.type.split('.')[1], ...texts].filter((word) => word !== '').join(' ');
+  return [message.type.split('.')[1], ...texts].filter((part) => part !== '').join(' ');
 };

@@ -29,18 +29,18 @@ import type { Context as Holder } from '../../machines/shared-intersection/holde
 import type { Context as Schedule } from '../../machines/shared-intersection/schedule.ts';
 import type { Normalise } from './context-normal-form.ts';
 
-export interface Time {
+export interface TimeModel {
   /**
    * Machines whose timers have deadlines. The timers of all other machines may fire at any time.
    */
-  readonly concerns: readonly string[];
+  readonly timedMachines: readonly string[];
   /** The amounts by which a clock may advance in one tick. */
   readonly advances: readonly number[];
   /** Per-node overrides of `advances`. */
-  readonly advancesOf?: Readonly<Record<string, readonly number[]>>;
+  readonly advancesByNode?: Readonly<Record<string, readonly number[]>>;
   readonly latenessMax: number;
   /** True if clocks are absolute, so that timestamps are not shifted on a tick. */
-  readonly runs?: true;
+  readonly hasAbsoluteClocks?: true;
 }
 
 /** The time remaining until each timer is due. A timer is due at zero or less. */
@@ -50,8 +50,8 @@ export type Deadlines = Readonly<Record<string, number>>;
  * Returns true if a timer has a deadline. A timer's id starts with the machine that set it, as in
  * `lease:round`.
  */
-export const isTimed = (time: Time | undefined, alarm: string): boolean =>
-  time?.concerns.includes(alarm.split(':')[0] ?? '') ?? false;
+export const isTimed = (time: TimeModel | undefined, timerId: string): boolean =>
+  time?.timedMachines.includes(timerId.split(':')[0] ?? '') ?? false;
 
 /**
  * Returns the deadlines after a clock has advanced. A timer's lateness is capped at `latenessMax`.
@@ -59,10 +59,10 @@ export const isTimed = (time: Time | undefined, alarm: string): boolean =>
 export const advanceDeadlines = (
   deadlines: Deadlines,
   by: number,
-  { latenessMax }: Time,
+  { latenessMax }: TimeModel,
 ): Deadlines =>
   Object.fromEntries(
-    Object.entries(deadlines).map(([alarm, due]) => [alarm, Math.max(due - by, -latenessMax)]),
+    Object.entries(deadlines).map(([timerId, due]) => [timerId, Math.max(due - by, -latenessMax)]),
   );
 
 /**
@@ -70,22 +70,22 @@ export const advanceDeadlines = (
  * With absolute clocks, a tick is longer than the gaps between most deadlines, so the lateness
  * before the tick is used.
  */
-export const isLate = (deadlines: Deadlines, by: number, { latenessMax, runs }: Time): boolean =>
-  Object.values(deadlines).some((due) => (runs ? due <= -latenessMax : due - by < -latenessMax));
+export const isLate = (deadlines: Deadlines, by: number, { latenessMax, hasAbsoluteClocks }: TimeModel): boolean =>
+  Object.values(deadlines).some((due) => (hasAbsoluteClocks ? due <= -latenessMax : due - by < -latenessMax));
 
-type ShiftStamps = (context: unknown, by: number) => object;
+type ShiftTimestamps = (context: unknown, by: number) => object;
 
 /**
  * For each machine, a function that shifts the timestamps in its context when a relative clock
  * advances.
  */
-export const shifts: Readonly<Record<string, ShiftStamps>> = {
+export const shifts: Readonly<Record<string, ShiftTimestamps>> = {
   lease: (context, by) => {
-    const { barredUntilMs, untilMs, sentAt, timing, ...rest } = context as Lease;
+    const { blockedUntilMs: barredUntilMs, untilMs, sentAt, timing, ...rest } = context as Lease;
     return {
       ...rest,
       timing,
-      barredUntilMs: Math.max(0, barredUntilMs - by),
+      blockedUntilMs: Math.max(0, barredUntilMs - by),
       untilMs: untilMs === null ? null : Math.max(0, untilMs - by),
       sentAt: Math.max(-timing.leaseMs, sentAt - by),
     };
@@ -93,12 +93,12 @@ export const shifts: Readonly<Record<string, ShiftStamps>> = {
   electorate: (context, by) => {
     const electorate = context as Electorate;
     const { settleMs } = electorate.timing;
-    const past = (at: number) => Math.max(-settleMs, at - by);
-    const peers = electorate.peers.map(([peer, known]) => [
+    const shift = (at: number) => Math.max(-settleMs, at - by);
+    const peers = electorate.peers.map(([peer, status]) => [
       peer,
-      { ...known, sinceAt: past(known.sinceAt) },
+      { ...status, sinceAt: shift(status.sinceAt) },
     ]);
-    return { ...electorate, peers, ledAt: past(electorate.ledAt) };
+    return { ...electorate, peers, electedAt: shift(electorate.electedAt) };
   },
 };
 
@@ -108,12 +108,12 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
   // equivalent to no lease. `sentAt` is read only during a renewal round. A new leader always
   // starts a new waiting period.
   lease: (context, { state }) => {
-    const { barredUntilMs, untilMs, sentAt, ...rest } = context as Lease;
+    const { blockedUntilMs: barredUntilMs, untilMs, sentAt, ...rest } = context as Lease;
     return {
       ...rest,
       leader: null,
       // Rounding up is safe: for an integer clock, `now < t` is equivalent to `now < ceil(t)`.
-      barredUntilMs: state.startsWith('leading') ? Math.max(0, Math.ceil(barredUntilMs)) : 0,
+      blockedUntilMs: state.startsWith('leading') ? Math.max(0, Math.ceil(barredUntilMs)) : 0,
       untilMs: untilMs !== null && untilMs > 0 ? untilMs : null,
       sentAt: state === 'leading.renewing' ? sentAt : 0,
     };
@@ -131,25 +131,25 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
   // be retried is dropped. A timescale's offset bounds to earlier timescales are read only until it
   // is opened.
   schedule: (context, { nowMs = 0 }) => {
-    const { asked, kept, present, ...rest } = context as Schedule;
+    const { pendingProposals: asked, timescale, present, ...rest } = context as Schedule;
     const oldestMs = nowMs - 2 * rest.timing.retryMs;
-    const waiting = Object.entries(asked)
-      .filter(([, { atMs }]) => kept && atMs > oldestMs)
-      .map(([what, { atMs }]) => [what, { ticket: 0, atMs }]);
-    const isOpen = kept && rest.state.timescales?.some(({ term }) => term === kept.term);
+    const pending = Object.entries(asked)
+      .filter(([, { atMs }]) => timescale && atMs > oldestMs)
+      .map(([subject, { atMs }]) => [subject, { ticket: 0, atMs }]);
+    const isOpen = timescale && rest.state.timescales?.some(({ term }) => term === timescale.term);
     return {
       ...rest,
       ticket: 0,
-      asked: Object.fromEntries(waiting),
-      present: kept ? present : {},
-      kept: isOpen ? { ...kept, keptAt: 0, related: [] } : kept,
+      pendingProposals: Object.fromEntries(pending),
+      present: timescale ? present : {},
+      timescale: isOpen ? { ...timescale, startedAtMs: 0, related: [] } : timescale,
     };
   },
   // An expired lamp sequence is never compared with one that lights a lamp. The modelled lamp
   // driver replies immediately, so no ticket is ever pending.
   holder: (context, { nowMs = 0 }) => {
-    const { shown, litUntilMs, ...rest } = context as Holder;
+    const { sentTimelines: shown, litUntilMs, ...rest } = context as Holder;
     const isLit = litUntilMs > nowMs;
-    return { ...rest, ticket: 0, shown: isLit ? shown : null, litUntilMs: isLit ? litUntilMs : 0 };
+    return { ...rest, ticket: 0, sentTimelines: isLit ? shown : null, litUntilMs: isLit ? litUntilMs : 0 };
   },
 };

@@ -5,14 +5,14 @@
  * over-approximates the real wire layer, which drops some of these messages.
  */
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import { ALL, type Heard, type Send } from '../../protocol/cluster/event.ts';
+import { ALL, type InboundMessage, type Send } from '../../protocol/cluster/event.ts';
 import { canonicalText } from '../canonical-text.ts';
 
 /** A message in flight to one node. */
 export interface Envelope {
   readonly from: string;
   readonly to: string;
-  readonly message: Heard;
+  readonly message: InboundMessage;
   /** Canonical text that identifies the envelope: equal envelopes have equal texts. */
   readonly text: string;
 }
@@ -25,7 +25,7 @@ export interface Sender {
 }
 
 export class WireModel {
-  readonly #decoded = new Map<string, Heard>();
+  readonly #decoded = new Map<string, InboundMessage>();
 
   envelopesFor({ to, message }: Send, { nodes, ...sender }: Sender): Envelope[] {
     if (typeof to !== 'string')
@@ -44,14 +44,14 @@ export class WireModel {
     }));
   }
 
-  #encodeAndDecode(message: Send['message'], { from: id, ...rest }: Omit<Sender, 'nodes'>): Heard {
+  #encodeAndDecode(message: Send['message'], { from: id, ...rest }: Omit<Sender, 'nodes'>): InboundMessage {
     const key = `${id} ${rest.group} ${rest.incarnation} ${canonicalText(message)}`;
-    const known = this.#decoded.get(key);
-    if (known) return known;
+    const cached = this.#decoded.get(key);
+    if (cached) return cached;
     const sender = { id, ...rest, counter: 1, timestamp: 0 };
     const decoded = decode(encode(message, sender));
     if ('refused' in decoded) throw new Error(`${message.type}: ${decoded.refused}`);
-    const received = { ...decoded.message, at: 0 } as Heard;
+    const received = { ...decoded.message, at: 0 } as InboundMessage;
     this.#decoded.set(key, received);
     return received;
   }

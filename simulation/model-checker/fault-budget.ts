@@ -21,35 +21,35 @@ const BUDGETS_MAX = 1 << 20;
 
 export class FaultBudget {
   /** The initial budget, before any fault has occurred. */
-  readonly whole: number;
+  readonly initial: number;
   /** Lookup table, by fault kind and budget: the budget after one more fault, or -1. */
   readonly #after: readonly Int32Array[];
 
   constructor(bounds: Bounds) {
     const sizes = faultKinds.map((fault) => (bounds[fault] ?? 0) + 1);
-    const all = sizes.reduce((product, size) => product * size, 1);
-    if (all > BUDGETS_MAX)
+    const combinationCount = sizes.reduce((product, size) => product * size, 1);
+    if (combinationCount > BUDGETS_MAX)
       throw new Error(
         'the bounds allow too many combinations of faults to encode the fault budget',
       );
-    this.whole = all - 1;
+    this.initial = combinationCount - 1;
     let unit = 1;
     this.#after = sizes.map((size) => {
-      const mine = unit;
+      const weight = unit;
       unit *= size;
-      return Int32Array.from({ length: all }, (_, left) =>
-        Math.floor(left / mine) % size === 0 ? -1 : left - mine,
+      return Int32Array.from({ length: combinationCount }, (_, remaining) =>
+        Math.floor(remaining / weight) % size === 0 ? -1 : remaining - weight,
       );
     });
   }
 
   /** Returns the budget after one more fault of this kind, or -1 if no such fault remains. */
-  spend(left: number, fault: number): number {
-    return this.#after[fault]?.[left] ?? -1;
+  spend(remaining: number, fault: number): number {
+    return this.#after[fault]?.[remaining] ?? -1;
   }
 
   /** Returns true if the budget allows another fault of this kind. */
-  has(left: number, fault: number): boolean {
-    return this.spend(left, fault) >= 0;
+  has(remaining: number, fault: number): boolean {
+    return this.spend(remaining, fault) >= 0;
   }
 }

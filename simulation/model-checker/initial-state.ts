@@ -6,7 +6,7 @@
 import type { AbstractLog } from './abstract-log.ts';
 import type { Envelope } from './envelope.ts';
 import { emptyHistory, extendHistory, type History } from './history-variables.ts';
-import type { Model, OpeningStep } from './model.ts';
+import type { Model, InitStep } from './model.ts';
 import { type NodeModel, type NodeState, NodeView, type Stimulus } from './node-model.ts';
 
 export interface InitialState {
@@ -17,14 +17,14 @@ export interface InitialState {
   readonly log: unknown;
 }
 
-export const playOpening = (nodes: NodeModel, model: Model): InitialState => {
-  const opening = new Opening(nodes, model);
-  for (const act of model.opening ?? []) opening.act(act);
-  const { locals, inFlight: envelopes, history, log } = opening;
+export const computeInitialState = (nodes: NodeModel, model: Model): InitialState => {
+  const builder = new InitialStateBuilder(nodes, model);
+  for (const step of model.initSteps ?? []) builder.runStep(step);
+  const { locals, inFlight: envelopes, history, log } = builder;
   return { locals, envelopes, history, log };
 };
 
-class Opening {
+class InitialStateBuilder {
   readonly locals: NodeState[];
   readonly inFlight: Envelope[] = [];
   history = emptyHistory;
@@ -32,7 +32,7 @@ class Opening {
   readonly #nodes: NodeModel;
   readonly #names: readonly string[];
   readonly #abstractLog: AbstractLog | undefined;
-  readonly #cutOff = new Set<string>();
+  readonly #partitioned = new Set<string>();
   readonly #delayed = new Set<string>();
   #envelopes: Envelope[] = [];
 
@@ -41,26 +41,26 @@ class Opening {
     this.#abstractLog = abstractLog;
     this.log = abstractLog?.initial;
     this.#names = setup.nodes;
-    this.locals = setup.nodes.map((node) => nodes.down(node, disks?.(node) ?? {}));
-    for (const node of setup.nodes) this.#take(node, { kind: 'start' });
+    this.locals = setup.nodes.map((node) => nodes.createDownState(node, disks?.(node) ?? {}));
+    for (const node of setup.nodes) this.#applyStimulus(node, { kind: 'start' });
     // Discard the messages that nodes send during start-up.
     this.#envelopes = [];
   }
 
-  act(act: OpeningStep): void {
-    if ('begins' in act) {
-      this.#take(act.node, { kind: 'inject', event: act.begins });
+  runStep(step: InitStep): void {
+    if ('begins' in step) {
+      this.#applyStimulus(step.node, { kind: 'inject', event: step.begins });
       this.inFlight.push(...this.#envelopes.splice(0));
       return;
     }
-    if ('cutsOff' in act) this.#cutOff.add(act.cutsOff);
-    else if ('delays' in act) this.#delayed.add(`${act.delays} ${act.to}`);
-    else if ('asks' in act) this.#take(act.node, { kind: 'inject', event: act.asks });
+    if ('cutsOff' in step) this.#partitioned.add(step.cutsOff);
+    else if ('delays' in step) this.#delayed.add(`${step.delays} ${step.to}`);
+    else if ('asks' in step) this.#applyStimulus(step.node, { kind: 'inject', event: step.asks });
     else {
-      const { timers } = this.#local(act.node);
-      const timer = timers.find(({ id }) => id.includes(`.${act.fires}.`));
-      if (!timer) throw new Error(`${act.node} has no timer ${act.fires}`);
-      this.#take(act.node, { kind: 'fire', timer });
+      const { timers } = this.#local(step.node);
+      const timer = timers.find(({ id }) => id.includes(`.${step.fires}.`));
+      if (!timer) throw new Error(`${step.node} has no timer ${step.fires}`);
+      this.#applyStimulus(step.node, { kind: 'fire', timer });
     }
     this.#deliverAll();
   }
@@ -69,38 +69,38 @@ class Opening {
     for (;;) {
       const writing = this.locals.find(({ writes }) => writes.length > 0);
       const envelope = writing ? undefined : this.#envelopes.shift();
-      if (writing) this.#take(writing.node, { kind: 'write' });
-      else if (!envelope && this.#offerNext()) continue;
+      if (writing) this.#applyStimulus(writing.node, { kind: 'write' });
+      else if (!envelope && this.#deliverLogEvent()) continue;
       else if (!envelope) return;
       else if (this.#delayed.has(`${envelope.message.type} ${envelope.to}`))
         this.inFlight.push(envelope);
-      else if (this.#isCut(envelope)) continue;
-      else this.#take(envelope.to, { kind: 'receive', envelope });
+      else if (this.#crossesPartition(envelope)) continue;
+      else this.#applyStimulus(envelope.to, { kind: 'receive', envelope });
     }
   }
 
-  #isCut({ from, to }: Envelope): boolean {
-    return this.#cutOff.has(from) !== this.#cutOff.has(to);
+  #crossesPartition({ from, to }: Envelope): boolean {
+    return this.#partitioned.has(from) !== this.#partitioned.has(to);
   }
 
   #local(node: string): NodeState {
     return this.locals[this.#names.indexOf(node)] as NodeState;
   }
 
-  #take(node: string, stimulus: Stimulus): void {
-    const was = this.#local(node);
-    const { local, envelopes, events } = this.#nodes.take(was, stimulus);
+  #applyStimulus(node: string, stimulus: Stimulus): void {
+    const previous = this.#local(node);
+    const { local, envelopes, events } = this.#nodes.apply(previous, stimulus);
     this.locals[this.#names.indexOf(node)] = local;
     this.#envelopes.push(...envelopes);
     const after = new NodeView(this.#nodes, local);
     if (this.#abstractLog) {
-      const before = new NodeView(this.#nodes, was);
+      const before = new NodeView(this.#nodes, previous);
       const transition = { before, stimulus, after, envelopes, events };
       this.log = this.#abstractLog.outcomes(this.log, transition)[0]?.log;
       return;
     }
     const next = extendHistory(this.history, after, events);
-    if (next.wrong !== undefined) throw new Error(next.wrong);
+    if (next.violation !== undefined) throw new Error(next.violation);
     this.history = next.history;
   }
 
@@ -108,12 +108,12 @@ class Opening {
    * Delivers one pending event from the abstract log to a node. Returns false if no event is
    * pending.
    */
-  #offerNext(): boolean {
+  #deliverLogEvent(): boolean {
     for (const local of this.locals) {
       const offers = this.#abstractLog?.offers(this.log, new NodeView(this.#nodes, local)) ?? [];
       const next = offers.find(({ fault }) => fault === null);
       if (!next) continue;
-      this.#take(local.node, { kind: 'inject', event: next.event });
+      this.#applyStimulus(local.node, { kind: 'inject', event: next.event });
       return true;
     }
     return false;

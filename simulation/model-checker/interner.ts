@@ -8,16 +8,16 @@ export class Interner<T> {
   readonly #values: T[] = [];
 
   /** Returns the id of the value with this canonical text. Calls `create` if the text is new. */
-  intern(text: string, make: () => T): number {
-    const known = this.#ids.get(text);
-    if (known !== undefined) return known;
+  intern(text: string, create: () => T): number {
+    const existing = this.#ids.get(text);
+    if (existing !== undefined) return existing;
     const id = this.#values.length;
     this.#ids.set(text, id);
-    this.#values.push(make());
+    this.#values.push(create());
     return id;
   }
 
-  of(id: number): T {
+  get(id: number): T {
     const value = this.#values[id];
     if (value === undefined) throw new Error(`no interned value has the id ${id}`);
     return value;

@@ -14,23 +14,23 @@ import type { NodeTransitions } from './node-transitions.ts';
 import type { NodeGraph, Reachability } from './reachable-node-states.ts';
 
 /** A bit set of envelope ids. The tables hold one for each local state. */
-type Bits = Uint32Array;
+type BitSet = Uint32Array;
 /** A boolean if a message's relevance is known, or the ids of the replies on which it depends. */
-type Verdict = readonly number[] | boolean;
+type Relevance = readonly number[] | boolean;
 interface Table {
   /** For each local state, the messages that can still change the node's state. */
-  readonly changes: ReadonlyMap<number, Bits>;
+  readonly changes: ReadonlyMap<number, BitSet>;
   /**
    * For each local state, the messages that can still change the node's state or trigger a reply.
    */
-  readonly reacts: ReadonlyMap<number, Bits>;
+  readonly reacts: ReadonlyMap<number, BitSet>;
   /** Cached relevance, indexed by local state and envelope id. */
-  readonly verdicts: Verdict[][];
+  readonly cache: Relevance[][];
 }
 
-const has = (bits: Bits | undefined, envelope: number): boolean =>
+const hasBit = (bits: BitSet | undefined, envelope: number): boolean =>
   bits === undefined || ((bits[envelope >>> 5] as number) & (1 << (envelope & 31))) !== 0;
-const put = (bits: Bits, envelope: number): void => {
+const setBit = (bits: BitSet, envelope: number): void => {
   bits[envelope >>> 5] = (bits[envelope >>> 5] as number) | (1 << (envelope & 31));
 };
 
@@ -42,62 +42,62 @@ export class MessageRelevance {
   constructor(reachability: Reachability, transitions: NodeTransitions) {
     this.#reachability = reachability;
     this.#transitions = transitions;
-    this.#tables = [0, 1, 2, 3].map((left) => this.#tableOf(left));
+    this.#tables = [0, 1, 2, 3].map((left) => this.#buildTable(left));
   }
 
   /** Returns true if an in-flight message is still relevant in a global state. */
-  matters(state: Int32Array, envelope: number, faultsLeft: number): boolean {
+  isRelevant(state: Int32Array, envelope: number, faultsLeft: number): boolean {
     const table = this.#tables[faultsLeft] as Table;
     const local = state[this.#transitions.receivers[envelope] as number] as number;
-    const verdict =
-      table.verdicts[local]?.[envelope] ?? this.#judge(table, { local, envelope, faultsLeft });
-    if (typeof verdict === 'boolean') return verdict;
-    for (const answer of verdict) {
-      const receiver = state[this.#transitions.receivers[answer] as number] as number;
-      if (has(table.reacts.get(receiver), answer)) return true;
+    const relevance =
+      table.cache[local]?.[envelope] ?? this.#computeRelevance(table, { local, envelope, faultsLeft });
+    if (typeof relevance === 'boolean') return relevance;
+    for (const reply of relevance) {
+      const receiver = state[this.#transitions.receivers[reply] as number] as number;
+      if (hasBit(table.reacts.get(receiver), reply)) return true;
     }
     return false;
   }
 
-  #judge(
+  #computeRelevance(
     table: Table,
     { local, envelope, faultsLeft }: { local: number; envelope: number; faultsLeft: number },
-  ): Verdict {
-    let verdict: Verdict = has(table.reacts.get(local), envelope);
-    if (verdict && !has(table.changes.get(local), envelope)) {
-      verdict = this.#answersTo(envelope, local, faultsLeft);
+  ): Relevance {
+    let relevance: Relevance = hasBit(table.reacts.get(local), envelope);
+    if (relevance && !hasBit(table.changes.get(local), envelope)) {
+      relevance = this.#findReplies(envelope, local, faultsLeft);
     }
-    const verdicts = table.verdicts[local] ?? [];
-    verdicts[envelope] = verdict;
-    table.verdicts[local] = verdicts;
-    return verdict;
+    const cacheRow = table.cache[local] ?? [];
+    cacheRow[envelope] = relevance;
+    table.cache[local] = cacheRow;
+    return relevance;
   }
 
   /** Returns all possible replies to a message that does not change its receiver's state. */
-  #answersTo(envelope: number, local: number, faultsLeft: number): number[] {
+  #findReplies(envelope: number, local: number, faultsLeft: number): number[] {
     const { edges } = this.#graphOf(envelope);
-    const answers = new Set<number>();
+    const replies = new Set<number>();
     const seen = new Set([local]);
     // Iterating over a `Set` also visits the elements that are added during the loop.
     for (const state of seen) {
-      for (const answer of this.#reachability.effectOf(state, envelope)?.envelopes ?? []) {
-        answers.add(answer);
+      for (const reply of this.#reachability.effectOf(state, envelope)?.envelopes ?? []) {
+        replies.add(reply);
       }
       for (const { to, needs } of edges.get(state) ?? []) {
         if ((needs & ~faultsLeft) === 0) seen.add(to);
       }
     }
-    return [...answers];
+    return [...replies];
   }
 
   #graphOf(envelope: number): NodeGraph {
     return this.#reachability.graphs[this.#transitions.receivers[envelope] as number] as NodeGraph;
   }
 
-  #tableOf(faultsLeft: number): Table {
+  #buildTable(faultsLeft: number): Table {
     const size = (Math.max(0, ...this.#reachability.envelopes) >>> 5) + 1;
-    const changes = new Map<number, Bits>();
-    const reacts = new Map<number, Bits>();
+    const changes = new Map<number, BitSet>();
+    const reacts = new Map<number, BitSet>();
     this.#reachability.graphs.forEach(({ edges }, node) => {
       const envelopes = this.#reachability.envelopes.filter(
         (envelope) => this.#transitions.receivers[envelope] === node,
@@ -107,51 +107,51 @@ export class MessageRelevance {
         for (const envelope of envelopes) {
           const effect = this.#reachability.effectOf(local, envelope);
           if (!effect) continue;
-          put(reacting, envelope);
-          const isChange = effect.next !== local || effect.isHistoric || effect.wrong !== undefined;
-          if (isChange) put(changed, envelope);
+          setBit(reacting, envelope);
+          const isChange = effect.next !== local || effect.affectsHistory || effect.violation !== undefined;
+          if (isChange) setBit(changed, envelope);
         }
         changes.set(local, changed);
         reacts.set(local, reacting);
       }
-      const incoming = incomingOf(edges, faultsLeft);
-      spread(changes, incoming, edges.keys());
-      spread(reacts, incoming, edges.keys());
+      const predecessors = findPredecessors(edges, faultsLeft);
+      propagateBackwards(changes, predecessors, edges.keys());
+      propagateBackwards(reacts, predecessors, edges.keys());
     });
-    return { changes, reacts, verdicts: [] };
+    return { changes, reacts, cache: [] };
   }
 }
 
-type Incoming = ReadonlyMap<number, readonly number[]>;
+type Predecessors = ReadonlyMap<number, readonly number[]>;
 
-const incomingOf = (edges: NodeGraph['edges'], faultsLeft: number): Incoming => {
-  const incoming = new Map<number, number[]>();
+const findPredecessors = (edges: NodeGraph['edges'], faultsLeft: number): Predecessors => {
+  const predecessors = new Map<number, number[]>();
   for (const [from, outgoing] of edges) {
     for (const { to, needs } of outgoing) {
       if ((needs & ~faultsLeft) !== 0 || to === from) continue;
-      const known = incoming.get(to);
-      if (known) known.push(from);
-      else incoming.set(to, [from]);
+      const sources = predecessors.get(to);
+      if (sources) sources.push(from);
+      else predecessors.set(to, [from]);
     }
   }
-  return incoming;
+  return predecessors;
 };
 
 /**
  * Propagates bit sets backwards along the edges, until each state has the bits of all states
  * reachable from it.
  */
-const spread = (bits: Map<number, Bits>, incoming: Incoming, all: Iterable<number>): void => {
-  const waiting = [...all];
-  for (let local = waiting.pop(); local !== undefined; local = waiting.pop()) {
-    const known = bits.get(local) as Bits;
-    for (const former of incoming.get(local) ?? []) {
-      if (join(bits.get(former) as Bits, known)) waiting.push(former);
+const propagateBackwards = (bits: Map<number, BitSet>, predecessors: Predecessors, all: Iterable<number>): void => {
+  const worklist = [...all];
+  for (let local = worklist.pop(); local !== undefined; local = worklist.pop()) {
+    const localBits = bits.get(local) as BitSet;
+    for (const predecessor of predecessors.get(local) ?? []) {
+      if (unionInto(bits.get(predecessor) as BitSet, localBits)) worklist.push(predecessor);
     }
   }
 };
 
-const join = (into: Bits, from: Bits): boolean => {
+const unionInto = (into: BitSet, from: BitSet): boolean => {
   let hasGrown = false;
   for (let word = 0; word < into.length; word += 1) {
     const joined = (into[word] as number) | (from[word] as number);

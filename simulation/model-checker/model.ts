@@ -39,7 +39,7 @@ export interface Bounds {
 }
 
 /** The size of a model's complete state space within its bounds. */
-export interface Counts {
+export interface StateSpaceSize {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
@@ -53,7 +53,7 @@ export interface Transition {
   readonly envelopes: readonly Envelope[];
   readonly events: readonly BusEvent[];
   /** Description of the error, if a machine threw one during the transition. */
-  readonly wrong?: string;
+  readonly violation?: string;
 }
 
 export interface Model {
@@ -67,7 +67,7 @@ export interface Model {
    */
   readonly limits: readonly string[];
   /** The expected size of the complete state space, if it has been recorded. */
-  readonly counts?: Counts;
+  readonly counts?: StateSpaceSize;
   /**
    * Maximum number of steps for the reachability analysis of local states. If the analysis exceeds
    * it, the search runs without the reductions that depend on the analysis.
@@ -79,11 +79,11 @@ export interface Model {
    * Initialisation steps that lead to the initial state. All messages are delivered in order, and
    * no faults occur.
    */
-  readonly opening?: readonly OpeningStep[];
+  readonly initSteps?: readonly InitStep[];
   /** State constraint: returns true if a node's local state is within the bounds. */
-  readonly isWithin?: (view: NodeView) => boolean;
+  readonly isWithinBounds?: (view: NodeView) => boolean;
   readonly mayFire?: (view: NodeView, timer: Timer) => boolean;
-  readonly mayRing?: (view: NodeView, alarm: string) => boolean;
+  readonly mayFireClockTimer?: (view: NodeView, timerId: string) => boolean;
   /** Returns true if a node may crash. By default, every node may. */
   readonly mayCrash?: (view: NodeView) => boolean;
   /** Returns the client requests that are enabled in a node's current state. */
@@ -113,7 +113,7 @@ export interface Model {
 }
 
 /** One initialisation step of a model. */
-export type OpeningStep =
+export type InitStep =
   | { readonly node: string; readonly fires: string }
   | { readonly node: string; readonly asks: Emitted }
   /**
@@ -132,5 +132,5 @@ export type OpeningStep =
    */
   | { readonly delays: string; readonly to: string };
 
-export const isBeat = ({ concern, id }: Timer): boolean =>
-  concern === 'detector' && id.includes('.beat.');
+export const isHeartbeatTimer = ({ actorId, id }: Timer): boolean =>
+  actorId === 'detector' && id.includes('.beat.');

@@ -18,18 +18,18 @@ import {
   createQueue,
   type RoutingTable,
   receiversOf,
-  routingTableOf,
+  createRoutingTable,
 } from '../../actors/bus/bus.ts';
-import { isOpen } from '../../protocol/cluster/codec.ts';
+import { hasOpenScope } from '../../protocol/cluster/codec.ts';
 import type { BusEvent, Emitted, Send, Write } from '../../protocol/cluster/event.ts';
 import { canonicalText } from '../canonical-text.ts';
-import { answeredOf, normalForms } from './context-normal-form.ts';
+import { computeTicketOffset, normalForms } from './context-normal-form.ts';
 import {
   advanceDeadlines,
   type Deadlines,
   isTimed,
   shifts,
-  type Time,
+  type TimeModel,
   timedNormalForms,
 } from './discrete-time.ts';
 import { applyWrite, type Disk } from './disk-model.ts';
@@ -37,7 +37,7 @@ import { type Envelope, WireModel } from './envelope.ts';
 import { type Effect, PureMachine } from './pure-machine.ts';
 
 export interface Timer {
-  readonly concern: string;
+  readonly actorId: string;
   readonly id: string;
   readonly event: EventObject;
 }
@@ -52,7 +52,7 @@ export interface NodeState {
   /** The interned id of each machine's snapshot, in the order of the machines. */
   readonly snapshots: readonly number[];
   readonly timers: readonly Timer[];
-  readonly alarms: readonly string[];
+  readonly clockTimers: readonly string[];
   /** Deadlines of the `clock.wake` timers that have one. Present only in timed models. */
   readonly deadlines?: Deadlines;
   /** Pending writes, which are not yet durable. */
@@ -85,7 +85,7 @@ export interface Environment {
 export type Stimulus =
   | { readonly kind: 'receive'; readonly envelope: Envelope }
   | { readonly kind: 'fire'; readonly timer: Timer }
-  | { readonly kind: 'ring'; readonly alarm: string }
+  | { readonly kind: 'ring'; readonly timerId: string }
   | { readonly kind: 'write' }
   | { readonly kind: 'crash'; readonly durable: number }
   | { readonly kind: 'start' }
@@ -93,7 +93,7 @@ export type Stimulus =
   | { readonly kind: 'tick'; readonly by: number }
   | { readonly kind: 'inject'; readonly event: Emitted };
 
-export interface TurnResult {
+export interface StepResult {
   readonly local: NodeState;
   readonly envelopes: readonly Envelope[];
   /** All events that passed over the node's bus, in order. */
@@ -102,7 +102,7 @@ export interface TurnResult {
 
 export interface NodeSetup {
   /** The node's machines, in the order in which they receive an event. */
-  readonly concerns: Readonly<Record<string, AnyStateMachine>>;
+  readonly machines: Readonly<Record<string, AnyStateMachine>>;
   readonly nodes: readonly string[];
   /** Returns the input of each machine when the node starts. */
   readonly inputs: (node: string, disk: Disk) => Readonly<Record<string, unknown>>;
@@ -111,7 +111,7 @@ export interface NodeSetup {
   /** Returns true if the modelled network carries a message. All other messages are discarded. */
   readonly isCarried?: (send: Send, from: string) => boolean;
   /** The time model. If it is omitted, the model is untimed. */
-  readonly time?: Time;
+  readonly time?: TimeModel;
   /**
    * Marks the disk when the node crashes, so that properties can later identify what happened
    * before the crash.
@@ -127,20 +127,20 @@ export const storeOf = (node: string): string => `store-${node}`;
 export class NodeModel {
   readonly setup: NodeSetup;
   readonly machines: Readonly<Record<string, PureMachine>>;
-  readonly concerns: readonly string[];
+  readonly machineIds: readonly string[];
   readonly routingTable: RoutingTable;
   readonly #wire = new WireModel();
 
   constructor(setup: NodeSetup) {
     this.setup = setup;
-    this.concerns = Object.keys(setup.concerns);
+    this.machineIds = Object.keys(setup.machines);
     this.machines = Object.fromEntries(
-      Object.entries(setup.concerns).map(([name, machine]) => [
+      Object.entries(setup.machines).map(([name, machine]) => [
         name,
         new PureMachine(machine, this.#isTimed(name) ? timedNormalForms[name] : normalForms[name]),
       ]),
     );
-    this.routingTable = routingTableOf(setup.concerns, {
+    this.routingTable = createRoutingTable(setup.machines, {
       clock: ['clock.wake'],
       storage: ['storage.write'],
       ...(setup.environment && { environment: setup.environment.receives }),
@@ -148,7 +148,7 @@ export class NodeModel {
     });
   }
 
-  down(
+  createDownState(
     node: string,
     disk: Disk,
     environment: unknown = this.setup.environment?.initial,
@@ -158,11 +158,11 @@ export class NodeModel {
       isUp: false,
       snapshots: [],
       timers: [],
-      alarms: [],
+      clockTimers: [],
       writes: [],
       disk,
       group: '',
-      ...(this.setup.time?.runs && { nowMs: 0 }),
+      ...(this.setup.time?.hasAbsoluteClocks && { nowMs: 0 }),
       ...(environment !== undefined && { environment }),
     };
   }
@@ -171,44 +171,44 @@ export class NodeModel {
    * Applies a stimulus to a node and returns the result. Propagates any error that a machine
    * throws.
    */
-  take(local: NodeState, stimulus: Stimulus): TurnResult {
+  apply(local: NodeState, stimulus: Stimulus): StepResult {
     if (stimulus.kind === 'crash') {
       const disk = local.writes.slice(0, stimulus.durable).reduce(applyWrite, local.disk);
-      const left = this.setup.markCrash?.(disk) ?? disk;
-      return { local: this.down(local.node, left, local.environment), envelopes: [], events: [] };
+      const markedDisk = this.setup.markCrash?.(disk) ?? disk;
+      return { local: this.createDownState(local.node, markedDisk, local.environment), envelopes: [], events: [] };
     }
     if (stimulus.kind === 'tick') {
       return { local: this.#advance(local, stimulus.by), envelopes: [], events: [] };
     }
-    const turn = new Turn(this, local);
-    turn.take(stimulus);
-    return turn.result(this.#wire);
+    const nodeStep = new NodeStep(this, local);
+    nodeStep.apply(stimulus);
+    return nodeStep.result(this.#wire);
   }
 
-  #isTimed(concern: string): boolean {
-    return this.setup.time?.concerns.includes(concern) ?? false;
+  #isTimed(actorId: string): boolean {
+    return this.setup.time?.timedMachines.includes(actorId) ?? false;
   }
 
   /** Returns the local state after the node's clock has advanced and nothing else has happened. */
   #advance(local: NodeState, by: number): NodeState {
     const { time, environment } = this.setup;
     if (!time) return local;
-    const old = {
+    const advanced = {
       ...local,
       ...(environment && { environment: environment.advance(local.environment, by) }),
     };
-    if (!local.isUp) return old;
+    if (!local.isUp) return advanced;
     const deadlines = advanceDeadlines(local.deadlines ?? {}, by, time);
-    if (time.runs) return this.#normalise({ ...old, deadlines, nowMs: (local.nowMs ?? 0) + by });
+    if (time.hasAbsoluteClocks) return this.#normalise({ ...advanced, deadlines, nowMs: (local.nowMs ?? 0) + by });
     const snapshots = local.snapshots.map((snapshot, k) => {
-      const name = this.concerns[k] as string;
+      const name = this.machineIds[k] as string;
       const shift = this.#isTimed(name) ? shifts[name] : undefined;
       if (!shift) return snapshot;
       const machine = this.machines[name] as PureMachine;
-      const moved = machine.withContext(snapshot, shift(machine.contextOf(snapshot), by));
-      return machine.normalised(moved, 0);
+      const shifted = machine.withContext(snapshot, shift(machine.contextOf(snapshot), by));
+      return machine.normalise(shifted, 0);
     });
-    return { ...old, snapshots, deadlines };
+    return { ...advanced, snapshots, deadlines };
   }
 
   /**
@@ -217,7 +217,7 @@ export class NodeModel {
    */
   #normalise(local: NodeState): NodeState {
     const snapshots = local.snapshots.map((snapshot, k) =>
-      (this.machines[this.concerns[k] as string] as PureMachine).normalised(
+      (this.machines[this.machineIds[k] as string] as PureMachine).normalise(
         snapshot,
         0,
         local.nowMs,
@@ -238,35 +238,35 @@ export class NodeView {
   }
 
   /** Returns a machine's context, or undefined if the node is down or does not run that machine. */
-  contextOf(concern: string): unknown {
-    const snapshot = this.local.snapshots[this.#model.concerns.indexOf(concern)];
+  contextOf(actorId: string): unknown {
+    const snapshot = this.local.snapshots[this.#model.machineIds.indexOf(actorId)];
     if (snapshot === undefined) return undefined;
-    return this.#model.machines[concern]?.contextOf(snapshot);
+    return this.#model.machines[actorId]?.contextOf(snapshot);
   }
 
-  stateOf(concern: string): string {
-    const snapshot = this.local.snapshots[this.#model.concerns.indexOf(concern)];
+  stateOf(actorId: string): string {
+    const snapshot = this.local.snapshots[this.#model.machineIds.indexOf(actorId)];
     if (snapshot === undefined) return '';
-    return this.#model.machines[concern]?.stateOf(snapshot) ?? '';
+    return this.#model.machines[actorId]?.stateOf(snapshot) ?? '';
   }
 }
 
 /** A timestamp that is later than every deadline. */
-const LONG_AFTER_MS = 1e9;
+const FAR_FUTURE_MS = 1e9;
 
-const byText = <T>(values: readonly T[]): T[] =>
+const sortByCanonicalText = <T>(values: readonly T[]): T[] =>
   values
     .map((value) => [canonicalText(value), value] as const)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, value]) => value);
 
 /** Processes one stimulus to completion, until the bus and all mailboxes are empty. */
-class Turn {
+class NodeStep {
   readonly #model: NodeModel;
   readonly #node: string;
   readonly #snapshots: number[];
   readonly #timers: Map<string, Timer>;
-  readonly #alarms: Set<string>;
+  readonly #clockTimers: Set<string>;
   readonly #deadlines: Map<string, number>;
   #writes: Write[];
   #disk: Disk;
@@ -276,7 +276,7 @@ class Turn {
   readonly #nowMs: number;
   readonly #sends: { send: Send; group: string }[] = [];
   readonly #events: BusEvent[] = [];
-  readonly #put: (event: EventObject & { at: number }) => void;
+  readonly #enqueue: (event: EventObject & { at: number }) => void;
   #envelope: Envelope | undefined;
   readonly #mailboxes = new Map<string, (event: EventObject) => void>();
 
@@ -284,49 +284,49 @@ class Turn {
     this.#model = model;
     this.#node = local.node;
     this.#snapshots = [...local.snapshots];
-    this.#timers = new Map(local.timers.map((timer) => [`${timer.concern} ${timer.id}`, timer]));
-    this.#alarms = new Set(local.alarms);
+    this.#timers = new Map(local.timers.map((timer) => [`${timer.actorId} ${timer.id}`, timer]));
+    this.#clockTimers = new Set(local.clockTimers);
     this.#deadlines = new Map(Object.entries(local.deadlines ?? {}));
     this.#writes = [...local.writes];
     this.#disk = local.disk;
     this.#group = local.group;
     this.#environment = local.environment;
     this.#nowMs = local.nowMs ?? 0;
-    this.#put = createQueue((event) => {
+    this.#enqueue = createQueue((event) => {
       this.#events.push(event as BusEvent);
       for (const id of receiversOf(model.routingTable, event)) {
         const mailbox = this.#mailboxes.get(id);
         if (mailbox) mailbox(event);
-        else this.#effect(event as BusEvent);
+        else this.#handleRequest(event as BusEvent);
       }
     });
-    model.concerns.forEach((name, k) => {
+    model.machineIds.forEach((name, k) => {
       const step = (event: EventObject) => this.#step(name, k, event);
       this.#mailboxes.set(name, createQueue(step));
     });
   }
 
-  take(stimulus: Stimulus): void {
+  apply(stimulus: Stimulus): void {
     switch (stimulus.kind) {
       case 'start':
         this.#start();
         break;
       case 'receive':
         this.#envelope = stimulus.envelope;
-        if (this.#isForUs(stimulus.envelope)) this.#receive(stimulus.envelope);
+        if (this.#isAdmitted(stimulus.envelope)) this.#receive(stimulus.envelope);
         break;
       case 'fire': {
-        const { concern, id, event } = stimulus.timer;
-        this.#timers.delete(`${concern} ${id}`);
-        this.#mailboxes.get(concern)?.(event);
+        const { actorId, id, event } = stimulus.timer;
+        this.#timers.delete(`${actorId} ${id}`);
+        this.#mailboxes.get(actorId)?.(event);
         break;
       }
       case 'ring': {
-        const { alarm: id } = stimulus;
+        const { timerId: id } = stimulus;
         const atMs = this.#deadlines.get(id);
-        this.#alarms.delete(id);
+        this.#clockTimers.delete(id);
         this.#deadlines.delete(id);
-        const at = atMs === undefined ? LONG_AFTER_MS : this.#nowMs;
+        const at = atMs === undefined ? FAR_FUTURE_MS : this.#nowMs;
         this.#emit({ type: 'clock.due', id, atMs: this.#nowMs + (atMs ?? 0) }, at);
         break;
       }
@@ -347,40 +347,40 @@ class Turn {
     }
   }
 
-  result(wire: WireModel): TurnResult {
+  result(wire: WireModel): StepResult {
     const { nodes, isCarried, incarnationOf } = this.#model.setup;
     const incarnation = incarnationOf?.(this.#disk) ?? 1;
     const carried = this.#sends.filter(({ send }) => isCarried?.(send, this.#node) ?? true);
     const envelopes = carried.flatMap(({ send, group }) =>
       wire.envelopesFor(send, { from: this.#node, group, nodes, incarnation }),
     );
-    return { local: this.#normalState(), envelopes, events: this.#events };
+    return { local: this.#buildNormalisedState(), envelopes, events: this.#events };
   }
 
   /** Returns the normalised local state after the stimulus. */
-  #normalState(): NodeState {
+  #buildNormalisedState(): NodeState {
     let writes = this.#writes;
     const snapshots = this.#snapshots.map((snapshot, k) => {
-      const name = this.#model.concerns[k] as string;
+      const name = this.#model.machineIds[k] as string;
       const machine = this.#model.machines[name] as PureMachine;
       const context = machine.contextOf(snapshot);
-      const answered = answeredOf(name, context, writes);
+      const ticketOffset = computeTicketOffset(name, context, writes);
       writes = writes.map((write) =>
-        write.owner === name ? { ...write, ticket: write.ticket - answered } : write,
+        write.owner === name ? { ...write, ticket: write.ticket - ticketOffset } : write,
       );
-      return machine.normalised(snapshot, answered, this.#nowMs);
+      return machine.normalise(snapshot, ticketOffset, this.#nowMs);
     });
     return {
       node: this.#node,
       isUp: true,
       snapshots,
-      timers: byText([...this.#timers.values()]),
-      alarms: [...this.#alarms].sort(),
+      timers: sortByCanonicalText([...this.#timers.values()]),
+      clockTimers: [...this.#clockTimers].sort(),
       ...(this.#model.setup.time && { deadlines: Object.fromEntries(this.#deadlines) }),
       writes,
       disk: this.#disk,
       group: this.#group,
-      ...(this.#model.setup.time?.runs && { nowMs: this.#nowMs }),
+      ...(this.#model.setup.time?.hasAbsoluteClocks && { nowMs: this.#nowMs }),
       ...(this.#environment !== undefined && { environment: this.#environment }),
     };
   }
@@ -390,32 +390,32 @@ class Turn {
    * each begins to receive and emit events.
    */
   #start(): void {
-    const { setup, concerns, machines } = this.#model;
+    const { setup, machineIds, machines } = this.#model;
     const inputs = setup.inputs(this.#node, this.#disk);
-    const first = concerns.map((name) => (machines[name] as PureMachine).begin(inputs[name]));
-    first.forEach(({ snapshot }, k) => {
+    const initialSteps = machineIds.map((name) => (machines[name] as PureMachine).start(inputs[name]));
+    initialSteps.forEach(({ snapshot }, k) => {
       this.#snapshots[k] = snapshot;
     });
-    const early = new Map<string, EventObject[]>(concerns.map((name) => [name, []]));
+    const buffers = new Map<string, EventObject[]>(machineIds.map((name) => [name, []]));
     const mailboxes = new Map(this.#mailboxes);
-    for (const [name, waiting] of early) {
-      this.#mailboxes.set(name, (event) => waiting.push(event));
+    for (const [name, buffer] of buffers) {
+      this.#mailboxes.set(name, (event) => buffer.push(event));
     }
-    concerns.forEach((name, k) => {
-      this.#perform(name, first[k]?.effects ?? []);
+    machineIds.forEach((name, k) => {
+      this.#applyEffects(name, initialSteps[k]?.effects ?? []);
       const mailbox = mailboxes.get(name) as (event: EventObject) => void;
       this.#mailboxes.set(name, mailbox);
-      for (const event of early.get(name) ?? []) mailbox(event);
+      for (const event of buffers.get(name) ?? []) mailbox(event);
     });
     for (const event of setup.startEvents(this.#node, this.#disk)) this.#emit(event);
   }
 
   #emit(event: Emitted, at = this.#nowMs): void {
-    this.#put({ ...event, at });
+    this.#enqueue({ ...event, at });
   }
 
   #receive({ message }: Envelope): void {
-    this.#put(this.#nowMs === 0 ? message : { ...message, at: this.#nowMs });
+    this.#enqueue(this.#nowMs === 0 ? message : { ...message, at: this.#nowMs });
   }
 
   #step(name: string, k: number, event: EventObject): void {
@@ -423,32 +423,32 @@ class Turn {
     const text = event === this.#envelope?.message ? this.#envelope.text : canonicalText(event);
     const { snapshot, effects } = machine.step(this.#snapshots[k] as number, event, text);
     this.#snapshots[k] = snapshot;
-    this.#perform(name, effects);
+    this.#applyEffects(name, effects);
   }
 
   /**
    * Applies the effects of a step. Timers are handled first, because XState arms them during the
    * step and emits events after it.
    */
-  #perform(concern: string, effects: readonly Effect[]): void {
+  #applyEffects(actorId: string, effects: readonly Effect[]): void {
     for (const effect of effects) {
-      if (effect.kind === 'disarm') this.#timers.delete(`${concern} ${effect.timer}`);
+      if (effect.kind === 'disarm') this.#timers.delete(`${actorId} ${effect.timer}`);
       if (effect.kind === 'arm') {
         const { time } = this.#model.setup;
-        if (isTimed(time, concern) && !time?.runs)
-          throw new Error(`timed machine ${concern} has a timer without a deadline`);
+        if (isTimed(time, actorId) && !time?.hasAbsoluteClocks)
+          throw new Error(`timed machine ${actorId} has a timer without a deadline`);
         const { timer: id, event } = effect;
-        this.#timers.set(`${concern} ${id}`, { concern, id, event });
+        this.#timers.set(`${actorId} ${id}`, { actorId, id, event });
       }
     }
     for (const effect of effects) if (effect.kind === 'emit') this.#emit(effect.event);
   }
 
-  #effect(event: BusEvent): void {
+  #handleRequest(event: BusEvent): void {
     if (event.type === 'wire.send') this.#sends.push({ send: event, group: this.#group });
     if (event.type === 'genesis.formed') this.#group = event.group;
     if (event.type === 'clock.wake') {
-      this.#alarms.add(event.id);
+      this.#clockTimers.add(event.id);
       if (isTimed(this.#model.setup.time, event.id)) {
         this.#deadlines.set(event.id, event.atMs - this.#nowMs);
       }
@@ -459,16 +459,16 @@ class Turn {
     }
     const { environment } = this.#model.setup;
     if (!environment?.receives.includes(event.type)) return;
-    const taken = environment.handle(this.#environment, event, this.#node);
-    this.#environment = taken.environment;
-    for (const emitted of taken.emits) this.#emit(emitted);
+    const handled = environment.handle(this.#environment, event, this.#node);
+    this.#environment = handled.environment;
+    for (const emitted of handled.emits) this.#emit(emitted);
   }
 
   /**
    * Applies the same admission check as `actors/wire/wire.ts`, except that messages from every
    * incarnation of a peer are accepted.
    */
-  #isForUs({ message }: Envelope): boolean {
-    return isOpen(message.type) || (this.#group !== '' && message.group === this.#group);
+  #isAdmitted({ message }: Envelope): boolean {
+    return hasOpenScope(message.type) || (this.#group !== '' && message.group === this.#group);
   }
 }

@@ -8,14 +8,14 @@ import { canonicalText } from '../canonical-text.ts';
 import { isLate } from './discrete-time.ts';
 import type { Envelope } from './envelope.ts';
 import { type FaultKind, faultKinds } from './fault-budget.ts';
-import { isHistoric } from './history-variables.ts';
+import { affectsHistory } from './history-variables.ts';
 import { Interner } from './interner.ts';
-import { isBeat, type Model, type Transition } from './model.ts';
+import { isHeartbeatTimer, type Model, type Transition } from './model.ts';
 import { type NodeModel, type NodeState, NodeView, type Stimulus } from './node-model.ts';
 import type { Representatives } from './state-merging.ts';
 
 /** A local step that a node can take without receiving a message. */
-export interface Choice {
+export interface LocalStep {
   readonly stimulus: number;
   /** Index of the fault kind that the step charges to the fault budget, or -1. */
   readonly fault: number;
@@ -32,18 +32,18 @@ export interface Tick {
 }
 
 /** The cached result of a local transition. */
-export interface Result {
+export interface TransitionResult {
   readonly local: number;
   readonly stimulus: number;
   next: number;
   readonly envelopes: readonly number[];
   /** True if the transition extends the history or affects the abstract log. */
-  readonly isHistoric: boolean;
-  readonly isWithin: boolean;
-  isIdle: boolean;
-  readonly wrong: string | undefined;
+  readonly affectsHistory: boolean;
+  readonly isWithinBounds: boolean;
+  isStuttering: boolean;
+  readonly violation: string | undefined;
   /** Unique id of this result. */
-  readonly number: number;
+  readonly id: number;
   /**
    * True once the search has evaluated the reachability properties (`sometimes`) on this
    * transition.
@@ -64,11 +64,11 @@ export class NodeTransitions {
   readonly #nodes: NodeModel;
   readonly #locals = new Interner<NodeState>();
   /** Cached results, indexed by local state and stimulus. */
-  readonly #results: Map<number, Result>[] = [];
+  readonly #results: Map<number, TransitionResult>[] = [];
   #count = 0;
   readonly #texts = new WeakMap<object, string>();
   #representatives: Representatives | undefined;
-  readonly #choices: (readonly Choice[])[] = [];
+  readonly #choices: (readonly LocalStep[])[] = [];
   readonly #ticks: (readonly Tick[] | undefined)[] = [];
 
   constructor(model: Model, nodes: NodeModel) {
@@ -76,8 +76,8 @@ export class NodeTransitions {
     this.#nodes = nodes;
   }
 
-  number(local: NodeState): number {
-    return this.merged(this.#locals.intern(this.#textOf(local), () => local));
+  internState(local: NodeState): number {
+    return this.representativeOf(this.#locals.intern(this.#textOf(local), () => local));
   }
 
   /**
@@ -89,69 +89,69 @@ export class NodeTransitions {
     isUp,
     snapshots,
     timers,
-    alarms,
+    clockTimers,
     deadlines,
     writes,
     disk,
     ...local
   }: NodeState): string {
-    const rest = `${node} ${isUp} ${snapshots} ${alarms} ${local.group} `;
+    const rest = `${node} ${isUp} ${snapshots} ${clockTimers} ${local.group} `;
     return (
       rest +
       (deadlines ? canonicalText(deadlines) : '') +
       (local.nowMs === undefined ? '' : `${local.nowMs} `) +
       (local.environment === undefined ? '' : canonicalText(local.environment)) +
-      this.#partOf(timers) +
-      this.#partOf(writes) +
-      this.#partOf(disk)
+      this.#cachedText(timers) +
+      this.#cachedText(writes) +
+      this.#cachedText(disk)
     );
   }
 
-  #partOf(part: object): string {
+  #cachedText(part: object): string {
     const text = this.#texts.get(part) ?? canonicalText(part);
     this.#texts.set(part, text);
     return text;
   }
 
   /** Returns the representative of a local state's equivalence class. */
-  merged(number: number): number {
-    return this.#representatives?.get(number) ?? number;
+  representativeOf(id: number): number {
+    return this.#representatives?.get(id) ?? id;
   }
 
   isUp(local: number): boolean {
-    return this.#locals.of(local).isUp;
+    return this.#locals.get(local).isUp;
   }
 
   view(local: number): NodeView {
-    return new NodeView(this.#nodes, this.#locals.of(local));
+    return new NodeView(this.#nodes, this.#locals.get(local));
   }
 
-  numberEnvelope(envelope: Envelope): number {
-    const number = this.envelopes.intern(envelope.text, () => envelope);
-    this.deliveries[number] ??= this.#stimulus({ kind: 'receive', envelope });
-    this.receivers[number] ??= this.#model.setup.nodes.indexOf(envelope.to);
-    return number;
+  internEnvelope(envelope: Envelope): number {
+    const id = this.envelopes.intern(envelope.text, () => envelope);
+    this.deliveries[id] ??= this.#internStimulus({ kind: 'receive', envelope });
+    this.receivers[id] ??= this.#model.setup.nodes.indexOf(envelope.to);
+    return id;
   }
 
-  take(local: number, stimulus: number): Result {
-    const results = this.#results[local] ?? new Map<number, Result>();
-    const known = results.get(stimulus);
-    if (known) return known;
+  apply(local: number, stimulus: number): TransitionResult {
+    const results = this.#results[local] ?? new Map<number, TransitionResult>();
+    const cached = results.get(stimulus);
+    if (cached) return cached;
     const result = this.#compute(local, stimulus);
     this.#count += 1;
     this.#results[local] = results.set(stimulus, result);
     return result;
   }
 
-  choicesOf(local: number): readonly Choice[] {
-    const known = this.#choices[local];
-    if (known) return known;
+  enabledSteps(local: number): readonly LocalStep[] {
+    const cached = this.#choices[local];
+    if (cached) return cached;
     const { bounds } = this.#model;
-    const possible = this.#choose(this.view(local)).filter(
+    const possible = this.#listEnabledSteps(this.view(local)).filter(
       ([, fault]) => fault === null || (bounds[fault] ?? 0) > 0,
     );
     const choices = possible.map(([stimulus, fault]) => ({
-      stimulus: this.#stimulus(stimulus),
+      stimulus: this.#internStimulus(stimulus),
       fault: fault === null ? -1 : faultKinds.indexOf(fault),
     }));
     this.#choices[local] = choices;
@@ -159,8 +159,8 @@ export class NodeTransitions {
   }
 
   /** Returns the local step in which a node receives an event from the abstract log. */
-  choiceOf(event: Emitted, fault: FaultKind | null): Choice {
-    const stimulus = this.#stimulus({ kind: 'inject', event });
+  logEventStep(event: Emitted, fault: FaultKind | null): LocalStep {
+    const stimulus = this.#internStimulus({ kind: 'inject', event });
     return { stimulus, fault: fault === null ? -1 : faultKinds.indexOf(fault) };
   }
 
@@ -169,16 +169,16 @@ export class NodeTransitions {
    * or on a node that is down and has no environment.
    */
   ticksOf(local: number): readonly Tick[] {
-    const known = this.#ticks[local];
-    if (known) return known;
+    const cached = this.#ticks[local];
+    if (cached) return cached;
     const { time, environment } = this.#model.setup;
-    const { node, isUp, deadlines = {} } = this.#locals.of(local);
+    const { node, isUp, deadlines = {} } = this.#locals.get(local);
     const advances =
-      time && (isUp || environment) ? (time.advancesOf?.[node] ?? time.advances) : [0];
+      time && (isUp || environment) ? (time.advancesByNode?.[node] ?? time.advances) : [0];
     const ticks = advances.map((by) => {
-      const stimulus = this.#stimulus({ kind: 'tick', by });
+      const stimulus = this.#internStimulus({ kind: 'tick', by });
       const isStalled = time !== undefined && isLate(deadlines, by, time);
-      return { by, stimulus, next: this.take(local, stimulus).next, isStalled };
+      return { by, stimulus, next: this.apply(local, stimulus).next, isStalled };
     });
     this.#ticks[local] = ticks;
     return ticks;
@@ -188,32 +188,32 @@ export class NodeTransitions {
   merge(representatives: Representatives): void {
     this.#representatives = representatives;
     for (const ticks of this.#ticks) {
-      for (const tick of ticks ?? []) tick.next = this.merged(tick.next);
+      for (const tick of ticks ?? []) tick.next = this.representativeOf(tick.next);
     }
     this.#results.forEach((results, local) => {
       for (const result of results.values()) {
-        result.next = this.merged(result.next);
-        const isSame = result.next === this.merged(local);
-        result.isIdle = isSame && result.envelopes.length === 0 && !result.isHistoric;
+        result.next = this.representativeOf(result.next);
+        const isSame = result.next === this.representativeOf(local);
+        result.isStuttering = isSame && result.envelopes.length === 0 && !result.affectsHistory;
       }
     });
   }
 
-  #choose(view: NodeView): [Stimulus, FaultKind | null][] {
-    const { isUp, timers, alarms, deadlines, writes } = view.local;
-    const { mayFire, mayRing, mayCrash, requests } = this.#model;
+  #listEnabledSteps(view: NodeView): [Stimulus, FaultKind | null][] {
+    const { isUp, timers, clockTimers, deadlines, writes } = view.local;
+    const { mayFire, mayFireClockTimer, mayCrash, requests } = this.#model;
     if (!isUp) return [[{ kind: 'start' }, null]];
     const choices: [Stimulus, FaultKind | null][] = [];
     for (const timer of timers) {
-      const fault = isBeat(timer) ? 'beats' : 'timeouts';
+      const fault = isHeartbeatTimer(timer) ? 'beats' : 'timeouts';
       if (mayFire?.(view, timer) ?? true) choices.push([{ kind: 'fire', timer }, fault]);
     }
-    for (const alarm of alarms) {
-      const due = deadlines?.[alarm];
+    for (const timerId of clockTimers) {
+      const due = deadlines?.[timerId];
       if (due !== undefined) {
-        if (due <= 0) choices.push([{ kind: 'ring', alarm }, null]);
-      } else if (mayRing?.(view, alarm) ?? true)
-        choices.push([{ kind: 'ring', alarm }, 'timeouts']);
+        if (due <= 0) choices.push([{ kind: 'ring', timerId }, null]);
+      } else if (mayFireClockTimer?.(view, timerId) ?? true)
+        choices.push([{ kind: 'ring', timerId }, 'timeouts']);
     }
     if (writes.length > 0) choices.push([{ kind: 'write' }, null]);
     for (const event of requests?.(view) ?? [])
@@ -231,56 +231,56 @@ export class NodeTransitions {
    * Returns the full transition for a result. It is recomputed rather than cached, because it is
    * rarely needed.
    */
-  transitionOf({ local, stimulus }: Pick<Result, 'local' | 'stimulus'>): Transition {
+  transitionOf({ local, stimulus }: Pick<TransitionResult, 'local' | 'stimulus'>): Transition {
     const before = this.view(local);
-    const taken = this.stimuli.of(stimulus);
+    const input = this.stimuli.get(stimulus);
     try {
-      const { local: after, envelopes, events } = this.#nodes.take(before.local, taken);
+      const { local: after, envelopes, events } = this.#nodes.apply(before.local, input);
       return {
         before,
-        stimulus: taken,
+        stimulus: input,
         after: new NodeView(this.#nodes, after),
         envelopes,
         events,
       };
     } catch (error) {
-      const wrong = `${before.local.node} threw an error: ${error instanceof Error ? error.stack : error}`;
-      return { before, stimulus: taken, after: before, envelopes: [], events: [], wrong };
+      const violation = `${before.local.node} threw an error: ${error instanceof Error ? error.stack : error}`;
+      return { before, stimulus: input, after: before, envelopes: [], events: [], violation };
     }
   }
 
-  #compute(local: number, stimulus: number): Result {
+  #compute(local: number, stimulus: number): TransitionResult {
     const transition = this.transitionOf({ local, stimulus });
     const { node } = transition.before.local;
-    const next = this.number(transition.after.local);
+    const next = this.internState(transition.after.local);
     const envelopes = transition.envelopes
-      .map((envelope) => this.numberEnvelope(envelope))
+      .map((envelope) => this.internEnvelope(envelope))
       .sort((a, b) => a - b);
-    const notices = this.#model.abstractLog?.isRelevant ?? isHistoric;
-    const isOfHistory = transition.events.some((event) => notices(event, node));
+    const isRecorded = this.#model.abstractLog?.isRelevant ?? affectsHistory;
+    const hasRecordedEvent = transition.events.some((event) => isRecorded(event, node));
     return {
       local,
       stimulus,
       next,
       envelopes,
-      isHistoric: isOfHistory,
-      isWithin: this.#model.isWithin?.(transition.after) ?? true,
-      isIdle: next === local && envelopes.length === 0 && !isOfHistory,
-      wrong: transition.wrong ?? this.#wrongWith(transition),
-      number: this.#count,
+      affectsHistory: hasRecordedEvent,
+      isWithinBounds: this.#model.isWithinBounds?.(transition.after) ?? true,
+      isStuttering: next === local && envelopes.length === 0 && !hasRecordedEvent,
+      violation: transition.violation ?? this.#checkStepProperties(transition),
+      id: this.#count,
       isSeen: false,
     };
   }
 
-  #wrongWith(transition: Transition): string | undefined {
+  #checkStepProperties(transition: Transition): string | undefined {
     for (const property of this.#model.stepProperties) {
-      const wrong = property(transition);
-      if (wrong !== undefined) return wrong;
+      const violation = property(transition);
+      if (violation !== undefined) return violation;
     }
     return undefined;
   }
 
-  #stimulus(stimulus: Stimulus): number {
+  #internStimulus(stimulus: Stimulus): number {
     return this.stimuli.intern(stimulusText(stimulus), () => stimulus);
   }
 }

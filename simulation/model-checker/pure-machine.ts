@@ -34,12 +34,12 @@ export interface Step {
  * Returns the key by which snapshots are compared. It omits `timing`, which is the same in all
  * contexts of a machine.
  */
-const comparable = (snapshot: AnyMachineSnapshot): string => {
+const snapshotKey = (snapshot: AnyMachineSnapshot): string => {
   const { timing: _, ...context } = snapshot.context as Record<string, unknown>;
   return canonicalText([snapshot.value, context]);
 };
 
-const effectOf = ({ type, params }: ExecutableActionObject): Effect | undefined => {
+const toEffect = ({ type, params }: ExecutableActionObject): Effect | undefined => {
   const { event, id, delay, sendId } = params as {
     event: EventObject;
     id: string;
@@ -64,18 +64,18 @@ export class PureMachine {
   readonly #normalise: Normalise | undefined;
   /** Cached steps, indexed by the event's canonical text and then by snapshot id. */
   readonly #steps = new Map<string, Map<number, Step>>();
-  readonly #normalised = new Map<number, number>();
+  readonly #normalisedIds = new Map<number, number>();
   #scope: AnyActorScope | undefined;
   #effects: Effect[] = [];
 
-  constructor(machine: AnyStateMachine, erase?: Normalise) {
+  constructor(machine: AnyStateMachine, normalise?: Normalise) {
     this.#machine = compileCopy(machine);
-    this.#normalise = erase;
+    this.#normalise = normalise;
   }
 
-  begin(input: unknown): Step {
+  start(input: unknown): Step {
     const scope = this.#scopeFor(input);
-    return this.#perform(() => this.#machine.getInitialSnapshot(scope, input));
+    return this.#runTransition(() => this.#machine.getInitialSnapshot(scope, input));
   }
 
   /**
@@ -84,11 +84,11 @@ export class PureMachine {
    */
   step(snapshot: number, event: EventObject, text: string): Step {
     const steps = this.#steps.get(text) ?? new Map<number, Step>();
-    const known = steps.get(snapshot);
-    if (known) return known;
-    const before = this.#snapshots.of(snapshot);
+    const cached = steps.get(snapshot);
+    if (cached) return cached;
+    const before = this.#snapshots.get(snapshot);
     const scope = this.#scopeFor(undefined);
-    const step = this.#perform(() => this.#machine.transition(before, event, scope));
+    const step = this.#runTransition(() => this.#machine.transition(before, event, scope));
     this.#steps.set(text, steps.set(snapshot, step));
     return step;
   }
@@ -97,26 +97,26 @@ export class PureMachine {
    * Returns the id of the snapshot with a normalised context, in which `ticketOffset` is subtracted
    * from every ticket.
    */
-  normalised(snapshot: number, answered: number, nowMs = 0): number {
+  normalise(snapshot: number, ticketOffset: number, nowMs = 0): number {
     if (!this.#normalise) return snapshot;
-    const key = (nowMs * TICKETS_MAX + answered) * SNAPSHOTS_MAX + snapshot;
-    const known = this.#normalised.get(key);
-    if (known !== undefined) return known;
+    const key = (nowMs * TICKETS_MAX + ticketOffset) * SNAPSHOTS_MAX + snapshot;
+    const cached = this.#normalisedIds.get(key);
+    if (cached !== undefined) return cached;
     const context = this.contextOf(snapshot);
-    const erased = this.#normalise(context, { answered, state: this.stateOf(snapshot), nowMs });
-    const rested = this.withContext(snapshot, erased);
-    this.#normalised.set(key, rested);
-    return rested;
+    const normalContext = this.#normalise(context, { ticketOffset, state: this.stateOf(snapshot), nowMs });
+    const normalId = this.withContext(snapshot, normalContext);
+    this.#normalisedIds.set(key, normalId);
+    return normalId;
   }
 
   /** Returns the id of a snapshot with the same state value and the given context. */
   withContext(snapshot: number, context: object): number {
-    const { value } = this.#snapshots.of(snapshot);
-    return this.#number(this.#machine.resolveState({ value, context }) as AnyMachineSnapshot);
+    const { value } = this.#snapshots.get(snapshot);
+    return this.#intern(this.#machine.resolveState({ value, context }) as AnyMachineSnapshot);
   }
 
   contextOf(snapshot: number): unknown {
-    return this.#snapshots.of(snapshot).context;
+    return this.#snapshots.get(snapshot).context;
   }
 
   /** Returns the state value as a dotted path, such as `follower.voting`. */
@@ -127,18 +127,18 @@ export class PureMachine {
         : Object.entries(value as object)
             .map(([name, inner]) => `${name}.${path(inner)}`)
             .join(' ');
-    return path(this.#snapshots.of(snapshot).value);
+    return path(this.#snapshots.get(snapshot).value);
   }
 
-  #perform(act: () => unknown): Step {
+  #runTransition(transition: () => unknown): Step {
     this.#effects = [];
-    const next = act() as AnyMachineSnapshot;
+    const next = transition() as AnyMachineSnapshot;
     if (next.status === 'error') throw next.error;
-    return { snapshot: this.#number(next), effects: this.#effects };
+    return { snapshot: this.#intern(next), effects: this.#effects };
   }
 
-  #number(snapshot: AnyMachineSnapshot): number {
-    return this.#snapshots.intern(comparable(snapshot), () => snapshot);
+  #intern(snapshot: AnyMachineSnapshot): number {
+    return this.#snapshots.intern(snapshotKey(snapshot), () => snapshot);
   }
 
   #scopeFor(input: unknown): AnyActorScope {
@@ -154,7 +154,7 @@ export class PureMachine {
       emit: () => {},
       stopChild: () => {},
       actionExecutor: (action) => {
-        const effect = effectOf(action);
+        const effect = toEffect(action);
         if (effect) this.#effects.push(effect);
       },
     };

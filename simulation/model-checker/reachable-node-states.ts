@@ -5,7 +5,7 @@
  * state space grows with their product.
  */
 import { faultKinds } from './fault-budget.ts';
-import type { NodeTransitions, Result } from './node-transitions.ts';
+import type { NodeTransitions, TransitionResult } from './node-transitions.ts';
 
 /** The fault that a transition requires, as a bit mask: none, a crash or a timeout. */
 export const [ALWAYS, BY_CRASH, BY_TIMEOUT] = [0, 1, 2];
@@ -28,10 +28,10 @@ export interface Reachability {
    * Returns the effect of a message on a local state of its receiver, or undefined if it has no
    * effect.
    */
-  readonly effectOf: (local: number, envelope: number) => Result | undefined;
+  readonly effectOf: (local: number, envelope: number) => TransitionResult | undefined;
 }
 
-const needsOf = (fault: number): number => {
+const toFaultMask = (fault: number): number => {
   if (fault === faultKinds.indexOf('crashes')) return BY_CRASH;
   return fault === faultKinds.indexOf('timeouts') ? BY_TIMEOUT : ALWAYS;
 };
@@ -45,10 +45,10 @@ export interface SearchStart {
 /** Runs the reachability analysis. Returns undefined if it needs more than `stepsMax` steps. */
 export const findReachable = (
   transitions: NodeTransitions,
-  beginning: SearchStart,
+  start: SearchStart,
   stepsMax: number,
 ): Reachability | undefined => {
-  const search = new ReachabilitySearch(transitions, beginning);
+  const search = new ReachabilitySearch(transitions, start);
   return search.run(stepsMax) ? search : undefined;
 };
 
@@ -56,78 +56,78 @@ class ReachabilitySearch implements Reachability {
   readonly graphs: readonly { readonly edges: Map<number, Edge[]> }[];
   readonly envelopes: number[] = [];
   readonly #transitions: NodeTransitions;
-  readonly #known = new Set<number>();
+  readonly #seenEnvelopes = new Set<number>();
   readonly #envelopesTo: readonly number[][];
   /**
    * Work list of [node, local state, envelope id]. An envelope id of -1 means the node's local
    * steps.
    */
-  readonly #waiting: [number, number, number][] = [];
+  readonly #worklist: [number, number, number][] = [];
 
   constructor(transitions: NodeTransitions, { locals, envelopes }: SearchStart) {
     this.#transitions = transitions;
     this.graphs = locals.map(() => ({ edges: new Map() }));
     this.#envelopesTo = locals.map(() => []);
     locals.forEach((local, node) => {
-      this.#reach(node, local);
+      this.#addState(node, local);
     });
-    for (const envelope of envelopes) this.#send(envelope);
+    for (const envelope of envelopes) this.#addEnvelope(envelope);
   }
 
   run(stepsMax: number): boolean {
     let count = 0;
-    for (let next = this.#waiting.pop(); next; next = this.#waiting.pop()) {
+    for (let next = this.#worklist.pop(); next; next = this.#worklist.pop()) {
       const [node, local, envelope] = next;
       count += 1;
       if (count > stepsMax) return false;
       if (envelope >= 0) this.#deliver(node, local, envelope);
       else {
-        for (const { stimulus, fault } of this.#transitions.choicesOf(local)) {
-          this.#follow(node, local, this.#transitions.take(local, stimulus), needsOf(fault));
+        for (const { stimulus, fault } of this.#transitions.enabledSteps(local)) {
+          this.#addEdge(node, local, this.#transitions.apply(local, stimulus), toFaultMask(fault));
         }
         for (const { stimulus } of this.#transitions.ticksOf(local)) {
-          this.#follow(node, local, this.#transitions.take(local, stimulus), ALWAYS);
+          this.#addEdge(node, local, this.#transitions.apply(local, stimulus), ALWAYS);
         }
       }
     }
     return true;
   }
 
-  effectOf = (local: number, envelope: number): Result | undefined => {
+  effectOf = (local: number, envelope: number): TransitionResult | undefined => {
     if (!this.#transitions.isUp(local)) return undefined;
-    const result = this.#transitions.take(local, this.#transitions.deliveries[envelope] as number);
-    return result.isIdle && result.wrong === undefined ? undefined : result;
+    const result = this.#transitions.apply(local, this.#transitions.deliveries[envelope] as number);
+    return result.isStuttering && result.violation === undefined ? undefined : result;
   };
 
   #deliver(node: number, local: number, envelope: number): void {
     const result = this.effectOf(local, envelope);
-    if (result) this.#follow(node, local, result, ALWAYS);
+    if (result) this.#addEdge(node, local, result, ALWAYS);
   }
 
-  #follow(node: number, local: number, result: Result, needs: number): void {
-    if (!result.isWithin) return;
+  #addEdge(node: number, local: number, result: TransitionResult, needs: number): void {
+    if (!result.isWithinBounds) return;
     this.graphs[node]?.edges.get(local)?.push({ to: result.next, needs });
-    this.#reach(node, result.next);
-    for (const envelope of result.envelopes) this.#send(envelope);
+    this.#addState(node, result.next);
+    for (const envelope of result.envelopes) this.#addEnvelope(envelope);
   }
 
-  #reach(node: number, local: number): void {
+  #addState(node: number, local: number): void {
     const edges = this.graphs[node]?.edges;
     if (!edges || edges.has(local)) return;
     edges.set(local, []);
-    this.#waiting.push([node, local, -1]);
+    this.#worklist.push([node, local, -1]);
     for (const envelope of this.#envelopesTo[node] ?? [])
-      this.#waiting.push([node, local, envelope]);
+      this.#worklist.push([node, local, envelope]);
   }
 
-  #send(envelope: number): void {
-    if (this.#known.has(envelope)) return;
-    this.#known.add(envelope);
+  #addEnvelope(envelope: number): void {
+    if (this.#seenEnvelopes.has(envelope)) return;
+    this.#seenEnvelopes.add(envelope);
     this.envelopes.push(envelope);
     const node = this.#transitions.receivers[envelope] as number;
     this.#envelopesTo[node]?.push(envelope);
     for (const local of this.graphs[node]?.edges.keys() ?? []) {
-      this.#waiting.push([node, local, envelope]);
+      this.#worklist.push([node, local, envelope]);
     }
   }
 }

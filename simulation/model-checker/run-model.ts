@@ -5,11 +5,11 @@
 
 import { explore, type SearchResult } from './breadth-first-search.ts';
 import { StateSpace } from './cluster-state-space.ts';
-import { diagramOf } from './counterexample-diagram.ts';
-import type { Bounds, Counts, Model } from './model.ts';
+import { renderTrace } from './counterexample-diagram.ts';
+import type { Bounds, StateSpaceSize, Model } from './model.ts';
 
 /** Minimum interval between progress reports. */
-const PROGRESS_MS = 2_000;
+const PROGRESS_INTERVAL_MS = 2_000;
 
 /** A progress report from a running search. */
 export interface SearchProgress {
@@ -36,14 +36,14 @@ export interface ModelResult {
   readonly cpuSeconds: number;
   readonly statesPerCpuSecond: number;
   /** The recorded size of the state space, if the model has one. */
-  readonly known?: Counts;
+  readonly known?: StateSpaceSize;
   /** For each reachability property, whether the search satisfied it. */
   readonly sometimes: Readonly<Record<string, boolean>>;
   readonly wrong?: string;
   readonly diagram?: string;
 }
 
-const rate = (states: number, cpuSeconds: number): number =>
+const computeRate = (states: number, cpuSeconds: number): number =>
   Math.round(states / Math.max(cpuSeconds, 0.001));
 
 /**
@@ -57,23 +57,23 @@ export interface SearchClock {
 export const runModel = (
   model: Model,
   { statesMax, clock }: { readonly statesMax?: number; readonly clock: SearchClock },
-  tell: (pace: SearchProgress) => void,
+  onProgress: (progress: SearchProgress) => void,
 ): ModelResult => {
   const startSeconds = clock.cpuSeconds();
-  let toldMs = clock.nowMs();
+  let lastReportMs = clock.nowMs();
   const space = new StateSpace(model);
   const { name, title, bounds, limits } = model;
-  const found = explore(space, {
+  const result = explore(space, {
     ...(statesMax !== undefined && { statesMax }),
     progress: ({ states, depth }) => {
-      if (clock.nowMs() - toldMs < PROGRESS_MS) return;
-      toldMs = clock.nowMs();
-      const statesPerCpuSecond = rate(states, clock.cpuSeconds() - startSeconds);
-      tell({ kind: 'progress', name, states, depth, statesPerCpuSecond });
+      if (clock.nowMs() - lastReportMs < PROGRESS_INTERVAL_MS) return;
+      lastReportMs = clock.nowMs();
+      const statesPerCpuSecond = computeRate(states, clock.cpuSeconds() - startSeconds);
+      onProgress({ kind: 'progress', name, states, depth, statesPerCpuSecond });
     },
   });
   const cpuSeconds = Math.round((clock.cpuSeconds() - startSeconds) * 100) / 100;
-  const { verdict, states, transitions, depth, cut, wrong, moves } = found;
+  const { verdict, states, transitions, depth, cut, wrong, moves } = result;
   return {
     kind: 'model',
     name,
@@ -86,12 +86,12 @@ export const runModel = (
     depth,
     cut,
     cpuSeconds,
-    statesPerCpuSecond: rate(states, cpuSeconds),
+    statesPerCpuSecond: computeRate(states, cpuSeconds),
     ...(model.counts && { known: model.counts }),
     sometimes: Object.fromEntries(
-      Object.keys(model.sometimes).map((what) => [what, space.reached.has(what)]),
+      Object.keys(model.sometimes).map((property) => [property, space.reached.has(property)]),
     ),
-    ...(wrong !== undefined && { wrong, diagram: diagramOf(space, moves, wrong) }),
+    ...(wrong !== undefined && { wrong, diagram: renderTrace(space, moves, wrong) }),
   };
 };
 

@@ -3,7 +3,7 @@
  * fault budget, and the in-flight envelopes in ascending order. An envelope is stored as its id
  * plus one, because 0 marks an empty slot.
  */
-export interface Layout {
+export interface StateVectorLayout {
   readonly nodes: number;
   readonly history: number;
   readonly budget: number;
@@ -12,7 +12,7 @@ export interface Layout {
   readonly width: number;
 }
 
-export const layoutOf = (nodes: number, envelopes: number): Layout => ({
+export const computeLayout = (nodes: number, envelopes: number): StateVectorLayout => ({
   nodes,
   history: nodes,
   budget: nodes + 1,
@@ -21,13 +21,13 @@ export const layoutOf = (nodes: number, envelopes: number): Layout => ({
 });
 
 /** Writes the message bag of a state vector, inserting envelopes in ascending order. */
-export class Bag {
-  readonly #layout: Layout;
+export class MessageBagWriter {
+  readonly #layout: StateVectorLayout;
   #state: Int32Array = new Int32Array(0);
   #count = 0;
   #isFull = false;
 
-  constructor(layout: Layout) {
+  constructor(layout: StateVectorLayout) {
     this.#layout = layout;
   }
 

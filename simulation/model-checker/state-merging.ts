@@ -8,9 +8,9 @@
  * hand.
  */
 
-import { historyText } from './history-variables.ts';
+import { historyKey } from './history-variables.ts';
 import { Interner } from './interner.ts';
-import type { NodeTransitions, Result } from './node-transitions.ts';
+import type { NodeTransitions, TransitionResult } from './node-transitions.ts';
 import type { Reachability } from './reachable-node-states.ts';
 
 /** Maps each local state id to the smallest id in its equivalence class. */
@@ -23,24 +23,24 @@ export type Representatives = ReadonlyMap<number, number>;
 export const findRepresentatives = (
   reachability: Reachability,
   transitions: NodeTransitions,
-  looksOf: (local: number) => number,
+  summaryIdOf: (local: number) => number,
 ): Representatives => {
-  const merging = new Map<number, number>();
+  const representatives = new Map<number, number>();
   reachability.graphs.forEach(({ edges }, node) => {
     const locals = [...edges.keys()].sort((a, b) => a - b);
     const envelopes = reachability.envelopes.filter(
       (envelope) => transitions.receivers[envelope] === node,
     );
-    const behaviours = behavioursOf(locals, envelopes, { transitions, looksOf });
+    const behaviours = computeBehaviours(locals, envelopes, { transitions, summaryIdOf });
     const classes = refine(behaviours);
-    const least = new Map<number, number>();
+    const smallestByClass = new Map<number, number>();
     locals.forEach((local, position) => {
-      const number = classes[position] as number;
-      if (!least.has(number)) least.set(number, local);
-      merging.set(local, least.get(number) as number);
+      const classId = classes[position] as number;
+      if (!smallestByClass.has(classId)) smallestByClass.set(classId, local);
+      representatives.set(local, smallestByClass.get(classId) as number);
     });
   });
-  return merging;
+  return representatives;
 };
 
 interface Behaviour {
@@ -54,38 +54,38 @@ interface Behaviour {
  * Computes the observable behaviour of each local state. A message that has no effect is a
  * self-loop.
  */
-const behavioursOf = (
+const computeBehaviours = (
   locals: readonly number[],
   envelopes: readonly number[],
-  { transitions, looksOf }: { transitions: NodeTransitions; looksOf: (local: number) => number },
+  { transitions, summaryIdOf }: { transitions: NodeTransitions; summaryIdOf: (local: number) => number },
 ): Behaviour[] => {
   const positions = new Map(locals.map((local, position) => [local, position]));
   const observables = new Interner<string>();
   return locals.map((local) => {
-    const choices = transitions.choicesOf(local);
-    const hearings = transitions.isUp(local)
+    const choices = transitions.enabledSteps(local);
+    const deliveries = transitions.isUp(local)
       ? envelopes.map((envelope) => transitions.deliveries[envelope] as number)
       : [];
     const ticks = transitions.ticksOf(local);
-    const stimuli = [...[...choices, ...ticks].map(({ stimulus }) => stimulus), ...hearings];
-    const results = stimuli.map((stimulus) => transitions.take(local, stimulus));
-    const seen = results.map((result) => resultText(transitions, result)).join(';');
+    const stimuli = [...[...choices, ...ticks].map(({ stimulus }) => stimulus), ...deliveries];
+    const results = stimuli.map((stimulus) => transitions.apply(local, stimulus));
+    const effects = results.map((result) => resultText(transitions, result)).join(';');
     const stalls = ticks.map(({ isStalled }) => isStalled).join();
-    const text = `${looksOf(local)}|${stimuli.join()}|${stalls}|${seen}`;
+    const text = `${summaryIdOf(local)}|${stimuli.join()}|${stalls}|${effects}`;
     return {
       observable: observables.intern(text, () => text),
       // All states outside the bounds are treated as a single state.
-      next: results.map(({ next, isWithin }) => (isWithin ? (positions.get(next) as number) : -1)),
+      next: results.map(({ next, isWithinBounds }) => (isWithinBounds ? (positions.get(next) as number) : -1)),
     };
   });
 };
 
-const resultText = (transitions: NodeTransitions, result: Result): string => {
-  if (!result.isWithin) return 'beyond';
-  const text = `${result.envelopes.join()} ${result.wrong ?? ''}`;
-  if (!result.isHistoric) return text;
+const resultText = (transitions: NodeTransitions, result: TransitionResult): string => {
+  if (!result.isWithinBounds) return 'beyond';
+  const text = `${result.envelopes.join()} ${result.violation ?? ''}`;
+  if (!result.affectsHistory) return text;
   const { after, events } = transitions.transitionOf(result);
-  return text + historyText(after, events);
+  return text + historyKey(after, events);
 };
 
 /**
@@ -98,9 +98,9 @@ const refine = (behaviours: readonly Behaviour[]): readonly number[] => {
     const finer = new Map<string, number>();
     const next = behaviours.map((behaviour, position) => {
       const text = `${classes[position]}|${behaviour.next.map((at) => classes[at] ?? -1).join()}`;
-      const known = finer.get(text) ?? finer.size;
-      finer.set(text, known);
-      return known;
+      const classId = finer.get(text) ?? finer.size;
+      finer.set(text, classId);
+      return classId;
     });
     classes = next;
     if (finer.size === count) return classes;

@@ -4,7 +4,7 @@
  * millions of states need no objects and cause no garbage collection.
  */
 const BLOCK_BITS = 14;
-const BLOCK = 1 << BLOCK_BITS;
+const STATES_PER_BLOCK = 1 << BLOCK_BITS;
 
 export class StateTable {
   readonly #width: number;
@@ -26,7 +26,7 @@ export class StateTable {
    * that it would be assigned.
    */
   find(state: Int32Array): number {
-    const id = (this.#slots[this.#slotOf(state)] as number) - 1;
+    const id = (this.#slots[this.#findSlot(state)] as number) - 1;
     return id >= 0 ? id : -1 - this.#size;
   }
 
@@ -34,34 +34,34 @@ export class StateTable {
   add(state: Int32Array): number {
     if ((this.#size + 1) * 2 > this.#slots.length) this.#grow();
     const id = this.#size++;
-    const place = id & (BLOCK - 1);
-    if (place === 0) this.#blocks.push(new Int32Array(BLOCK * this.#width));
-    (this.#blocks[id >>> BLOCK_BITS] as Int32Array).set(state, place * this.#width);
-    this.#slots[this.#slotOf(state)] = id + 1;
+    const indexInBlock = id & (STATES_PER_BLOCK - 1);
+    if (indexInBlock === 0) this.#blocks.push(new Int32Array(STATES_PER_BLOCK * this.#width));
+    (this.#blocks[id >>> BLOCK_BITS] as Int32Array).set(state, indexInBlock * this.#width);
+    this.#slots[this.#findSlot(state)] = id + 1;
     return id;
   }
 
   /** Returns a state vector as a view into the table's memory. Callers must not modify it. */
   at(id: number): Int32Array {
     const block = this.#blocks[id >>> BLOCK_BITS] as Int32Array;
-    const start = (id & (BLOCK - 1)) * this.#width;
+    const start = (id & (STATES_PER_BLOCK - 1)) * this.#width;
     return block.subarray(start, start + this.#width);
   }
 
   /** Returns the slot that holds a state, or the empty slot where the state would be inserted. */
-  #slotOf(state: Int32Array): number {
+  #findSlot(state: Int32Array): number {
     const mask = this.#slots.length - 1;
-    let slot = hashOf(state) & mask;
+    let slot = hashState(state) & mask;
     for (;;) {
       const id = (this.#slots[slot] as number) - 1;
-      if (id < 0 || this.#isAt(id, state)) return slot;
+      if (id < 0 || this.#equalsStored(id, state)) return slot;
       slot = (slot + 1) & mask;
     }
   }
 
-  #isAt(id: number, state: Int32Array): boolean {
+  #equalsStored(id: number, state: Int32Array): boolean {
     const block = this.#blocks[id >>> BLOCK_BITS] as Int32Array;
-    const start = (id & (BLOCK - 1)) * this.#width;
+    const start = (id & (STATES_PER_BLOCK - 1)) * this.#width;
     for (let word = 0; word < this.#width; word += 1) {
       if (block[start + word] !== state[word]) return false;
     }
@@ -70,7 +70,7 @@ export class StateTable {
 
   #grow(): void {
     this.#slots = new Int32Array(this.#slots.length * 2);
-    for (let id = 0; id < this.#size; id += 1) this.#slots[this.#slotOf(this.at(id))] = id + 1;
+    for (let id = 0; id < this.#size; id += 1) this.#slots[this.#findSlot(this.at(id))] = id + 1;
   }
 }
 
@@ -78,7 +78,7 @@ export class StateTable {
  * Hashes a state vector with FNV-1a over 32-bit words. The MurmurHash3 finaliser is applied because
  * the low bits select the slot.
  */
-const hashOf = (state: Int32Array): number => {
+const hashState = (state: Int32Array): number => {
   let hash = 0x811c9dc5;
   for (let word = 0; word < state.length; word += 1) {
     hash = Math.imul(hash ^ (state[word] as number), 0x01000193);

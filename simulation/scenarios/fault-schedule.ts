@@ -3,8 +3,8 @@
  * latency; link cuts and arbitrary partitions; crashes with or without loss of the last writes;
  * lost disks, graceful stops, stalls, host suspensions, slow disks and clock drift.
  */
-import type { Faults as Weather } from '../../transport/memory.ts';
-import { type Random, random } from '../district/random.ts';
+import type { Faults as NetworkConditions } from '../../transport/memory.ts';
+import { type Random, createRandom } from '../district/random.ts';
 import type { Fault, FaultAction } from './faults.ts';
 
 /** Long enough for each side of the partition to bootstrap a cluster and elect a leader. */
@@ -23,7 +23,7 @@ type Kind = FaultAction['kind'];
 
 interface Severity {
   /** The mean time between faults. */
-  readonly everyMs: number;
+  readonly meanIntervalMs: number;
   readonly forMsMax: number;
   readonly stallMsMax: number;
   readonly driftPpmMax: number;
@@ -35,7 +35,7 @@ interface Severity {
 }
 
 const light: Severity = {
-  everyMs: 20_000,
+  meanIntervalMs: 20_000,
   forMsMax: 8_000,
   stallMsMax: 1_500,
   driftPpmMax: 100,
@@ -57,7 +57,7 @@ const light: Severity = {
 };
 
 const heavy: Severity = {
-  everyMs: 4_000,
+  meanIntervalMs: 4_000,
   forMsMax: 20_000,
   stallMsMax: 8_000,
   driftPpmMax: 1_000,
@@ -81,7 +81,7 @@ const heavy: Severity = {
 const severities = { light, heavy } as const;
 
 /** Returns the bounds of the clock errors for a fault level. */
-export const clockErrorsAt = (level: FaultLevel) =>
+export const clockErrorsOf = (level: FaultLevel) =>
   level === 'none'
     ? undefined
     : { offsetMsMax: 100_000_000, driftPpmMax: severities[level].driftPpmMax };
@@ -95,42 +95,42 @@ export interface ScheduleOptions {
 }
 
 /** Generates the faults for a seed, in chronological order. */
-export const drawSchedule = ({ seed, nodes, level, untilMs }: ScheduleOptions): Fault[] => {
+export const generateSchedule = ({ seed, nodes, level, untilMs }: ScheduleOptions): Fault[] => {
   if (level === 'none') return [];
   const severity = severities[level];
-  const draw = random(seed, 'faults');
+  const rng = createRandom(seed, 'faults');
   const faults: Fault[] = [];
   // In 30 % of the runs, faults can already occur during cluster bootstrap.
-  let atMs = draw.chance(0.3) ? 0 : 8_000;
+  let atMs = rng.chance(0.3) ? 0 : 8_000;
   for (;;) {
     // The intervals are exponentially distributed, which produces both bursts of faults and quiet
     // periods.
-    atMs += -Math.log(1 - draw.next()) * severity.everyMs;
+    atMs += -Math.log(1 - rng.next()) * severity.meanIntervalMs;
     if (atMs >= untilMs) return faults;
-    const fault = drawFault(draw, { nodes, severity });
+    const fault = generateFault(rng, { nodes, severity });
     const forMs = Math.min(Math.round(fault.forMs), untilMs - Math.round(atMs));
     faults.push({ ...fault, atMs: Math.round(atMs), forMs });
   }
 };
 
 /** Generates a partition at startup, so that several clusters bootstrap independently. */
-export const initialPartition = ({
+export const generateInitialPartition = ({
   seed,
   nodes,
   untilMs,
 }: Omit<ScheduleOptions, 'level'>): Fault => ({
   kind: 'partition',
-  sides: drawSides(random(seed, 'founding'), nodes),
+  sides: generateSides(createRandom(seed, 'founding'), nodes),
   atMs: 0,
   forMs: Math.min(INITIAL_PARTITION_MS, untilMs),
 });
 
-const drawKind = (draw: Random, weights: Severity['weights']): Kind => {
+const sampleKind = (rng: Random, weights: Severity['weights']): Kind => {
   const kinds = Object.entries(weights) as [Kind, number][];
-  let ticket = draw.below(kinds.reduce((sum, [, weight]) => sum + weight, 0));
+  let sample = rng.below(kinds.reduce((sum, [, weight]) => sum + weight, 0));
   for (const [kind, weight] of kinds) {
-    if (ticket < weight) return kind;
-    ticket -= weight;
+    if (sample < weight) return kind;
+    sample -= weight;
   }
   return 'crash';
 };
@@ -140,37 +140,37 @@ interface FaultOptions {
   readonly severity: Severity;
 }
 
-const drawFault = (
-  draw: Random,
+const generateFault = (
+  rng: Random,
   { nodes, severity }: FaultOptions,
 ): FaultAction & { forMs: number } => {
-  const kind = drawKind(draw, severity.weights);
-  const node = draw.pick(nodes);
+  const kind = sampleKind(rng, severity.weights);
+  const node = rng.pick(nodes);
   // Squaring makes most faults short and a few long.
-  const forMs = severity.forMsMax * draw.next() ** 2;
+  const forMs = severity.forMsMax * rng.next() ** 2;
   switch (kind) {
     case 'crash': {
-      const lost = draw.chance(0.5) ? 1_000 : draw.below(3);
-      return { kind, node, silent: draw.chance(0.3), lost, forMs };
+      const lost = rng.chance(0.5) ? 1_000 : rng.below(3);
+      return { kind, node, silent: rng.chance(0.3), lost, forMs };
     }
     case 'wipe':
     case 'leave':
       return { kind, node, forMs };
     case 'stall':
     case 'suspend':
-      return { kind, node, forMs: severity.stallMsMax * draw.next() ** 2 };
+      return { kind, node, forMs: severity.stallMsMax * rng.next() ** 2 };
     case 'slowDisk':
-      return { kind, node, times: Math.ceil(draw.between(2, severity.slownessMax)), forMs };
+      return { kind, node, times: Math.ceil(rng.between(2, severity.slownessMax)), forMs };
     case 'drift': {
-      const ppm = Math.round(draw.between(-severity.driftPpmMax, severity.driftPpmMax));
+      const ppm = Math.round(rng.between(-severity.driftPpmMax, severity.driftPpmMax));
       return { kind, node, ppm, forMs };
     }
     case 'cut':
-      return { kind, ways: drawCuts(draw, nodes), forMs };
+      return { kind, ways: generateCuts(rng, nodes), forMs };
     case 'partition':
-      return { kind, sides: drawSides(draw, nodes), forMs };
+      return { kind, sides: generateSides(rng, nodes), forMs };
     case 'weather':
-      return { kind, weather: drawNetworkFaults(draw, severity), forMs };
+      return { kind, weather: generateNetworkFaults(rng, severity), forMs };
   }
 };
 
@@ -178,46 +178,46 @@ const drawFault = (
  * Generates link cuts: one direction of a link, both directions, or all outgoing or all incoming
  * links of one node.
  */
-const drawCuts = (draw: Random, nodes: readonly string[]): [string, string][] => {
-  const [one = '', ...others] = draw.shuffle(nodes);
-  const [other = one] = others;
-  switch (draw.below(4)) {
+const generateCuts = (rng: Random, nodes: readonly string[]): [string, string][] => {
+  const [first = '', ...others] = rng.shuffle(nodes);
+  const [second = first] = others;
+  switch (rng.below(4)) {
     case 0:
-      return [[one, other]];
+      return [[first, second]];
     case 1:
       return [
-        [one, other],
-        [other, one],
+        [first, second],
+        [second, first],
       ];
     case 2:
-      return others.map((to) => [one, to]);
+      return others.map((to) => [first, to]);
     default:
-      return others.map((from) => [from, one]);
+      return others.map((from) => [from, first]);
   }
 };
 
 /** Generates the sides of a partition: two or three sides of any size, or one isolated node. */
-const drawSides = (draw: Random, nodes: readonly string[]): string[][] => {
-  const mixed = draw.shuffle(nodes);
-  if (draw.chance(0.25)) return [mixed.slice(0, 1), mixed.slice(1).sort()];
-  const count = draw.chance(0.75) ? 2 : 3;
+const generateSides = (rng: Random, nodes: readonly string[]): string[][] => {
+  const shuffled = rng.shuffle(nodes);
+  if (rng.chance(0.25)) return [shuffled.slice(0, 1), shuffled.slice(1).sort()];
+  const count = rng.chance(0.75) ? 2 : 3;
   const sides: string[][] = Array.from({ length: count }, () => []);
-  for (const node of mixed) sides[draw.below(count)]?.push(node);
+  for (const node of shuffled) sides[rng.below(count)]?.push(node);
   return sides.filter((side) => side.length > 0).map((side) => side.sort());
 };
 
-const drawNetworkFaults = (
-  draw: Random,
+const generateNetworkFaults = (
+  rng: Random,
   { lossRatioMax, latencyMsMax }: Severity,
-): Partial<Weather> => {
-  const some = (most: number) =>
-    draw.chance(0.5) ? Math.round(draw.between(0, most) * 100) / 100 : 0;
-  const latencyMs = some(latencyMsMax);
+): Partial<NetworkConditions> => {
+  const sampleOrZero = (max: number) =>
+    rng.chance(0.5) ? Math.round(rng.between(0, max) * 100) / 100 : 0;
+  const latencyMs = sampleOrZero(latencyMsMax);
   return {
-    lossRatio: some(lossRatioMax),
-    duplicationRatio: some(0.3),
-    reorderRatio: some(0.3),
-    reorderMs: 20 + some(500),
+    lossRatio: sampleOrZero(lossRatioMax),
+    duplicationRatio: sampleOrZero(0.3),
+    reorderRatio: sampleOrZero(0.3),
+    reorderMs: 20 + sampleOrZero(500),
     latencyMsMin: 0.2,
     latencyMsMax: 1 + latencyMs,
   };

@@ -2,8 +2,8 @@
  * Represents faults as plain data, so that a failing run can be printed, replayed and minimised.
  * Every fault has a start time, and most end automatically after a duration.
  */
-import type { Faults as Weather } from '../../transport/memory.ts';
-import type { City } from '../district/city.ts';
+import type { Faults as NetworkConditions } from '../../transport/memory.ts';
+import type { Simulation } from '../district/city.ts';
 import { canLoseDisk } from './survivable-losses.ts';
 
 /** A fault without its start time and duration. */
@@ -22,14 +22,14 @@ export type FaultAction =
   | { readonly kind: 'drift'; readonly node: string; readonly ppm: number }
   | { readonly kind: 'cut'; readonly ways: readonly (readonly [string, string])[] }
   | { readonly kind: 'partition'; readonly sides: readonly (readonly string[])[] }
-  | { readonly kind: 'weather'; readonly weather: Partial<Weather> };
+  | { readonly kind: 'weather'; readonly weather: Partial<NetworkConditions> };
 
 /** A fault with its start time and duration, in virtual milliseconds. */
 export type Fault = FaultAction & { readonly atMs: number; readonly forMs: number };
 
 /** The amount by which a host's wall clock is set back when the host loses its disk. */
 const SET_BACK_MS = 600_000;
-const noNetworkFaults: Partial<Weather> = {
+const noNetworkFaults: Partial<NetworkConditions> = {
   lossRatio: 0,
   duplicationRatio: 0,
   reorderRatio: 0,
@@ -38,62 +38,62 @@ const noNetworkFaults: Partial<Weather> = {
 };
 
 /** Schedules faults in a simulation. */
-export const inject = (city: City, faults: readonly Fault[]): void => {
+export const injectFaults = (simulation: Simulation, faults: readonly Fault[]): void => {
   for (const fault of faults) {
-    city.at(fault.atMs, () => {
-      const end = begin(city, fault);
-      city.at(fault.atMs + fault.forMs, end);
+    simulation.at(fault.atMs, () => {
+      const end = startFault(simulation, fault);
+      simulation.at(fault.atMs + fault.forMs, end);
     });
   }
 };
 
 /** Starts a fault and returns a function that ends it. */
-const begin = (city: City, fault: Fault): (() => void) => {
+const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
   switch (fault.kind) {
     case 'crash': {
       const { node, silent, lost } = fault;
-      city.kill(node, { silent });
-      return () => city.restart(node, { lost });
+      simulation.kill(node, { silent });
+      return () => simulation.restart(node, { lost });
     }
     case 'wipe': {
       const { node } = fault;
-      city.kill(node);
+      simulation.kill(node);
       // Set the wall clock back, so that the node cannot derive a newer incarnation number from it.
-      city.setWall(node, city.place(node).wallAheadMs - SET_BACK_MS);
+      simulation.setWall(node, simulation.place(node).wallAheadMs - SET_BACK_MS);
       // Decide at restart whether to wipe the disk, because the cluster's ability to survive the
       // loss changes over time.
       return () =>
-        city.whenAwake(node, () => city.restart(node, { wipe: canLoseDisk(city, node) }));
+        simulation.whenAwake(node, () => simulation.restart(node, { wipe: canLoseDisk(simulation, node) }));
     }
     case 'leave':
-      city.stop(fault.node);
-      return () => city.restart(fault.node);
+      simulation.stop(fault.node);
+      return () => simulation.restart(fault.node);
     case 'stall':
-      city.stall(fault.node, fault.forMs);
-      return endsByItself;
+      simulation.stall(fault.node, fault.forMs);
+      return noCleanup;
     case 'suspend':
-      city.suspend(fault.node, fault.forMs);
-      return endsByItself;
+      simulation.suspend(fault.node, fault.forMs);
+      return noCleanup;
     case 'slowDisk':
-      city.slow(fault.node, fault.times);
-      return () => city.slow(fault.node, 1);
+      simulation.slow(fault.node, fault.times);
+      return () => simulation.slow(fault.node, 1);
     case 'drift':
-      city.drift(fault.node, fault.ppm);
-      return endsByItself;
+      simulation.drift(fault.node, fault.ppm);
+      return noCleanup;
     case 'cut':
-      for (const [from, to] of fault.ways) city.cut(from, to);
+      for (const [from, to] of fault.ways) simulation.cut(from, to);
       return () => {
-        for (const [from, to] of fault.ways) city.mend(from, to);
+        for (const [from, to] of fault.ways) simulation.mend(from, to);
       };
     case 'partition': {
       const { sides } = fault;
-      city.partition(sides);
-      return () => city.reunite(sides);
+      simulation.partition(sides);
+      return () => simulation.reunite(sides);
     }
     case 'weather':
-      city.weather(fault.weather);
-      return () => city.weather(noNetworkFaults);
+      simulation.weather(fault.weather);
+      return () => simulation.weather(noNetworkFaults);
   }
 };
 
-const endsByItself = () => {};
+const noCleanup = () => {};

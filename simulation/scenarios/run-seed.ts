@@ -7,18 +7,18 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Violation } from '../checks/invariants.ts';
-import { type City, createCity } from '../district/city.ts';
-import { drawSharers, equalSharers, type Sharers, sharedTown } from '../district/shared-town.ts';
-import { town } from '../district/town.ts';
-import { CONVERGENCE_MS_MAX, progressOf, whyNotConverged } from './convergence.ts';
+import { type Simulation, createSimulation } from '../district/city.ts';
+import { generateNodeCounts, createUniformNodeCounts, type NodesPerIntersection, createSharedDistrict } from '../district/shared-town.ts';
+import { createDistrict } from '../district/town.ts';
+import { CONVERGENCE_MS_MAX, progressOf, findConvergenceProblem } from './convergence.ts';
 import {
-  clockErrorsAt,
-  drawSchedule,
+  clockErrorsOf,
+  generateSchedule,
   type FaultLevel,
-  initialPartition,
+  generateInitialPartition,
 } from './fault-schedule.ts';
-import { type Fault, inject } from './faults.ts';
-import { callForGreens, giveOrders, proposePlans, requestReads } from './workload.ts';
+import { type Fault, injectFaults } from './faults.ts';
+import { proposePreemptions, proposeOverrides, proposePlans, requestReads } from './workload.ts';
 
 /** Options for {@link simulate}: the district to simulate and the faults to inject. */
 export interface SimulateOptions {
@@ -38,7 +38,7 @@ export interface SimulateOptions {
    * Generates shared intersections. A number sets the nodes per intersection; `true` chooses the
    * numbers randomly from the seed.
    */
-  readonly shared?: boolean | Sharers;
+  readonly shared?: boolean | NodesPerIntersection;
   /**
    * Starts the nodes in a partitioned network and without `expect` (the expected number of nodes),
    * so that several clusters bootstrap and must merge.
@@ -111,25 +111,25 @@ export interface Outcome {
 }
 
 /** Interval between plan proposals, which keep the log growing. */
-const PLAN_MS = 3_000;
+const PLAN_INTERVAL_MS = 3_000;
 /** Interval between read requests, chosen so that some reads occur just after a leader change. */
-const READ_MS = 730;
+const READ_INTERVAL_MS = 730;
 /** Interval between preemption calls at each shared intersection. */
-const CALL_MS = 240_000;
+const PREEMPTION_INTERVAL_MS = 240_000;
 /** Interval between operator overrides. */
-const ORDERS_MS = 20_000;
-const PROGRESS_MS = 30_000;
+const OVERRIDE_INTERVAL_MS = 20_000;
+const PROGRESS_INTERVAL_MS = 30_000;
 /** Interval between convergence checks. */
-const CHECK_MS = 100;
+const CONVERGENCE_CHECK_INTERVAL_MS = 100;
 
 /** Generates the faults that a run with these options injects. */
-export const faultsOf = (options: SimulateOptions): Fault[] => {
+export const generateFaults = (options: SimulateOptions): Fault[] => {
   const { seed, durationMs, faults, apart, only } = options;
-  const { ids } = createCity({ seed, district: districtOf(options), reference: options.reference });
-  const when = { seed, nodes: ids, untilMs: durationMs };
-  const first = apart ? [initialPartition(when)] : [];
-  const schedule = [...first, ...drawSchedule({ ...when, level: faults })];
-  return only ? schedule.filter((_, place) => only.includes(place)) : schedule;
+  const { ids } = createSimulation({ seed, district: createRunDistrict(options), reference: options.reference });
+  const scheduleOptions = { seed, nodes: ids, untilMs: durationMs };
+  const first = apart ? [generateInitialPartition(scheduleOptions)] : [];
+  const schedule = [...first, ...generateSchedule({ ...scheduleOptions, level: faults })];
+  return only ? schedule.filter((_, index) => only.includes(index)) : schedule;
 };
 
 /**
@@ -145,41 +145,41 @@ export const faultsOf = (options: SimulateOptions): Fault[] => {
  */
 export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
   const { seed, durationMs, faults: level, journal, progress } = options;
-  const clocks = clockErrorsAt(level);
-  const city = createCity({
+  const clocks = clockErrorsOf(level);
+  const simulation = createSimulation({
     seed,
-    district: districtOf(options),
+    district: createRunDistrict(options),
     reference: options.reference,
     ...(clocks && { clocks }),
     ...(journal && { journal }),
   });
-  const faults = faultsOf(options);
-  city.start();
-  proposePlans(city, PLAN_MS);
-  requestReads(city, READ_MS);
-  callForGreens(city, CALL_MS / Math.max(1, city.district.intersections.length));
-  if (options.orders) giveOrders(city, ORDERS_MS);
-  inject(city, faults);
-  for (let nextMs = 0; nextMs < durationMs && city.violations.length === 0; ) {
-    nextMs = Math.min(durationMs, nextMs + PROGRESS_MS);
-    await city.run(nextMs);
+  const faults = generateFaults(options);
+  simulation.start();
+  proposePlans(simulation, PLAN_INTERVAL_MS);
+  requestReads(simulation, READ_INTERVAL_MS);
+  proposePreemptions(simulation, PREEMPTION_INTERVAL_MS / Math.max(1, simulation.district.intersections.length));
+  if (options.orders) proposeOverrides(simulation, OVERRIDE_INTERVAL_MS);
+  injectFaults(simulation, faults);
+  for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0; ) {
+    nextMs = Math.min(durationMs, nextMs + PROGRESS_INTERVAL_MS);
+    await simulation.run(nextMs);
     progress?.(nextMs, durationMs);
   }
-  const settledMs = await awaitConvergence(city);
-  return outcomeOf(city, { options, faults: faults.length, settledMs });
+  const settledMs = await awaitConvergence(simulation);
+  return summariseRun(simulation, { options, faults: faults.length, settledMs });
 };
 
-const fullDistrictOf = ({ seed, nodes, shared, district }: SimulateOptions): District => {
+const createBaseDistrict = ({ seed, nodes, shared, district }: SimulateOptions): District => {
   if (district) return district;
-  if (!shared) return town(nodes);
-  return sharedTown(shared === true ? drawSharers(seed, nodes) : equalSharers(nodes, shared));
+  if (!shared) return createDistrict(nodes);
+  return createSharedDistrict(shared === true ? generateNodeCounts(seed, nodes) : createUniformNodeCounts(nodes, shared));
 };
 
-const districtOf = (options: SimulateOptions): District => {
+const createRunDistrict = (options: SimulateOptions): District => {
   const { apart } = options;
-  const whole = fullDistrictOf(options);
-  if (!apart) return whole;
-  const { expect: _, ...district } = whole;
+  const base = createBaseDistrict(options);
+  if (!apart) return base;
+  const { expect: _, ...district } = base;
   return district;
 };
 
@@ -187,42 +187,42 @@ const districtOf = (options: SimulateOptions): District => {
  * Ends all faults and runs until the convergence deadline. Returns the time to convergence, or null
  * if the simulation did not converge.
  */
-const awaitConvergence = async (city: City): Promise<number | null> => {
-  if (city.violations.length > 0) return null;
-  city.heal();
-  for (const id of city.ids) city.restart(id);
-  const [healedMs, since] = [city.now(), progressOf(city)];
+const awaitConvergence = async (simulation: Simulation): Promise<number | null> => {
+  if (simulation.violations.length > 0) return null;
+  simulation.heal();
+  for (const id of simulation.ids) simulation.restart(id);
+  const [healedMs, since] = [simulation.now(), progressOf(simulation)];
   let settledMs: number | null = null;
-  let complaint: string | undefined = 'convergence was never checked';
-  while (city.now() - healedMs < CONVERGENCE_MS_MAX && city.violations.length === 0) {
-    await city.run(city.now() + CHECK_MS);
-    complaint = whyNotConverged(city, since);
+  let problem: string | undefined = 'convergence was never checked';
+  while (simulation.now() - healedMs < CONVERGENCE_MS_MAX && simulation.violations.length === 0) {
+    await simulation.run(simulation.now() + CONVERGENCE_CHECK_INTERVAL_MS);
+    problem = findConvergenceProblem(simulation, since);
     // Convergence only counts if it lasts until the deadline.
-    if (complaint !== undefined) settledMs = null;
-    else settledMs ??= city.now() - healedMs;
+    if (problem !== undefined) settledMs = null;
+    else settledMs ??= simulation.now() - healedMs;
   }
-  if (complaint !== undefined && city.violations.length === 0) {
-    const message = `not converged ${CONVERGENCE_MS_MAX / 1000} s after the last fault: ${complaint}`;
-    city.invariants.violate('it settles', 'city', message);
+  if (problem !== undefined && simulation.violations.length === 0) {
+    const message = `not converged ${CONVERGENCE_MS_MAX / 1000} s after the last fault: ${problem}`;
+    simulation.invariants.violate('it settles', 'city', message);
   }
   return settledMs;
 };
 
-const outcomeOf = (
-  city: City,
+const summariseRun = (
+  simulation: Simulation,
   run: { options: SimulateOptions; faults: number; settledMs: number | null },
 ): Outcome => {
-  const groups = [...city.invariants.groups.values()];
-  const sum = (of: (group: (typeof groups)[number]) => number) =>
-    groups.reduce((total, group) => total + of(group), 0);
-  const shared = city.district.intersections.filter(isShared).length;
-  const { crashes, wipes, partitions, cuts, stalls, suspensions } = city.counts;
-  const { yields, outbids, events } = city.counts;
+  const groups = [...simulation.invariants.groups.values()];
+  const sum = (select: (group: (typeof groups)[number]) => number) =>
+    groups.reduce((total, group) => total + select(group), 0);
+  const shared = simulation.district.intersections.filter(isShared).length;
+  const { crashes, wipes, partitions, cuts, stalls, suspensions } = simulation.counts;
+  const { yields, outbids, events } = simulation.counts;
   return {
     kind: 'summary',
     seed: run.options.seed,
-    nodes: city.ids.length,
-    virtualSeconds: Math.round(city.now()) / 1000,
+    nodes: simulation.ids.length,
+    virtualSeconds: Math.round(simulation.now()) / 1000,
     faults: run.faults,
     leaderChanges: Math.max(0, sum(({ leaders }) => leaders.size) - 1),
     crashes,
@@ -236,10 +236,10 @@ const outcomeOf = (
     groups: groups.length,
     yields,
     outbids,
-    intersectionHours: (shared * city.now()) / 3_600_000,
-    ...city.invariants.streets.counts,
+    intersectionHours: (shared * simulation.now()) / 3_600_000,
+    ...simulation.invariants.streets.counts,
     settledSeconds: run.settledMs === null ? null : run.settledMs / 1000,
     events,
-    violations: [...city.violations],
+    violations: [...simulation.violations],
   };
 };

@@ -36,9 +36,9 @@ export interface RunTotals extends Readonly<Record<(typeof summedCounts)[number]
 }
 
 /** Sums the outcomes of all runs. `wallMs` is their total wall-clock duration. */
-export const totalOf = (outcomes: readonly Outcome[], wallMs: number): RunTotals => {
-  const sum = (of: (outcome: Outcome) => number) =>
-    outcomes.reduce((total, outcome) => total + of(outcome), 0);
+export const sumOutcomes = (outcomes: readonly Outcome[], wallMs: number): RunTotals => {
+  const sum = (select: (outcome: Outcome) => number) =>
+    outcomes.reduce((total, outcome) => total + select(outcome), 0);
   const sums = Object.fromEntries(summedCounts.map((key) => [key, sum((outcome) => outcome[key])]));
   const virtualSeconds = Math.round(sum((outcome) => outcome.virtualSeconds) * 1000) / 1000;
   const failed = outcomes.filter(({ violations }) => violations.length > 0);

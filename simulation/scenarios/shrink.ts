@@ -6,30 +6,30 @@
 
 export interface ShrinkOptions {
   /** The indices of a set of faults that is known to cause the failure. */
-  readonly places: readonly number[];
+  readonly indices: readonly number[];
   /** Resolves to true if this subset of the faults still causes the failure. */
-  readonly fails: (places: readonly number[]) => Promise<boolean>;
+  readonly fails: (indices: readonly number[]) => Promise<boolean>;
   /** Maximum number of runs. */
   readonly runsMax: number;
 }
 
 /** Returns the smallest failing set of indices that the search finds. */
-export const shrink = async ({ places, fails, runsMax }: ShrinkOptions): Promise<number[]> => {
-  let kept = [...places];
+export const shrink = async ({ indices, fails, runsMax }: ShrinkOptions): Promise<number[]> => {
+  let smallest = [...indices];
   let runs = 0;
-  for (let size = Math.ceil(kept.length / 2); size >= 1 && kept.length > 0; ) {
+  for (let size = Math.ceil(smallest.length / 2); size >= 1 && smallest.length > 0; ) {
     let hasShrunk = false;
-    for (let from = 0; from < kept.length; ) {
-      if (runs >= runsMax) return kept;
+    for (let from = 0; from < smallest.length; ) {
+      if (runs >= runsMax) return smallest;
       runs += 1;
-      const rest = [...kept.slice(0, from), ...kept.slice(from + size)];
-      if (await fails(rest)) {
-        kept = rest;
+      const candidate = [...smallest.slice(0, from), ...smallest.slice(from + size)];
+      if (await fails(candidate)) {
+        smallest = candidate;
         hasShrunk = true;
       } else from += size;
     }
-    if (size === 1 && !hasShrunk) return kept;
+    if (size === 1 && !hasShrunk) return smallest;
     size = size === 1 ? 1 : Math.ceil(size / 2);
   }
-  return kept;
+  return smallest;
 };

@@ -6,107 +6,107 @@
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/coordination/plan-builder.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import type { City } from '../district/city.ts';
+import type { Simulation } from '../district/city.ts';
 
 /** The id prefix of the plans and preemption calls that the workload generates. */
 export const WORKLOAD_PREFIX = 'load.';
 
 /** Proposes a plan through a random running node every `intervalMs`. */
-export const proposePlans = (city: City, everyMs: number): void => {
-  const draw = city.random('load');
+export const proposePlans = (simulation: Simulation, intervalMs: number): void => {
+  const rng = simulation.random('load');
   let count = 0;
   const propose = () => {
-    city.at(city.now() + everyMs, propose);
-    const running = city.running();
+    simulation.at(simulation.now() + intervalMs, propose);
+    const running = simulation.running();
     if (running.length === 0) return;
-    const asked = draw.pick(running);
+    const proposer = rng.pick(running);
     // Build the plan from the leader's state, so that it is adopted regardless of which node
     // proposes it.
-    const state = replicaOf(city, leaderOf(city) ?? asked)?.state;
+    const state = replicaOf(simulation, leaderOf(simulation) ?? proposer)?.state;
     if (!state || state.members.length === 0) return;
     count += 1;
     const plan = buildPlan(state, `${WORKLOAD_PREFIX}${count}`);
-    city.place(asked).propose({ kind: 'plan.adopt', plan });
+    simulation.place(proposer).propose({ kind: 'plan.adopt', plan });
   };
-  city.at(city.now() + everyMs, propose);
+  simulation.at(simulation.now() + intervalMs, propose);
 };
 
-const ORDER_MS = 60_000;
+const OVERRIDE_DURATION_MS = 60_000;
 
 /** The duration of the green that a preemption call requests, in seconds. */
-const CALL_S = 12;
+const PREEMPTION_DURATION_S = 12;
 
 /**
  * Proposes a preemption call for a random signal group of a shared intersection every `intervalMs`.
  */
-export const callForGreens = (city: City, everyMs: number): void => {
-  const draw = city.random('callers');
-  const shared = city.district.intersections.filter(isShared);
+export const proposePreemptions = (simulation: Simulation, intervalMs: number): void => {
+  const rng = simulation.random('callers');
+  const shared = simulation.district.intersections.filter(isShared);
   if (shared.length === 0) return;
   let count = 0;
   const call = () => {
-    city.at(city.now() + everyMs, call);
-    const running = city.running();
+    simulation.at(simulation.now() + intervalMs, call);
+    const running = simulation.running();
     if (running.length === 0) return;
-    const asked = city.place(draw.pick(running));
-    const { id: intersection, groups } = draw.pick(shared);
-    const group = draw.pick(groups).id;
+    const proposer = simulation.place(rng.pick(running));
+    const { id: intersection, groups } = rng.pick(shared);
+    const group = rng.pick(groups).id;
     count += 1;
-    asked.propose({
+    proposer.propose({
       kind: 'preempt.call',
       id: `${WORKLOAD_PREFIX}${count}`,
       intersection,
       group,
-      forS: CALL_S,
+      forS: PREEMPTION_DURATION_S,
     });
   };
-  city.at(city.now() + everyMs, call);
+  simulation.at(simulation.now() + intervalMs, call);
 };
 
 /**
  * Issues or cancels an operator override at a random intersection every `intervalMs`. An override
  * selects flashing amber, dark lamps or a stage, and lasts for a minute or until it is cancelled.
  */
-export const giveOrders = (city: City, everyMs: number): void => {
-  const draw = city.random('orders');
-  const give = () => {
-    city.at(city.now() + everyMs, give);
-    const running = city.running();
-    const { id: intersection, stages } = draw.pick(city.district.intersections);
-    const order = draw.pick(['flash', 'dark', 'stage', 'end'] as const);
-    const of = order === 'stage' && { of: draw.pick(stages).id };
-    const untilMs = draw.chance(0.5) && { untilMs: city.now() + ORDER_MS };
+export const proposeOverrides = (simulation: Simulation, intervalMs: number): void => {
+  const rng = simulation.random('orders');
+  const propose = () => {
+    simulation.at(simulation.now() + intervalMs, propose);
+    const running = simulation.running();
+    const { id: intersection, stages } = rng.pick(simulation.district.intersections);
+    const order = rng.pick(['flash', 'dark', 'stage', 'end'] as const);
+    const stageField = order === 'stage' && { of: rng.pick(stages).id };
+    const untilMs = rng.chance(0.5) && { untilMs: simulation.now() + OVERRIDE_DURATION_MS };
     if (running.length === 0) return;
-    const asked = city.place(draw.pick(running));
-    if (order === 'end') asked.propose({ kind: 'order.end', intersection });
-    else asked.propose({ kind: 'order.give', intersection, order, ...of, ...untilMs });
+    const proposer = simulation.place(rng.pick(running));
+    if (order === 'end') proposer.propose({ kind: 'order.end', intersection });
+    else proposer.propose({ kind: 'order.give', intersection, order, ...stageField, ...untilMs });
   };
-  city.at(city.now() + everyMs, give);
+  simulation.at(simulation.now() + intervalMs, propose);
 };
 
 /** The number of random nodes that receive each read request, in addition to the leader. */
-const READERS = 3;
+const READER_COUNT = 3;
 
 /**
  * Requests a read from the leader and from several random nodes every `intervalMs`, so that former
  * leaders are tested too.
  */
-export const requestReads = (city: City, everyMs: number): void => {
-  const draw = city.random('readers');
+export const requestReads = (simulation: Simulation, intervalMs: number): void => {
+  const rng = simulation.random('readers');
   const read = () => {
-    city.at(city.now() + everyMs, read);
-    const running = city.running();
-    const asked = draw.shuffle(running).slice(0, READERS);
-    for (const id of new Set([leaderOf(city), ...asked])) if (id) city.place(id).read();
+    simulation.at(simulation.now() + intervalMs, read);
+    const running = simulation.running();
+    const readers = rng.shuffle(running).slice(0, READER_COUNT);
+    for (const id of new Set([leaderOf(simulation), ...readers])) if (id) simulation.place(id).read();
   };
-  city.at(city.now() + everyMs, read);
+  simulation.at(simulation.now() + intervalMs, read);
 };
 
 /** Returns the running node that considers itself leader in the highest term. */
-export const leaderOf = (city: City): string | undefined => {
+export const leaderOf = (simulation: Simulation): string | undefined => {
   let [latest, leader]: [number, string | undefined] = [-1, undefined];
-  for (const id of city.running()) {
-    const election = city.place(id).stateOf('election');
+  for (const id of simulation.running()) {
+    const election = simulation.place(id).stateOf('election');
     if (election?.value !== 'leader') continue;
     const { term } = election.context as { term: number };
     if (term > latest) [latest, leader] = [term, id];
@@ -114,5 +114,5 @@ export const leaderOf = (city: City): string | undefined => {
   return leader;
 };
 
-const replicaOf = (city: City, id: string): Replica | undefined =>
-  city.place(id).stateOf('replica')?.context as Replica | undefined;
+const replicaOf = (simulation: Simulation, id: string): Replica | undefined =>
+  simulation.place(id).stateOf('replica')?.context as Replica | undefined;

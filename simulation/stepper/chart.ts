@@ -11,7 +11,7 @@ import type { EventObject } from 'xstate';
 export type Reference =
   | string
   | { readonly type: string; readonly params?: unknown }
-  | ((...given: never[]) => unknown);
+  | ((...args: never[]) => unknown);
 
 /** A state node of a machine. */
 export interface ChartState {
@@ -77,7 +77,7 @@ export interface Snapshot {
 }
 
 /** The arguments that XState passes to guards and actions. */
-export interface Given {
+export interface StepArgs {
   readonly context: object;
   readonly event: EventObject;
 }
@@ -86,21 +86,21 @@ export interface Given {
  * Returns true if `state` is a proper descendant of `domain`. An undefined domain contains every
  * state.
  */
-export const isWithin = (state: ChartState, domain: ChartState | undefined): boolean => {
+export const isDescendant = (state: ChartState, domain: ChartState | undefined): boolean => {
   if (domain === undefined) return true;
-  for (let above = state.parent; above; above = above.parent) if (above === domain) return true;
+  for (let ancestor = state.parent; ancestor; ancestor = ancestor.parent) if (ancestor === domain) return true;
   return false;
 };
 
 /** Returns the ancestors of `state`, innermost first. */
-export const statesAround = (state: ChartState): ChartState[] => {
-  const around: ChartState[] = [];
-  for (let above = state.parent; above; above = above.parent) around.push(above);
-  return around;
+export const ancestorsOf = (state: ChartState): ChartState[] => {
+  const ancestors: ChartState[] = [];
+  for (let ancestor = state.parent; ancestor; ancestor = ancestor.parent) ancestors.push(ancestor);
+  return ancestors;
 };
 
 /** The active states of a snapshot, with their state value and tags. */
-export interface Active {
+export interface ActiveStates {
   readonly states: readonly ChartState[];
   readonly value: unknown;
   readonly tags: ReadonlySet<string>;
@@ -110,20 +110,20 @@ export interface Active {
  * Creates the next snapshot, with its fields in XState's order. The fields are listed explicitly
  * because this function runs several times per step, and an object spread would dominate its cost.
  */
-export const snapshotAfter = (last: Snapshot, context: object, active: Active): Snapshot => ({
-  status: last.status,
-  output: last.output,
-  error: last.error,
-  machine: last.machine,
+export const createNextSnapshot = (previous: Snapshot, context: object, active: ActiveStates): Snapshot => ({
+  status: previous.status,
+  output: previous.output,
+  error: previous.error,
+  machine: previous.machine,
   context,
   _nodes: active.states,
   value: active.value,
   tags: active.tags,
-  children: last.children,
-  historyValue: last.historyValue,
-  matches: last.matches,
-  hasTag: last.hasTag,
-  can: last.can,
-  getMeta: last.getMeta,
-  toJSON: last.toJSON,
+  children: previous.children,
+  historyValue: previous.historyValue,
+  matches: previous.matches,
+  hasTag: previous.hasTag,
+  can: previous.can,
+  getMeta: previous.getMeta,
+  toJSON: previous.toJSON,
 });

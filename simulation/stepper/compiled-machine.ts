@@ -10,21 +10,21 @@ import type { Step } from './actions.ts';
 import {
   type Chart,
   type ChartState,
-  type Given,
+  type StepArgs,
   type Snapshot,
-  snapshotAfter,
+  createNextSnapshot,
   type Transition,
 } from './chart.ts';
 import { findIncompatibility } from './compatibility.ts';
-import { type Candidate, type Choice, CompiledChart, type Configuration } from './configuration.ts';
+import { type Candidate, type CandidateTree, CompiledChart, type Configuration } from './configuration.ts';
 
-type Transit = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
+type TransitionFunction = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
 
 /**
  * Returns true if XState's own `transition` must handle the event: init, stop and actor error
  * events, and any event for an actor that is not active.
  */
-const isForXState = ({ status }: Snapshot, { type }: EventObject) =>
+const needsInterpreter = ({ status }: Snapshot, { type }: EventObject) =>
   status !== 'active' ||
   // Checking the first character avoids three string comparisons for almost all events.
   (type[0] === 'x' &&
@@ -37,7 +37,7 @@ export interface MachineLike {
 }
 
 /** The original `transition` function of each compiled machine. */
-const originals = new WeakMap<MachineLike, Transit>();
+const originals = new WeakMap<MachineLike, TransitionFunction>();
 let hasWarned = false;
 
 /** Returns true if the machine runs on the stepper instead of XState's interpreter. */
@@ -64,17 +64,17 @@ export const compiled = <Machine extends MachineLike>(machine: Machine): Machine
     return machine;
   }
   const chart = machine as unknown as Chart;
-  const uncovered = uncoveredIn(chart);
-  if (uncovered.length > 0) {
-    throw new Error(`${machine.id} cannot be compiled: it has ${uncovered.join(', ')}`);
+  const unsupported = findUnsupportedFeatures(chart);
+  if (unsupported.length > 0) {
+    throw new Error(`${machine.id} cannot be compiled: it has ${unsupported.join(', ')}`);
   }
-  const byXState = machine.transition as Transit;
+  const originalTransition = machine.transition as TransitionFunction;
   const stepper = new Stepper(chart);
-  const transition: Transit = (snapshot, event, scope) =>
-    isForXState(snapshot, event)
-      ? byXState(snapshot, event, scope)
+  const transition: TransitionFunction = (snapshot, event, scope) =>
+    needsInterpreter(snapshot, event)
+      ? originalTransition(snapshot, event, scope)
       : stepper.step(snapshot, event, scope);
-  originals.set(machine, byXState);
+  originals.set(machine, originalTransition);
   return Object.assign(machine, { transition });
 };
 
@@ -91,26 +91,26 @@ export const interpreted = <Machine extends MachineLike>(machine: Machine): Mach
 };
 
 /** Lists the features of a machine that the stepper does not support. */
-const uncoveredIn = ({ idMap }: Chart): string[] => {
+const findUnsupportedFeatures = ({ idMap }: Chart): string[] => {
   const states = [...idMap.values()];
-  const has = (what: string, is: (state: ChartState) => boolean) => {
-    const state = states.find(is);
-    return state ? [`${what} (${state.id})`] : [];
+  const findFeature = (feature: string, predicate: (state: ChartState) => boolean) => {
+    const state = states.find(predicate);
+    return state ? [`${feature} (${state.id})`] : [];
   };
   return [
-    ...has('a history state', ({ type }) => type === 'history'),
-    ...has('a final state', ({ type }) => type === 'final'),
-    ...has('an invoked actor', ({ invoke }) => invoke.length > 0),
-    ...has('a route', ({ transitions }) => transitions.has('xstate.route')),
+    ...findFeature('a history state', ({ type }) => type === 'history'),
+    ...findFeature('a final state', ({ type }) => type === 'final'),
+    ...findFeature('an invoked actor', ({ invoke }) => invoke.length > 0),
+    ...findFeature('a route', ({ transitions }) => transitions.has('xstate.route')),
   ];
 };
 
 /** `_sendInspectionEvent` is internal XState API, which reports each microstep to inspectors. */
-interface Inspected {
+interface InspectableSystem {
   readonly _sendInspectionEvent: (event: object) => void;
 }
 
-const none: readonly Transition[] = [];
+const NO_TRANSITIONS: readonly Transition[] = [];
 
 class Stepper {
   readonly #chart: CompiledChart;
@@ -126,100 +126,100 @@ class Stepper {
    * events.
    */
   step(snapshot: Snapshot, event: EventObject, scope: AnyActorScope): Snapshot {
-    const active = this.#chart.of(snapshot);
-    const step: Moving = { scope, raised: [], event, snapshot, active };
-    take(answersIn(step), step);
-    let isEventlessDue = true;
+    const active = this.#chart.configurationOfSnapshot(snapshot);
+    const step: Macrostep = { scope, raised: [], event, snapshot, active };
+    runMicrostep(selectTransitions(step), step);
+    let shouldSelectEventless = true;
     for (let count = 1; ; count += 1) {
-      if (count > this.#iterationsMax) throw tooMany(this.#iterationsMax);
-      let chosen: readonly Transition[] = isEventlessDue ? eventlessIn(step) : none;
-      const last: Snapshot | undefined = chosen === none ? undefined : step.snapshot;
-      if (chosen === none) {
+      if (count > this.#iterationsMax) throw createInfiniteLoopError(this.#iterationsMax);
+      let selected: readonly Transition[] = shouldSelectEventless ? selectEventlessTransitions(step) : NO_TRANSITIONS;
+      const last: Snapshot | undefined = selected === NO_TRANSITIONS ? undefined : step.snapshot;
+      if (selected === NO_TRANSITIONS) {
         const next = step.raised.shift();
         if (!next) return step.snapshot;
         step.event = next;
-        chosen = answersIn(step);
+        selected = selectTransitions(step);
       }
-      take(chosen, step);
+      runMicrostep(selected, step);
       // Skip eventless transitions after one that changed nothing; otherwise the loop would never
       // end.
-      isEventlessDue = step.snapshot !== last;
+      shouldSelectEventless = step.snapshot !== last;
     }
   }
 }
 
-interface Moving extends Step {
+interface Macrostep extends Step {
   active: Configuration;
 }
 
-const answersIn = ({ active, snapshot, event }: Moving): readonly Transition[] => {
-  const choice = active.choiceFor(event.type);
-  return choice ? choose(choice, { context: snapshot.context, event }, snapshot) : none;
+const selectTransitions = ({ active, snapshot, event }: Macrostep): readonly Transition[] => {
+  const tree = active.getCandidates(event.type);
+  return tree ? selectEnabled(tree, { context: snapshot.context, event }, snapshot) : NO_TRANSITIONS;
 };
 
-const eventlessIn = ({ active, snapshot, event }: Moving): readonly Transition[] => {
-  if (active.eventless.length === 0) return none;
-  const given = { context: snapshot.context, event };
-  let chosen = none;
+const selectEventlessTransitions = ({ active, snapshot, event }: Macrostep): readonly Transition[] => {
+  if (active.eventless.length === 0) return NO_TRANSITIONS;
+  const args = { context: snapshot.context, event };
+  let selected = NO_TRANSITIONS;
   for (const candidates of active.eventless) {
-    const first = candidates.find(({ guard }) => !guard || guard(given, snapshot));
-    if (first && !chosen.includes(first.transition)) chosen = [...chosen, first.transition];
+    const first = candidates.find(({ guard }) => !guard || guard(args, snapshot));
+    if (first && !selected.includes(first.transition)) selected = [...selected, first.transition];
   }
-  return chosen;
+  return selected;
 };
 
-const take = (chosen: readonly Transition[], step: Moving): void => {
-  if (chosen !== none) {
-    const { actions, next } = step.active.moveFor(chosen);
+const runMicrostep = (selected: readonly Transition[], step: Macrostep): void => {
+  if (selected !== NO_TRANSITIONS) {
+    const { actions, next } = step.active.getMicrostep(selected);
     for (const action of actions) action(step);
     if (next !== step.active) {
-      step.snapshot = snapshotAfter(step.snapshot, step.snapshot.context, next);
+      step.snapshot = createNextSnapshot(step.snapshot, step.snapshot.context, next);
       step.active = next;
     }
   }
-  const { system } = step.scope as unknown as { readonly system: Inspected };
+  const { system } = step.scope as unknown as { readonly system: InspectableSystem };
   system._sendInspectionEvent({
     type: '@xstate.microstep',
     actorRef: step.scope.self,
     event: step.event,
     snapshot: step.snapshot,
-    _transitions: chosen,
+    _transitions: selected,
   });
 };
 
 /** Selects the enabled transitions for an event. */
-const choose = (
-  { inner, own }: Choice,
-  given: Given,
+const selectEnabled = (
+  { inner, own }: CandidateTree,
+  args: StepArgs,
   snapshot: Snapshot,
 ): readonly Transition[] => {
-  let chosen = none;
+  let selected = NO_TRANSITIONS;
   for (const region of inner) {
-    const more = choose(region, given, snapshot);
-    if (more !== none) chosen = chosen === none ? more : [...chosen, ...more];
+    const regionTransitions = selectEnabled(region, args, snapshot);
+    if (regionTransitions !== NO_TRANSITIONS) selected = selected === NO_TRANSITIONS ? regionTransitions : [...selected, ...regionTransitions];
   }
-  if (chosen !== none) return chosen;
-  for (const candidate of own) if (isOpen(candidate, given, snapshot)) return candidate.alone;
-  return none;
+  if (selected !== NO_TRANSITIONS) return selected;
+  for (const candidate of own) if (isEnabled(candidate, args, snapshot)) return candidate.singleton;
+  return NO_TRANSITIONS;
 };
 
-const isOpen = ({ guard, transition }: Candidate, given: Given, snapshot: Snapshot): boolean => {
+const isEnabled = ({ guard, transition }: Candidate, args: StepArgs, snapshot: Snapshot): boolean => {
   if (!guard) return true;
   try {
-    return guard(given, snapshot);
+    return guard(args, snapshot);
   } catch (error) {
     const { guard: reference, source } = transition;
     const name = typeof reference === 'object' ? reference.type : reference;
     const quoted = typeof name === 'string' ? `'${name}' ` : '';
     // This error message must match XState's exactly.
     throw new Error(
-      `Unable to evaluate guard ${quoted}in transition for event '${given.event.type}' in state node '${source.id}':\n${(error as Error).message}`,
+      `Unable to evaluate guard ${quoted}in transition for event '${args.event.type}' in state node '${source.id}':\n${(error as Error).message}`,
     );
   }
 };
 
 /** Creates the same error that XState throws when a machine exceeds `maxIterations`. */
-const tooMany = (count: number) =>
+const createInfiniteLoopError = (count: number) =>
   new Error(
     `Infinite loop detected: the machine has processed more than ${count} microsteps without reaching a stable state. This usually happens when there's a cycle of transitions (e.g., eventless transitions or raised events causing state A -> B -> C -> A).`,
   );

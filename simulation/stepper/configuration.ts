@@ -2,17 +2,17 @@
  * A configuration is a set of active states. It caches the transitions that each event can trigger,
  * and the target states and actions of each transition. XState recomputes these on every step.
  */
-import { type Action, actionOf } from './actions.ts';
+import { type Action, compileAction } from './actions.ts';
 import {
   type Chart,
   type ChartState,
-  isWithin,
+  isDescendant,
   type Reference,
   type Snapshot,
-  statesAround,
+  ancestorsOf,
   type Transition,
 } from './chart.ts';
-import { type Guard, guardOf } from './guard.ts';
+import { type Guard, compileGuard } from './guard.ts';
 
 export interface Candidate {
   readonly transition: Transition;
@@ -21,20 +21,20 @@ export interface Candidate {
    * A preallocated array that contains only this transition, because most events select a single
    * transition.
    */
-  readonly alone: readonly Transition[];
+  readonly singleton: readonly Transition[];
 }
 
 /**
  * The candidate transitions for an event in a state. The state's regions are tried first; the state
  * and its ancestors are tried only if no region handles the event.
  */
-export interface Choice {
-  readonly inner: readonly Choice[];
+export interface CandidateTree {
+  readonly inner: readonly CandidateTree[];
   readonly own: readonly Candidate[];
 }
 
 /** The precomputed result of taking a set of transitions together. */
-export interface Move {
+export interface Microstep {
   /** The exit, transition and entry actions, in execution order. */
   readonly actions: readonly Action[];
   readonly next: Configuration;
@@ -44,18 +44,18 @@ export interface Move {
  * A trie node that caches the microstep for a sequence of transitions. Its children extend the
  * sequence with a transition from another region.
  */
-interface Moves {
-  move: Move | undefined;
-  readonly with: Map<Transition, Moves>;
+interface MicrostepCache {
+  microstep: Microstep | undefined;
+  readonly children: Map<Transition, MicrostepCache>;
 }
 
-const noMoves = (): Moves => ({ move: undefined, with: new Map() });
+const createMicrostepCache = (): MicrostepCache => ({ microstep: undefined, children: new Map() });
 
 /**
  * Maximum number of event types to cache. The cache is bounded because event types may come from
  * external input.
  */
-const TYPES_MAX = 1000;
+const CACHED_EVENT_TYPES_MAX = 1000;
 
 const isAtomic = ({ type }: ChartState) => type === 'atomic' || type === 'final';
 const byOrder = (a: ChartState, b: ChartState) => a.order - b.order;
@@ -67,63 +67,63 @@ export class Configuration {
   /** The candidate eventless transitions for each active atomic state. */
   readonly eventless: readonly (readonly Candidate[])[];
   readonly #chart: CompiledChart;
-  readonly #choices = new Map<string, Choice | null>();
-  readonly #moves = noMoves();
+  readonly #candidateTrees = new Map<string, CandidateTree | null>();
+  readonly #microsteps = createMicrostepCache();
 
   constructor(chart: CompiledChart, states: readonly ChartState[]) {
     this.#chart = chart;
     this.states = states;
-    this.value = this.#valueOf(chart.root);
+    this.value = this.#computeValue(chart.root);
     this.tags = new Set(states.flatMap(({ tags }) => tags));
     this.eventless = states
       .filter(isAtomic)
       .map((state) =>
-        [state, ...statesAround(state)].flatMap(({ always = [] }) => chart.candidates(always)),
+        [state, ...ancestorsOf(state)].flatMap(({ always = [] }) => chart.compileTransitions(always)),
       )
       .filter((candidates) => candidates.length > 0);
   }
 
   /** Returns the candidate transitions for an event type, or null if there are none. */
-  choiceFor(type: string): Choice | null {
-    const known = this.#choices.get(type);
-    if (known !== undefined) return known;
-    if (this.#choices.size >= TYPES_MAX) this.#choices.clear();
-    const choice = this.#choiceIn(this.#chart.root, type);
-    this.#choices.set(type, choice);
-    return choice;
+  getCandidates(type: string): CandidateTree | null {
+    const cached = this.#candidateTrees.get(type);
+    if (cached !== undefined) return cached;
+    if (this.#candidateTrees.size >= CACHED_EVENT_TYPES_MAX) this.#candidateTrees.clear();
+    const tree = this.#buildCandidateTree(this.#chart.root, type);
+    this.#candidateTrees.set(type, tree);
+    return tree;
   }
 
   /** Returns the cached microstep for a set of selected transitions. */
-  moveFor(chosen: readonly Transition[]): Move {
-    let moves = this.#moves;
-    for (const transition of chosen) {
-      const known = moves.with.get(transition);
-      const more = known ?? noMoves();
-      if (!known) moves.with.set(transition, more);
-      moves = more;
+  getMicrostep(selected: readonly Transition[]): Microstep {
+    let cache = this.#microsteps;
+    for (const transition of selected) {
+      const cached = cache.children.get(transition);
+      const child = cached ?? createMicrostepCache();
+      if (!cached) cache.children.set(transition, child);
+      cache = child;
     }
-    moves.move ??= this.#moveOf(this.#withoutConflicts(chosen));
-    return moves.move;
+    cache.microstep ??= this.#computeMicrostep(this.#removeConflicts(selected));
+    return cache.microstep;
   }
 
   /**
    * Removes conflicting transitions. If two transitions exit the same state, the one with the
    * deeper source wins, or otherwise the first.
    */
-  #withoutConflicts(chosen: readonly Transition[]): readonly Transition[] {
-    let kept: Transition[] = [];
-    for (const one of chosen) {
-      const left = new Set(this.#leftBy(one));
-      const rivals = kept.filter((other) => this.#leftBy(other).some((state) => left.has(state)));
-      if (rivals.some((other) => !isWithin(one.source, other.source))) continue;
-      kept = [...kept.filter((other) => !rivals.includes(other)), one];
+  #removeConflicts(selected: readonly Transition[]): readonly Transition[] {
+    let filtered: Transition[] = [];
+    for (const one of selected) {
+      const exitSet = new Set(this.#computeExitSet(one));
+      const conflicting = filtered.filter((other) => this.#computeExitSet(other).some((state) => exitSet.has(state)));
+      if (conflicting.some((other) => !isDescendant(one.source, other.source))) continue;
+      filtered = [...filtered.filter((other) => !conflicting.includes(other)), one];
     }
-    return kept;
+    return filtered;
   }
 
-  #choiceIn(state: ChartState, type: string): Choice | null {
-    const inner = this.#activeIn(state).flatMap((child) => this.#choiceIn(child, type) ?? []);
-    const own = this.#chart.answering(state, type);
+  #buildCandidateTree(state: ChartState, type: string): CandidateTree | null {
+    const inner = this.#activeChildrenOf(state).flatMap((child) => this.#buildCandidateTree(child, type) ?? []);
+    const own = this.#chart.findCandidates(state, type);
     const [only] = inner;
     // Without parallel regions, the candidates of a state and its ancestors can be flattened into
     // one list.
@@ -131,41 +131,41 @@ export class Configuration {
     return inner.length + own.length > 0 ? { inner, own } : null;
   }
 
-  #activeIn(state: ChartState): ChartState[] {
+  #activeChildrenOf(state: ChartState): ChartState[] {
     return this.states.filter(({ parent }) => parent === state);
   }
 
   /** Computes XState's state value: a state key, or an object with one key per active child. */
-  #valueOf(state: ChartState): unknown {
-    const children = this.#activeIn(state);
+  #computeValue(state: ChartState): unknown {
+    const children = this.#activeChildrenOf(state);
     const [only] = children;
     if (state.type === 'compound' && only && isAtomic(only)) return only.key;
-    return Object.fromEntries(children.map((child) => [child.key, this.#valueOf(child)]));
+    return Object.fromEntries(children.map((child) => [child.key, this.#computeValue(child)]));
   }
 
-  #leftBy(transition: Transition): ChartState[] {
+  #computeExitSet(transition: Transition): ChartState[] {
     if (!transition.target?.length) return [];
-    const domain = domainOf(transition);
+    const domain = computeDomain(transition);
     return this.states.filter(
       (state) =>
-        isWithin(state, domain) ||
+        isDescendant(state, domain) ||
         (transition.reenter && transition.source === domain && state === domain),
     );
   }
 
-  #moveOf(transitions: readonly Transition[]): Move {
-    const left = new Set(transitions.flatMap((one) => this.#leftBy(one)));
-    const { entered, byDefault } = enteredBy(transitions);
-    const exits = [...left].sort((a, b) => byOrder(b, a)).flatMap(({ exit }) => exit);
+  #computeMicrostep(transitions: readonly Transition[]): Microstep {
+    const exitSet = new Set(transitions.flatMap((one) => this.#computeExitSet(one)));
+    const { entered, byDefault } = computeEntrySet(transitions);
+    const exits = [...exitSet].sort((a, b) => byOrder(b, a)).flatMap(({ exit }) => exit);
     const entries = [...entered]
       .sort(byOrder)
       .flatMap((state) => [...state.entry, ...(byDefault.has(state) ? state.initial.actions : [])]);
-    const after = new Set(this.states.filter((state) => !left.has(state)));
+    const after = new Set(this.states.filter((state) => !exitSet.has(state)));
     for (const state of [...entered].sort(byOrder)) after.add(state);
     const isSame = after.size === this.states.length && this.states.every((one) => after.has(one));
     const own = transitions.flatMap(({ actions }) => actions);
     return {
-      actions: this.#chart.actions([...exits, ...own, ...entries]),
+      actions: this.#chart.compileActions([...exits, ...own, ...entries]),
       next: isSame ? this : this.#chart.configurationOf([...after]),
     };
   }
@@ -175,68 +175,68 @@ export class Configuration {
  * Returns the transition domain: the state that contains all exited and entered states. Returns
  * undefined if the root is exited too.
  */
-const domainOf = ({ source, target = [], reenter }: Transition): ChartState | undefined => {
-  const isInner = target.every((one) => one === source || isWithin(one, source));
+const computeDomain = ({ source, target = [], reenter }: Transition): ChartState | undefined => {
+  const isInner = target.every((one) => one === source || isDescendant(one, source));
   if (!reenter && isInner) return source;
   const [first = source, ...others] = [...target, source];
-  const common = statesAround(first).find((state) => others.every((one) => isWithin(one, state)));
+  const common = ancestorsOf(first).find((state) => others.every((one) => isDescendant(one, state)));
   if (common || reenter) return common;
-  return [source, ...statesAround(source)].at(-1);
+  return [source, ...ancestorsOf(source)].at(-1);
 };
 
 /**
  * Computes the states that the transitions enter, and the subset whose initial transition is taken.
  */
-const enteredBy = (transitions: readonly Transition[]) => {
+const computeEntrySet = (transitions: readonly Transition[]) => {
   const entered = new Set<ChartState>();
   const byDefault = new Set<ChartState>();
-  const hasAnyIn = (region: ChartState) => [...entered].some((state) => isWithin(state, region));
-  const enterWithin = (state: ChartState): void => {
+  const hasEnteredDescendant = (region: ChartState) => [...entered].some((state) => isDescendant(state, region));
+  const enterDescendants = (state: ChartState): void => {
     if (state.type === 'compound') {
       for (const first of state.initial.target) {
         enter(first);
-        around(first, state);
+        enterAncestors(first, state);
       }
     }
     if (state.type === 'parallel') {
-      for (const region of Object.values(state.states)) if (!hasAnyIn(region)) enter(region);
+      for (const region of Object.values(state.states)) if (!hasEnteredDescendant(region)) enter(region);
     }
   };
   const enter = (state: ChartState): void => {
     entered.add(state);
     byDefault.add(state);
-    enterWithin(state);
+    enterDescendants(state);
   };
   /**
    * Enters the ancestors of `inner` below `outer`, and the remaining regions of any parallel
    * ancestors.
    */
-  const around = (inner: ChartState, outer: ChartState | undefined): void => {
+  const enterAncestors = (inner: ChartState, outer: ChartState | undefined): void => {
     if (inner === outer) return;
-    for (const state of statesAround(inner)) {
+    for (const state of ancestorsOf(inner)) {
       if (state === outer) break;
       entered.add(state);
-      enterOthers(state);
+      enterOtherRegions(state);
     }
   };
-  const enterOthers = (state: ChartState): void => {
+  const enterOtherRegions = (state: ChartState): void => {
     if (state.type !== 'parallel') return;
     for (const region of Object.values(state.states)) {
-      if (hasAnyIn(region)) continue;
+      if (hasEnteredDescendant(region)) continue;
       entered.add(region);
-      enterWithin(region);
+      enterDescendants(region);
     }
   };
   for (const transition of transitions) {
     const { source, target = [], reenter } = transition;
-    const domain = domainOf(transition);
+    const domain = computeDomain(transition);
     for (const state of target) {
       if (state !== source || source !== domain || reenter) enter(state);
-      else enterWithin(state);
+      else enterDescendants(state);
     }
     for (const state of target) {
-      around(state, domain);
-      if (domain) enterOthers(domain);
+      enterAncestors(state, domain);
+      if (domain) enterOtherRegions(domain);
     }
   }
   return { entered, byDefault };
@@ -246,7 +246,7 @@ const enteredBy = (transitions: readonly Transition[]) => {
 export class CompiledChart {
   readonly root: ChartState;
   readonly #chart: Chart;
-  readonly #known = new WeakMap<readonly ChartState[], Configuration>();
+  readonly #byIdentity = new WeakMap<readonly ChartState[], Configuration>();
   readonly #byStates = new Map<string, Configuration>();
   /**
    * The most recently used configuration. Most steps start in the same configuration as the
@@ -259,11 +259,11 @@ export class CompiledChart {
     this.root = chart.root;
   }
 
-  of({ _nodes }: Snapshot): Configuration {
+  configurationOfSnapshot({ _nodes }: Snapshot): Configuration {
     if (this.#last?.states === _nodes) return this.#last;
-    const known = this.#known.get(_nodes);
-    this.#last = known ?? this.configurationOf(_nodes);
-    if (!known) this.#known.set(_nodes, this.#last);
+    const cached = this.#byIdentity.get(_nodes);
+    this.#last = cached ?? this.configurationOf(_nodes);
+    if (!cached) this.#byIdentity.set(_nodes, this.#last);
     return this.#last;
   }
 
@@ -273,19 +273,19 @@ export class CompiledChart {
    */
   configurationOf(states: readonly ChartState[]): Configuration {
     const key = states.map(({ order }) => order).join(' ');
-    const known = this.#byStates.get(key);
-    if (known) return known;
-    const made = new Configuration(this, states);
-    this.#byStates.set(key, made);
-    this.#known.set(states, made);
-    return made;
+    const cached = this.#byStates.get(key);
+    if (cached) return cached;
+    const configuration = new Configuration(this, states);
+    this.#byStates.set(key, configuration);
+    this.#byIdentity.set(states, configuration);
+    return configuration;
   }
 
-  candidates(transitions: readonly Transition[]): Candidate[] {
+  compileTransitions(transitions: readonly Transition[]): Candidate[] {
     return transitions.map((transition) => ({
       transition,
-      alone: [transition],
-      guard: transition.guard === undefined ? undefined : guardOf(this.#chart, transition.guard),
+      singleton: [transition],
+      guard: transition.guard === undefined ? undefined : compileGuard(this.#chart, transition.guard),
     }));
   }
 
@@ -293,22 +293,22 @@ export class CompiledChart {
    * Returns a state's candidate transitions for an event type: exact matches first, then wildcard
    * descriptors from longest to shortest.
    */
-  answering({ transitions }: ChartState, type: string): Candidate[] {
-    const wild = [...transitions.keys()]
-      .filter((name) => name !== type && isMatch(type, name))
+  findCandidates({ transitions }: ChartState, type: string): Candidate[] {
+    const wildcards = [...transitions.keys()]
+      .filter((name) => name !== type && matchesWildcard(type, name))
       .sort((a, b) => b.length - a.length);
-    return [type, ...wild].flatMap((name) => this.candidates(transitions.get(name) ?? []));
+    return [type, ...wildcards].flatMap((name) => this.compileTransitions(transitions.get(name) ?? []));
   }
 
-  actions(references: readonly Reference[]): Action[] {
-    return references.map((reference) => actionOf(this.#chart, reference));
+  compileActions(references: readonly Reference[]): Action[] {
+    return references.map((reference) => compileAction(this.#chart, reference));
   }
 }
 
 /** Returns true if a wildcard descriptor, such as `*` or `a.b.*`, matches an event type. */
-const isMatch = (type: string, descriptor: string): boolean => {
+const matchesWildcard = (type: string, descriptor: string): boolean => {
   if (descriptor === '*') return true;
   if (!descriptor.endsWith('.*')) return false;
-  const start = descriptor.slice(0, -2);
-  return type === start || type.startsWith(`${start}.`);
+  const prefix = descriptor.slice(0, -2);
+  return type === prefix || type.startsWith(`${prefix}.`);
 };

@@ -20,30 +20,30 @@ export class Emission {
   }
 }
 
-type Wanted = Reference | Assignment | Emission;
+type EnqueuedAction = Reference | Assignment | Emission;
 
 /** The actions enqueued by the callback that is currently running. */
-let wanted: Wanted[] = [];
+let enqueued: EnqueuedAction[] = [];
 
 /** The less frequent actions, which use XState's own action creators. */
-const others = { cancel, raise, sendParent, sendTo, spawnChild, stopChild };
+const actionCreators = { cancel, raise, sendParent, sendTo, spawnChild, stopChild };
 
 const enqueue = Object.assign(
   (action: Reference) => {
-    wanted.push(action);
+    enqueued.push(action);
   },
   {
     assign: (assignment: unknown) => {
-      wanted.push(new Assignment(assignment));
+      enqueued.push(new Assignment(assignment));
     },
     emit: (event: unknown) => {
-      wanted.push(new Emission(event));
+      enqueued.push(new Emission(event));
     },
     ...Object.fromEntries(
-      Object.entries(others).map(([name, create]) => [
+      Object.entries(actionCreators).map(([name, create]) => [
         name,
-        (...given: unknown[]) => {
-          wanted.push((create as unknown as (...given: unknown[]) => Reference)(...given));
+        (...args: unknown[]) => {
+          enqueued.push((create as unknown as (...args: unknown[]) => Reference)(...args));
         },
       ]),
     ),
@@ -51,14 +51,14 @@ const enqueue = Object.assign(
 );
 
 /** Calls `collect` once with `enqueue`, and returns the actions that it enqueued. */
-export const requestsOf = (ask: (enqueuing: typeof enqueue) => void): readonly Wanted[] => {
-  const outer = wanted;
-  const own: Wanted[] = [];
-  wanted = own;
+export const collectActions = (collect: (enqueuer: typeof enqueue) => void): readonly EnqueuedAction[] => {
+  const outer = enqueued;
+  const collected: EnqueuedAction[] = [];
+  enqueued = collected;
   try {
-    ask(enqueue);
+    collect(enqueue);
   } finally {
-    wanted = outer;
+    enqueued = outer;
   }
-  return own;
+  return collected;
 };

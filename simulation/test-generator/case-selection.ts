@@ -10,10 +10,10 @@
 import { canonicalText } from '../canonical-text.ts';
 import { visitedElements } from './coverage.ts';
 import { EventNames } from './event-names.ts';
-import type { Exploration, TriedStep } from './explore.ts';
-import type { MachineEvent, Moment } from './machine-run.ts';
-import { type Outcome, outcomeOf } from './outcome.ts';
-import { abbreviateMoves, nameOfMove, type Situation, tableOf, type Words } from './table.ts';
+import type { Exploration, ExploredStep } from './explore.ts';
+import type { MachineEvent, RunState } from './machine-run.ts';
+import { type Outcome, computeOutcome } from './outcome.ts';
+import { abbreviateMoves, formatMove, type Situation, renderTable, type Words } from './table.ts';
 
 /**
  * The test cases generated for one machine. Pass a suite to `sourceOf` to get the source of its
@@ -29,61 +29,61 @@ export interface Suite {
 }
 
 /** Classifies an event by its type and the values of its boolean fields. */
-const eventKind = (event: MachineEvent): string => {
+const classifyEvent = (event: MachineEvent): string => {
   const { type, message } = event as MachineEvent & { readonly message?: MachineEvent };
-  const claims = Object.entries(message ?? event).filter(([, value]) => typeof value === 'boolean');
-  return `${message?.type ?? type}${canonicalText(Object.fromEntries(claims))}`;
+  const booleanFields = Object.entries(message ?? event).filter(([, value]) => typeof value === 'boolean');
+  return `${message?.type ?? type}${canonicalText(Object.fromEntries(booleanFields))}`;
 };
 
 /**
  * Lists the behaviours that a step exercises. A step is selected if it exercises at least one
  * behaviour that no earlier step does.
  */
-const featuresOf = (exploration: Exploration, tried: TriedStep, outcome: Outcome): string[] => {
+const listBehaviours = (exploration: Exploration, step: ExploredStep, outcome: Outcome): string[] => {
   const { entered, emitted, contextChanges } = outcome;
-  const { after, when } = tried;
+  const { after, when } = step;
   const varies = when.type === 'hear' ? (when.varies ?? []) : [];
-  const asked = after.visited.filter((name) => !exploration.instrumented.transitionNames.has(name));
+  const guardOutcomes = after.visited.filter((name) => !exploration.instrumented.transitionNames.has(name));
   const elements = visitedElements(exploration, after);
-  const taken = after.visited.filter((name) => exploration.instrumented.transitionNames.has(name));
-  const answer = [...new Set(emitted.map(eventKind))].join();
-  const change = [...new Set(Object.keys(contextChanges).map((path) => path.split('.')[0]))]
+  const transitions = after.visited.filter((name) => exploration.instrumented.transitionNames.has(name));
+  const emittedKinds = [...new Set(emitted.map(classifyEvent))].join();
+  const changedFields = [...new Set(Object.keys(contextChanges).map((path) => path.split('.')[0]))]
     .sort()
     .join();
   return [
     ...elements,
-    ...[`emits ${answer}`, `changes ${change}`, `enters ${entered}`].map(
-      (what) => `${taken.join()} ${what}`,
+    ...[`emits ${emittedKinds}`, `changes ${changedFields}`, `enters ${entered}`].map(
+      (effect) => `${transitions.join()} ${effect}`,
     ),
     // Treat each varied event field as its own behaviour, so that each condition of a composite
     // guard gets a test case.
-    ...(varies.length === 1 && asked.length > 0 ? [`${asked.join()} by ${varies}`] : []),
+    ...(varies.length === 1 && guardOutcomes.length > 0 ? [`${guardOutcomes.join()} by ${varies}`] : []),
   ];
 };
 
 /**
  * Selects the steps that exercise new behaviour, starting with those closest to the initial state.
  */
-const chooseSteps = (exploration: Exploration): TriedStep[] => {
-  const known = new Set(
-    exploration.firsts.flatMap(({ first }) => visitedElements(exploration, first)),
+const selectSteps = (exploration: Exploration): ExploredStep[] => {
+  const covered = new Set(
+    exploration.initialStates.flatMap(({ first }) => visitedElements(exploration, first)),
   );
-  const inOrder = [...exploration.tried].sort((a, b) => a.given.length - b.given.length);
-  return inOrder.filter((tried) => {
-    if (tried.after.visited.length === 0) return false;
-    const outcome = outcomeOf(tried.before, tried.after);
-    const features = featuresOf(exploration, tried, outcome).filter(
-      (feature) => !known.has(feature),
+  const inOrder = [...exploration.steps].sort((a, b) => a.given.length - b.given.length);
+  return inOrder.filter((step) => {
+    if (step.after.visited.length === 0) return false;
+    const outcome = computeOutcome(step.before, step.after);
+    const behaviours = listBehaviours(exploration, step, outcome).filter(
+      (behaviour) => !covered.has(behaviour),
     );
-    for (const feature of features) known.add(feature);
-    return features.length > 0 || tried.isEndOfOpening;
+    for (const behaviour of behaviours) covered.add(behaviour);
+    return behaviours.length > 0 || step.isEndOfOpening;
   });
 };
 
-const countsOf = (exploration: Exploration, moments: readonly Moment[]): Suite['counts'] => {
+const countCoveredElements = (exploration: Exploration, runStates: readonly RunState[]): Suite['counts'] => {
   const counts: Record<string, number> = {};
-  for (const moment of moments) {
-    for (const element of new Set(visitedElements(exploration, moment))) {
+  for (const runState of runStates) {
+    for (const element of new Set(visitedElements(exploration, runState))) {
       counts[element] = (counts[element] ?? 0) + 1;
     }
   }
@@ -92,37 +92,37 @@ const countsOf = (exploration: Exploration, moments: readonly Moment[]): Suite['
 
 interface TableDraft {
   readonly start: string;
-  readonly before: Moment;
+  readonly before: RunState;
   readonly isStart: boolean;
-  readonly rows: { readonly when: string; readonly after: Moment }[];
+  readonly rows: { readonly when: string; readonly after: RunState }[];
 }
 
-export const suiteOf = (exploration: Exploration, starts: Words['starts']): Suite => {
+export const buildSuite = (exploration: Exploration, starts: Words['starts']): Suite => {
   const names = new EventNames();
-  const nameOf = (move: TriedStep['when']) => nameOfMove(move, (event) => names.nameOf(event));
-  const chosen = chooseSteps(exploration);
+  const nameOf = (move: ExploredStep['when']) => formatMove(move, (event) => names.nameOf(event));
+  const selected = selectSteps(exploration);
   const drafts = new Map<string, TableDraft>();
-  for (const { start, first } of exploration.firsts) {
+  for (const { start, first } of exploration.initialStates) {
     drafts.set(start, { start, before: first, isStart: true, rows: [] });
   }
-  for (const { start, given, before, when, after } of chosen) {
+  for (const { start, given, before, when, after } of selected) {
     const text = abbreviateMoves(start, given.map(nameOf));
-    const one = drafts.get(text) ?? { start, before, isStart: false, rows: [] };
-    drafts.set(text, one);
-    one.rows.push({ when: nameOf(when), after });
+    const draft = drafts.get(text) ?? { start, before, isStart: false, rows: [] };
+    drafts.set(text, draft);
+    draft.rows.push({ when: nameOf(when), after });
   }
   const situations = [...drafts].map(([given, { start, before, isStart, rows }]) => ({
     given,
-    table: tableOf(before, rows, isStart ? { input: starts[start] } : undefined),
+    table: renderTable(before, rows, isStart ? { input: starts[start] } : undefined),
   }));
-  const shown = [
-    ...exploration.firsts.map(({ first }) => first),
-    ...chosen.map(({ after }) => after),
+  const testedStates = [
+    ...exploration.initialStates.map(({ first }) => first),
+    ...selected.map(({ after }) => after),
   ];
   return {
     words: { starts, events: names.events() },
     situations,
-    steps: shown.length,
-    counts: countsOf(exploration, shown),
+    steps: testedStates.length,
+    counts: countCoveredElements(exploration, testedStates),
   };
 };

@@ -27,22 +27,22 @@ export const pathOf = ({ path }: AnyStateNode): string => path.join('.');
  * Converts an XState state value to dotted paths such as `follower.voting`, one for each parallel
  * region.
  */
-export const pathsIn = (value: unknown, above = ''): string[] => {
-  const under = (name: string) => (above === '' ? name : `${above}.${name}`);
-  if (typeof value === 'string') return [under(value)];
-  const inside = Object.entries(value as object);
-  return inside.length === 0
-    ? [above].filter((path) => path !== '')
-    : inside.flatMap(([name, deeper]) => pathsIn(deeper, under(name)));
+export const toStatePaths = (value: unknown, parentPath = ''): string[] => {
+  const qualify = (name: string) => (parentPath === '' ? name : `${parentPath}.${name}`);
+  if (typeof value === 'string') return [qualify(value)];
+  const children = Object.entries(value as object);
+  return children.length === 0
+    ? [parentPath].filter((path) => path !== '')
+    : children.flatMap(([name, child]) => toStatePaths(child, qualify(name)));
 };
 
 /** Returns a state node and all its descendants, in definition order. */
-export const nodesIn = (node: AnyStateNode): AnyStateNode[] => [
+export const listStateNodes = (node: AnyStateNode): AnyStateNode[] => [
   node,
-  ...Object.values(node.states).flatMap(nodesIn),
+  ...Object.values(node.states).flatMap(listStateNodes),
 ];
 
-const delayText = (delay: unknown): string =>
+const formatDelay = (delay: unknown): string =>
   typeof delay === 'number' ? `${delay} ms` : String(delay);
 
 /**
@@ -53,16 +53,16 @@ export const transitionName = (
   { from, kind, trigger }: Pick<TransitionElement, 'from' | 'kind' | 'trigger'>,
   branch: number,
 ): string => {
-  const which = branch === 0 ? '' : ` #${branch + 1}`;
-  const by = kind === 'after' ? `after ${trigger}` : trigger;
-  return `${from === '' ? 'any state' : from}: ${by}${which}`;
+  const branchSuffix = branch === 0 ? '' : ` #${branch + 1}`;
+  const triggerText = kind === 'after' ? `after ${trigger}` : trigger;
+  return `${from === '' ? 'any state' : from}: ${triggerText}${branchSuffix}`;
 };
 
-const isListedApart = (type: string) => type === '' || type.startsWith('xstate.after.');
+const isEventlessOrDelayed = (type: string) => type === '' || type.startsWith('xstate.after.');
 
-export const transitionsOf = ({ root }: AnyStateMachine): TransitionElement[] =>
-  nodesIn(root).flatMap((node) => {
-    const elementOf = (
+export const listTransitions = ({ root }: AnyStateMachine): TransitionElement[] =>
+  listStateNodes(root).flatMap((node) => {
+    const toElement = (
       kind: TriggerKind,
       trigger: string,
       definition: AnyTransitionDefinition,
@@ -82,18 +82,18 @@ export const transitionsOf = ({ root }: AnyStateMachine): TransitionElement[] =>
     };
     const delays = new Map<string, number>();
     const delayed = node.after.map((definition) => {
-      const trigger = delayText(definition.delay);
+      const trigger = formatDelay(definition.delay);
       const branch = delays.get(trigger) ?? 0;
       delays.set(trigger, branch + 1);
-      return elementOf('after', trigger, definition as AnyTransitionDefinition, branch);
+      return toElement('after', trigger, definition as AnyTransitionDefinition, branch);
     });
     const byEvent = [...node.transitions].flatMap(([type, definitions]) => {
-      if (isListedApart(type)) return [];
+      if (isEventlessOrDelayed(type)) return [];
       const kind = type.startsWith('xstate.done.') ? ('done' as const) : ('event' as const);
-      return definitions.map((definition, k) => elementOf(kind, type, definition, k));
+      return definitions.map((definition, k) => toElement(kind, type, definition, k));
     });
-    const atOnce = (node.always ?? []).map((one, k) => elementOf('always', 'always', one, k));
-    return [...atOnce, ...delayed, ...byEvent];
+    const eventless = (node.always ?? []).map((definition, k) => toElement('always', 'always', definition, k));
+    return [...eventless, ...delayed, ...byEvent];
   });
 
 /**
@@ -109,21 +109,21 @@ interface CompositeGuard {
 /**
  * Formats a guard as a readable expression, for example `isOther and (hasClaim or not isVoter)`.
  */
-export const guardText = (guard: unknown): string => {
+export const formatGuard = (guard: unknown): string => {
   if (typeof guard === 'string') return guard;
   if (typeof guard !== 'function') return (guard as { readonly type: string }).type;
   const { name, guards, stateValue } = guard as unknown as CompositeGuard;
   if (stateValue !== undefined) return `in ${JSON.stringify(stateValue)}`;
   if (!guards) return 'inline';
-  if (name === 'not') return `not ${innerText(guards[0])}`;
-  return guards.map(innerText).join(` ${name} `);
+  if (name === 'not') return `not ${formatOperand(guards[0])}`;
+  return guards.map(formatOperand).join(` ${name} `);
 };
 
 /**
  * Formats an operand of a composite guard, in parentheses if the operand has several conditions.
  */
-const innerText = (guard: unknown): string => {
-  const isRow =
+const formatOperand = (guard: unknown): string => {
+  const hasSeveralConditions =
     typeof guard === 'function' && ((guard as unknown as CompositeGuard).guards?.length ?? 0) > 1;
-  return isRow ? `(${guardText(guard)})` : guardText(guard);
+  return hasSeveralConditions ? `(${formatGuard(guard)})` : formatGuard(guard);
 };

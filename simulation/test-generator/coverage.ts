@@ -4,11 +4,11 @@
  * declares it unreachable.
  */
 import type { AnyStateMachine } from 'xstate';
-import { nodesIn, pathOf, pathsIn } from './chart-elements.ts';
+import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
 import type { EventDomain } from './event-domain.ts';
 import type { Exploration } from './explore.ts';
 import { outcomeName } from './instrumented-machine.ts';
-import type { Moment } from './machine-run.ts';
+import type { RunState } from './machine-run.ts';
 
 export type ElementKind = 'state' | 'transition' | 'guard';
 
@@ -40,12 +40,12 @@ export interface Coverage {
 }
 
 /** Returns the paths of all active states in a state value, including their ancestors. */
-const activeStates = (value: unknown): string[] => pathsIn(value).flatMap(withParents);
+const activeStates = (value: unknown): string[] => toStatePaths(value).flatMap(withAncestors);
 
 /** Returns a state path and the paths of its ancestors. */
-const withParents = (path: string): string[] => {
-  const steps = path.split('.');
-  return steps.map((_, k) => steps.slice(0, k + 1).join('.'));
+const withAncestors = (path: string): string[] => {
+  const segments = path.split('.');
+  return segments.map((_, k) => segments.slice(0, k + 1).join('.'));
 };
 
 /**
@@ -54,24 +54,24 @@ const withParents = (path: string): string[] => {
  */
 export const visitedElements = (
   { instrumented }: Pick<Exploration, 'instrumented'>,
-  { snapshot, visited }: Moment,
+  { snapshot, visited }: RunState,
 ) => {
-  const entered = visited.flatMap((mark) => instrumented.targets.get(mark) ?? []);
-  return [...activeStates(snapshot.value), ...entered.flatMap(withParents), ...visited];
+  const entered = visited.flatMap((elementName) => instrumented.targets.get(elementName) ?? []);
+  return [...activeStates(snapshot.value), ...entered.flatMap(withAncestors), ...visited];
 };
 
-const elementsOf = (machine: AnyStateMachine, { instrumented }: Exploration): ChartElement[] => [
-  ...nodesIn(machine.root)
+const listElements = (machine: AnyStateMachine, { instrumented }: Exploration): ChartElement[] => [
+  ...listStateNodes(machine.root)
     .map(pathOf)
     .filter((path) => path !== '')
     .map((name) => ({ kind: 'state' as const, name })),
   ...instrumented.transitions.map(({ name }) => ({ kind: 'transition' as const, name })),
   ...instrumented.guards.flatMap((guard) =>
-    [true, false].map((says) => ({ kind: 'guard' as const, name: outcomeName(guard, says) })),
+    [true, false].map((outcome) => ({ kind: 'guard' as const, name: outcomeName(guard, outcome) })),
   ),
 ];
 
-export const coverageOf = (
+export const computeCoverage = (
   name: string,
   machine: AnyStateMachine,
   domain: EventDomain,
@@ -79,30 +79,30 @@ export const coverageOf = (
 ): Coverage => {
   const { unreachable = {} } = domain;
   const visited = new Set<string>();
-  for (const moment of [
-    ...exploration.firsts.map(({ first }) => first),
-    ...exploration.tried.map(({ after }) => after),
+  for (const runState of [
+    ...exploration.initialStates.map(({ first }) => first),
+    ...exploration.steps.map(({ after }) => after),
   ]) {
-    for (const mark of visitedElements(exploration, moment)) visited.add(mark);
+    for (const elementName of visitedElements(exploration, runState)) visited.add(elementName);
   }
-  const elements = elementsOf(machine, exploration);
+  const elements = listElements(machine, exploration);
   const covered = elements.filter(({ name }) => visited.has(name));
-  const used = new Set<string>();
+  const usedPrefixes = new Set<string>();
   const uncovered = elements
     .filter(({ name }) => !visited.has(name))
     .map((element): Uncovered => {
-      const start = Object.keys(unreachable).find((one) => element.name.startsWith(one));
-      if (start === undefined) return element;
-      used.add(start);
-      return { ...element, reason: unreachable[start] as string };
+      const prefix = Object.keys(unreachable).find((key) => element.name.startsWith(key));
+      if (prefix === undefined) return element;
+      usedPrefixes.add(prefix);
+      return { ...element, reason: unreachable[prefix] as string };
     });
-  const { moments, tried, depth, isExhausted } = exploration;
+  const { expandedCount, steps: tried, depth, isExhausted } = exploration;
   return {
     machine: name,
     covered,
     uncovered,
-    needless: Object.keys(unreachable).filter((start) => !used.has(start)),
-    moments,
+    needless: Object.keys(unreachable).filter((prefix) => !usedPrefixes.has(prefix)),
+    moments: expandedCount,
     steps: tried.length,
     depth,
     isExhausted,

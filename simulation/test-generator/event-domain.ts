@@ -8,8 +8,8 @@
 import type { AnyStateMachine } from 'xstate';
 import { facts, messages } from '../../protocol/cluster/event.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import type { MachineEvent, Moment, Move } from './machine-run.ts';
-import { examplesOf, type Fields, type Schema } from './schema-examples.ts';
+import type { MachineEvent, RunState, Move } from './machine-run.ts';
+import { generateExamples, type Fields, type Schema } from './schema-examples.ts';
 
 export type Context = Readonly<Record<string, unknown>>;
 
@@ -17,9 +17,9 @@ export type Context = Readonly<Record<string, unknown>>;
  * Candidate values for an event field, with the default first. Either a fixed list, or a function
  * of the machine's context and the event's preceding fields.
  */
-export type Values = readonly unknown[] | ((context: Context, sofar: Fields) => readonly unknown[]);
+export type Values = readonly unknown[] | ((context: Context, partialEvent: Fields) => readonly unknown[]);
 
-type HearMove = Move & { readonly type: 'hear' };
+type EventMove = Move & { readonly type: 'hear' };
 
 /**
  * Describes the inputs and events with which the test generator explores a machine. The package
@@ -101,28 +101,28 @@ function withHeader(payload: Schema): Schema {
   };
 }
 
-const idIn = ({ id }: Context): string => String(id ?? 'b');
+const ownIdOf = ({ id }: Context): string => String(id ?? 'b');
 const PEERS = ['a', 'c'];
-const numberIn = (context: Context, key: string): number => {
+const numberOf = (context: Context, key: string): number => {
   const value = context[key];
   return typeof value === 'number' ? value : 1;
 };
 /** Returns the value, its successor and, if the value is positive, its predecessor. */
-const around = (value: number): number[] =>
+const withNeighbours = (value: number): number[] =>
   value > 0 ? [value, value + 1, value - 1] : [value, value + 1];
 
 /** Default candidate values for common field names. */
 const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
-  from: (context) => [...PEERS, idIn(context)],
-  peer: (context) => [...PEERS, idIn(context)],
-  leader: (context, { from }) => [from ?? 'a', idIn(context), 'c'],
+  from: (context) => [...PEERS, ownIdOf(context)],
+  peer: (context) => [...PEERS, ownIdOf(context)],
+  leader: (context, { from }) => [from ?? 'a', ownIdOf(context), 'c'],
   group: ['g'],
   incarnation: [1],
   peerIncarnation: [1],
   bytes: [100],
   store: (_, { from, peer }) => [`s${from ?? peer ?? 'a'}`, 'other'],
   node: ['a', 'c'],
-  voters: (context) => [[...PEERS, idIn(context)].sort().map(voter), [voter('a')]],
+  voters: (context) => [[...PEERS, ownIdOf(context)].sort().map(voter), [voter('a')]],
   // Codes are omitted because no machine reads them; only alarms and the journal use them.
   code: [undefined],
   former: [undefined],
@@ -131,8 +131,8 @@ const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
   district: ['d', 'other'],
   host: ['127.0.0.1'],
   port: [6000],
-  term: (context) => around(numberIn(context, 'term')),
-  ticket: (context) => around(numberIn(context, 'ticket')),
+  term: (context) => withNeighbours(numberOf(context, 'term')),
+  ticket: (context) => withNeighbours(numberOf(context, 'ticket')),
   owner: ['x'],
   reason: ['a reason'],
   text: ['a word'],
@@ -147,33 +147,33 @@ export const voter = (node: string) => ({ node, store: `s${node}` });
  * Returns a function that lists the possible moves in a run state: the example events and, if a
  * timer is pending, a wait and the stalls.
  */
-export const movesOf = (
+export const createMoveGenerator = (
   name: string,
   machine: AnyStateMachine,
   domain: EventDomain,
-): ((moment: Moment) => readonly Move[]) => {
+): ((runState: RunState) => readonly Move[]) => {
   const { values = {}, events = [], leaves = [], stallsMs = [] } = domain;
   // Skip XState's internal events, which come from the clock. A domain that needs one can list it
   // in `events`.
   const types = machine.events.filter(
     (type) => !type.startsWith('xstate.') && !type.includes('*') && !leaves.includes(type),
   );
-  const valuesFor = (context: Context, type: string) => (field: string, sofar: Fields) => {
-    const own = values[`${type} ${field}`] ?? values[field];
-    const usual = own ?? valuesByOwner(name, type, field) ?? DEFAULT_VALUES[field];
-    return typeof usual === 'function' ? usual(context, sofar) : usual;
+  const valuesFor = (context: Context, type: string) => (field: string, partialEvent: Fields) => {
+    const override = values[`${type} ${field}`] ?? values[field];
+    const candidates = override ?? replyAddressValues(name, type, field) ?? DEFAULT_VALUES[field];
+    return typeof candidates === 'function' ? candidates(context, partialEvent) : candidates;
   };
-  const known = new WeakMap<object, readonly Move[]>();
+  const cache = new WeakMap<object, readonly Move[]>();
   return ({ snapshot, timers, throws }) => {
     if (throws !== undefined) return [];
     const context = snapshot.context as Context;
-    const made = known.get(context);
-    const heard =
-      made ??
+    const cached = cache.get(context);
+    const eventMoves =
+      cached ??
       withoutDuplicates([
         ...types.flatMap((type) =>
-          examplesOf(SCHEMAS[type] ?? NO_FIELDS, valuesFor(context, type)).map(
-            ({ object, varies }): HearMove => ({
+          generateExamples(SCHEMAS[type] ?? NO_FIELDS, valuesFor(context, type)).map(
+            ({ object, varies }): EventMove => ({
               type: 'hear',
               event: { type, ...object },
               ...(varies.length > 0 && { varies }),
@@ -182,12 +182,12 @@ export const movesOf = (
         ),
         // Each explicit example was written for a purpose, so each counts as a separate variation.
         ...(typeof events === 'function' ? events(context) : events).map(
-          (event, k): HearMove => ({ type: 'hear', event, varies: [`example ${k}`] }),
+          (event, k): EventMove => ({ type: 'hear', event, varies: [`example ${k}`] }),
         ),
       ]);
-    known.set(context, heard);
-    const passes = stallsMs.map((ms): Move => ({ type: 'stall', ms }));
-    return [...heard, ...(timers.length > 0 ? [{ type: 'wait' } as const, ...passes] : [])];
+    cache.set(context, eventMoves);
+    const stalls = stallsMs.map((ms): Move => ({ type: 'stall', ms }));
+    return [...eventMoves, ...(timers.length > 0 ? [{ type: 'wait' } as const, ...stalls] : [])];
   };
 };
 
@@ -195,17 +195,17 @@ export const movesOf = (
  * Returns values for the fields that address a reply to the requesting machine. The non-matching
  * value simulates a reply to another machine or to an outdated request.
  */
-const valuesByOwner = (name: string, type: string, field: string): Values | undefined => {
+const replyAddressValues = (name: string, type: string, field: string): Values | undefined => {
   if (type === 'clock.due' && field === 'id') return [`${name}:stranger`];
   return field === 'owner' ? [name, 'other'] : undefined;
 };
 
 /** Removes duplicate events and keeps the first occurrence of each. */
-const withoutDuplicates = (moves: readonly HearMove[]): Move[] => {
-  const texts = new Map<string, HearMove>();
+const withoutDuplicates = (moves: readonly EventMove[]): Move[] => {
+  const byJson = new Map<string, EventMove>();
   for (const move of moves) {
     const text = JSON.stringify(move.event);
-    if (!texts.has(text)) texts.set(text, move);
+    if (!byJson.has(text)) byJson.set(text, move);
   }
-  return [...texts.values()];
+  return [...byJson.values()];
 };

@@ -8,19 +8,19 @@ import type { MachineEvent } from './machine-run.ts';
 /** Maximum length of the list of differing fields in an event name. Longer lists are truncated. */
 const DIFFERENCES_CHARS_MAX = 48;
 /** Characters that belong to the table syntax and must not appear in event names. */
-const RESERVED_SIGNS = /[;→×`\n]/g;
+const RESERVED_CHARACTERS = /[;→×`\n]/g;
 
 export class EventNames {
   readonly #named = new Map<string, { readonly name: string; readonly event: MachineEvent }>();
-  readonly #first = new Map<string, MachineEvent>();
-  readonly #taken = new Set<string>();
+  readonly #firstByType = new Map<string, MachineEvent>();
+  readonly #usedNames = new Set<string>();
 
   nameOf(event: MachineEvent): string {
     const key = canonicalText(event);
-    const known = this.#named.get(key);
-    if (known) return known.name;
+    const existing = this.#named.get(key);
+    if (existing) return existing.name;
     const name = this.#unusedName(this.#describe(event));
-    this.#taken.add(name);
+    this.#usedNames.add(name);
     this.#named.set(key, { name, event });
     return name;
   }
@@ -32,24 +32,24 @@ export class EventNames {
   }
 
   #describe(event: MachineEvent): string {
-    const first = this.#first.get(event.type);
+    const first = this.#firstByType.get(event.type);
     if (!first) {
-      this.#first.set(event.type, event);
+      this.#firstByType.set(event.type, event);
       return event.type;
     }
     const fields = [...new Set([...Object.keys(event), ...Object.keys(first)])].sort();
-    const words = fields.flatMap((field) => {
+    const parts = fields.flatMap((field) => {
       if (canonicalText(event[field]) === canonicalText(first[field])) return [];
-      return [event[field] === undefined ? `no ${field}` : `${field} ${shortText(event[field])}`];
+      return [event[field] === undefined ? `no ${field}` : `${field} ${summariseValue(event[field])}`];
     });
-    const differences = words.join(', ').replace(RESERVED_SIGNS, ' ');
+    const differences = parts.join(', ').replace(RESERVED_CHARACTERS, ' ');
     return `${event.type}, ${differences.slice(0, DIFFERENCES_CHARS_MAX).trim()}`;
   }
 
   #unusedName(name: string): string {
-    if (!this.#taken.has(name)) return name;
+    if (!this.#usedNames.has(name)) return name;
     let count = 2;
-    while (this.#taken.has(`${name} (${count})`)) count += 1;
+    while (this.#usedNames.has(`${name} (${count})`)) count += 1;
     return `${name} (${count})`;
   }
 }
@@ -58,10 +58,10 @@ export class EventNames {
  * Summarises a value for an event name. An object is reduced to its `kind`, `id` and `node` fields
  * if it has any.
  */
-const shortText = (value: unknown): string => {
+const summariseValue = (value: unknown): string => {
   if (typeof value !== 'object' || value === null) return String(value);
-  if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(shortText).join(' ');
+  if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(summariseValue).join(' ');
   const { kind, id, node } = value as Readonly<Record<string, unknown>>;
   const name = [kind, id, node].filter((part) => part !== undefined).join(' ');
-  return name === '' ? Object.values(value).map(shortText).join(' ') : name;
+  return name === '' ? Object.values(value).map(summariseValue).join(' ') : name;
 };

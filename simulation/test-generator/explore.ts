@@ -8,19 +8,19 @@
 import type { ActorLogic, AnyStateMachine, EventObject, Snapshot } from 'xstate';
 import { getAdjacencyMap } from 'xstate/graph';
 import { canonicalText } from '../canonical-text.ts';
-import { type EventDomain, movesOf } from './event-domain.ts';
+import { type EventDomain, createMoveGenerator } from './event-domain.ts';
 import type { InstrumentedMachine } from './instrumented-machine.ts';
-import { MachineRun, type Moment, type Move, momentText } from './machine-run.ts';
+import { MachineRun, type RunState, type Move, serialiseRunState } from './machine-run.ts';
 import { StateSelection } from './state-selection.ts';
 
 /** An explored step: a move applied to a run state, and the resulting run state. */
-export interface TriedStep {
+export interface ExploredStep {
   readonly start: string;
   /** The moves that lead from the initial state to `before`. */
   readonly given: readonly Move[];
-  readonly before: Moment;
+  readonly before: RunState;
   readonly when: Move;
-  readonly after: Moment;
+  readonly after: RunState;
   /** True for the last step of a sequence in `openings`. That step always becomes a test row. */
   readonly isEndOfOpening?: true;
 }
@@ -28,11 +28,11 @@ export interface TriedStep {
 export interface Exploration {
   readonly instrumented: InstrumentedMachine;
   /** The initial run state for each named input. */
-  readonly firsts: readonly { readonly start: string; readonly first: Moment }[];
+  readonly initialStates: readonly { readonly start: string; readonly first: RunState }[];
   /** All explored steps, in breadth-first order. */
-  readonly tried: readonly TriedStep[];
+  readonly steps: readonly ExploredStep[];
   /** Number of run states that were expanded. */
-  readonly moments: number;
+  readonly expandedCount: number;
   readonly depth: number;
   /**
    * True if the search skipped no distinct run state, which proves that the event domain cannot
@@ -41,8 +41,8 @@ export interface Exploration {
   readonly isExhausted: boolean;
 }
 
-interface Reached {
-  readonly moment: Moment;
+interface ReachedState {
+  readonly runState: RunState;
   readonly given: readonly Move[];
 }
 
@@ -52,26 +52,26 @@ export const explore = (
   domain: EventDomain,
 ): Exploration => {
   const { starts, openings = [] } = domain;
-  const moves = movesOf(name, machine, domain);
+  const moves = createMoveGenerator(name, machine, domain);
   const explorers = Object.entries(starts).map(([start, input], k) => {
     const run = new MachineRun(machine, input);
     const first = run.start();
     const explorer = new Explorer({ start, run, moves, contextsMax: domain.contextsMax });
     explorer.exploreFrom(first, []);
     for (const opening of k === 0 ? openings : [])
-      explorer.exploreFrom(explorer.playOpening(first, opening), opening);
+      explorer.exploreFrom(explorer.applyOpening(first, opening), opening);
     return { run, start, first, explorer };
   });
-  const [usual] = explorers;
-  if (!usual)
+  const [defaultStart] = explorers;
+  if (!defaultStart)
     throw new Error(
       `machine ${name} has no input: its event domain needs at least one entry in \`starts\``,
     );
   return {
-    instrumented: usual.run.machine,
-    firsts: explorers.map(({ start, first }) => ({ start, first })),
-    tried: explorers.flatMap(({ explorer }) => explorer.tried),
-    moments: explorers.reduce((sum, { explorer }) => sum + explorer.moments, 0),
+    instrumented: defaultStart.run.machine,
+    initialStates: explorers.map(({ start, first }) => ({ start, first })),
+    steps: explorers.flatMap(({ explorer }) => explorer.steps),
+    expandedCount: explorers.reduce((sum, { explorer }) => sum + explorer.expandedCount, 0),
     depth: Math.max(...explorers.map(({ explorer }) => explorer.depth)),
     isExhausted: explorers.every(({ explorer }) => explorer.isExhausted),
   };
@@ -80,15 +80,15 @@ export const explore = (
 interface ExplorerOptions {
   readonly start: string;
   readonly run: MachineRun;
-  readonly moves: (moment: Moment) => readonly Move[];
+  readonly moves: (runState: RunState) => readonly Move[];
   readonly contextsMax: number | undefined;
 }
 
 type Logic = ActorLogic<Snapshot<unknown>, EventObject, unknown>;
 
 class Explorer {
-  readonly tried: TriedStep[] = [];
-  moments = 0;
+  readonly steps: ExploredStep[] = [];
+  expandedCount = 0;
   depth = 0;
   readonly #options: ExplorerOptions;
   readonly #selection: StateSelection;
@@ -103,13 +103,13 @@ class Explorer {
   }
 
   /** Applies a sequence from `openings`, records each step, and returns the final run state. */
-  playOpening(first: Moment, opening: readonly Move[]): Moment {
+  applyOpening(first: RunState, opening: readonly Move[]): RunState {
     const { run, start } = this.#options;
     return opening.reduce((before, when, k) => {
       const after = run.apply(before, when);
       const isLast = k === opening.length - 1;
       const given = opening.slice(0, k);
-      this.tried.push({
+      this.steps.push({
         start,
         given,
         before,
@@ -121,30 +121,30 @@ class Explorer {
     }, first);
   }
 
-  exploreFrom(first: Moment, opening: readonly Move[]): void {
-    const reached = new Map<Moment, Reached>([[first, { moment: first, given: opening }]]);
-    const transition = (before: Moment, when: Move): Moment => {
+  exploreFrom(first: RunState, opening: readonly Move[]): void {
+    const reached = new Map<RunState, ReachedState>([[first, { runState: first, given: opening }]]);
+    const transition = (before: RunState, when: Move): RunState => {
       const after = this.#options.run.apply(before, when);
-      const { given } = reached.get(before) as Reached;
-      reached.set(after, { moment: after, given: [...given, when] });
-      this.tried.push({ start: this.#options.start, given, before, when, after });
+      const { given } = reached.get(before) as ReachedState;
+      reached.set(after, { runState: after, given: [...given, when] });
+      this.steps.push({ start: this.#options.start, given, before, when, after });
       return after;
     };
-    const isSkipped = (moment: Moment) => {
-      const isAccepted = this.#selection.accepts(moment);
-      if (!isAccepted && moment !== first) return true;
-      this.moments += 1;
-      this.depth = Math.max(this.depth, reached.get(moment)?.given.length ?? 0);
+    const isSkipped = (runState: RunState) => {
+      const isAccepted = this.#selection.accepts(runState);
+      if (!isAccepted && runState !== first) return true;
+      this.expandedCount += 1;
+      this.depth = Math.max(this.depth, reached.get(runState)?.given.length ?? 0);
       return false;
     };
     // `getAdjacencyMap` expects actor snapshots and events. Run states and moves are passed
     // instead, which requires the casts.
     getAdjacencyMap({ transition, getInitialSnapshot: () => first } as unknown as Logic, {
-      events: (moment) =>
-        this.#options.moves(moment as unknown as Moment) as readonly EventObject[],
-      serializeState: (moment) => momentText(moment as unknown as Moment),
+      events: (runState) =>
+        this.#options.moves(runState as unknown as RunState) as readonly EventObject[],
+      serializeState: (runState) => serialiseRunState(runState as unknown as RunState),
       serializeEvent: (move) => canonicalText(move),
-      stopWhen: (moment) => isSkipped(moment as unknown as Moment),
+      stopWhen: (runState) => isSkipped(runState as unknown as RunState),
     });
   }
 }

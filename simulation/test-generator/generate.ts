@@ -7,8 +7,8 @@
  * any machine. A change in behaviour then appears as a diff of table rows that a reviewer can read.
  */
 import type { AnyStateMachine } from 'xstate';
-import { type Suite, suiteOf } from './case-selection.ts';
-import { type Coverage, coverageOf } from './coverage.ts';
+import { type Suite, buildSuite } from './case-selection.ts';
+import { type Coverage, computeCoverage } from './coverage.ts';
 import type { EventDomain } from './event-domain.ts';
 import { explore } from './explore.ts';
 
@@ -52,7 +52,7 @@ export const generatePaths = (
 ): Generated => {
   const exploration = explore(name, machine, domain);
   return {
-    suite: suiteOf(exploration, domain.starts),
-    coverage: coverageOf(name, machine, domain, exploration),
+    suite: buildSuite(exploration, domain.starts),
+    coverage: computeCoverage(name, machine, domain, exploration),
   };
 };

@@ -14,7 +14,7 @@ import {
   type ExecutableActionObject,
 } from 'xstate';
 import { compiled, isCompiled } from '../stepper/compiled-machine.ts';
-import { guardText, type TransitionElement, transitionsOf } from './chart-elements.ts';
+import { formatGuard, type TransitionElement, listTransitions } from './chart-elements.ts';
 
 /** A side effect that a step requests. */
 export type Effect =
@@ -46,11 +46,11 @@ type Guard = NonNullable<TransitionElement['definition']['guard']>;
  */
 interface CheckableGuard {
   readonly guards?: readonly Guard[];
-  readonly check: (snapshot: unknown, at: unknown, self: unknown) => boolean;
+  readonly check: (snapshot: unknown, args: unknown, self: unknown) => boolean;
 }
 
 /** Copies a machine. The copy is compiled only if the original is compiled. */
-const copyOf = (machine: AnyStateMachine): AnyStateMachine => {
+const copyMachine = (machine: AnyStateMachine): AnyStateMachine => {
   const copy = machine.provide({});
   return isCompiled(machine) ? compiled(copy) : copy;
 };
@@ -77,11 +77,11 @@ export class InstrumentedMachine {
 
   /** If `isInstrumented` is false, the machine is used unmodified and no coverage is recorded. */
   constructor(machine: AnyStateMachine, { isInstrumented = true } = {}) {
-    this.machine = isInstrumented ? copyOf(machine) : machine;
-    this.transitions = transitionsOf(this.machine);
+    this.machine = isInstrumented ? copyMachine(machine) : machine;
+    this.transitions = listTransitions(this.machine);
     this.transitionNames = new Set(this.transitions.map(({ name }) => name));
     this.targets = new Map(this.transitions.flatMap(({ name, to }) => (to ? [[name, to]] : [])));
-    if (isInstrumented) for (const one of this.transitions) this.#instrument(one);
+    if (isInstrumented) for (const transition of this.transitions) this.#instrument(transition);
     this.guards = this.#guardNames;
   }
 
@@ -96,16 +96,16 @@ export class InstrumentedMachine {
     return this.#perform(() => this.machine.transition(snapshot, event, this.#scope));
   }
 
-  #perform(act: () => unknown): StepResult {
+  #perform(run: () => unknown): StepResult {
     this.#effects = [];
     this.#visited = [];
-    const snapshot = act() as AnyMachineSnapshot;
+    const snapshot = run() as AnyMachineSnapshot;
     if (snapshot.status === 'error') throw snapshot.error;
     return { snapshot, effects: this.#effects, visited: this.#visited };
   }
 
   #instrument({ name, definition }: TransitionElement): void {
-    const mark: ActionFunction<
+    const marker: ActionFunction<
       never,
       never,
       never,
@@ -119,25 +119,25 @@ export class InstrumentedMachine {
       throw new Error('a coverage marker must not be executed as an action');
     };
     const marked = definition as unknown as { actions: unknown[]; guard?: Guard };
-    marked.actions = [Object.assign(mark, { marks: name }), ...definition.actions];
-    if (definition.guard) marked.guard = this.#recordingGuard(definition.guard, name);
+    marked.actions = [Object.assign(marker, { marks: name }), ...definition.actions];
+    if (definition.guard) marked.guard = this.#wrapGuard(definition.guard, name);
   }
 
   /** Wraps a guard, and recursively each of its operands, so that every outcome is recorded. */
-  #recordingGuard(guard: Guard, transition: string): Guard {
-    const name = `${transition} [${guardText(guard)}]`;
+  #wrapGuard(guard: Guard, transition: string): Guard {
+    const name = `${transition} [${formatGuard(guard)}]`;
     const composite = guard as unknown as Partial<CheckableGuard>;
-    const asked =
+    const innerGuard =
       typeof guard === 'function' && composite.guards
         ? (Object.assign(() => false, composite, {
-            guards: composite.guards.map((part) => this.#recordingGuard(part, transition)),
+            guards: composite.guards.map((part) => this.#wrapGuard(part, transition)),
           }) as unknown as Guard)
         : guard;
-    const { check } = and([asked as never]) as unknown as CheckableGuard;
+    const { check } = and([innerGuard as never]) as unknown as CheckableGuard;
     this.#guardNames.push(name);
     const recorder: CheckableGuard = {
-      check: (snapshot, at) => {
-        const isTrue = check(snapshot, at, { guards: [asked] });
+      check: (snapshot, args) => {
+        const isTrue = check(snapshot, args, { guards: [innerGuard] });
         this.#visited.push(outcomeName(name, isTrue));
         return isTrue;
       },
@@ -162,22 +162,22 @@ export class InstrumentedMachine {
   }
 
   #recordAction({ type, params, exec }: ExecutableActionObject): void {
-    const mark = (exec as { marks?: string } | undefined)?.marks;
-    if (mark !== undefined) {
-      this.#visited.push(mark);
+    const marker = (exec as { marks?: string } | undefined)?.marks;
+    if (marker !== undefined) {
+      this.#visited.push(marker);
       return;
     }
-    const given = (params ?? {}) as {
+    const actionParams = (params ?? {}) as {
       event: EventObject;
       id: string;
       delay?: number;
       sendId?: string;
     };
-    if (type === 'xstate.emit') this.#effects.push({ kind: 'emit', event: given.event });
+    if (type === 'xstate.emit') this.#effects.push({ kind: 'emit', event: actionParams.event });
     else if (type === 'xstate.cancel') {
-      this.#effects.push({ kind: 'disarm', id: given.sendId ?? String(params) });
+      this.#effects.push({ kind: 'disarm', id: actionParams.sendId ?? String(params) });
     } else if (type === 'xstate.raise') {
-      const { id, delay, event } = given;
+      const { id, delay, event } = actionParams;
       // An event raised without a delay has already been processed within the step.
       if (delay !== undefined) this.#effects.push({ kind: 'arm', id, delayMs: delay, event });
     } else this.#effects.push({ kind: 'act', name: type });

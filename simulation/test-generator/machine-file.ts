@@ -1,7 +1,7 @@
 /** Maps each machine to its source file. */
 
 /** The subdirectories of `machines/` and the machines in each. */
-const FOLDERS: Readonly<Record<string, readonly string[]>> = {
+const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   consensus: ['contract', 'election', 'electorate', 'lease', 'replica', 'timekeeper'],
   coordination: ['coordination'],
   orders: ['orders'],
@@ -13,6 +13,6 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns the path of a machine's source file, relative to the repository root. */
 export const fileOfMachine = (name: string): string => {
-  const [room] = Object.entries(FOLDERS).find(([, names]) => names.includes(name)) ?? [];
-  return `machines/${room === undefined ? '' : `${room}/`}${name}.ts`;
+  const [directory] = Object.entries(MACHINES_BY_DIRECTORY).find(([, names]) => names.includes(name)) ?? [];
+  return `machines/${directory === undefined ? '' : `${directory}/`}${name}.ts`;
 };

@@ -34,7 +34,7 @@ interface Timer {
   readonly event: MachineEvent;
 }
 
-export interface Moment {
+export interface RunState {
   readonly snapshot: AnyMachineSnapshot;
   readonly nowMs: number;
   /**
@@ -56,13 +56,13 @@ export interface Moment {
  * Converts an emitted `clock.wake` event to a timer, because the run replaces the node's clock.
  * Returns undefined for other events.
  */
-const wakeOf = (event: MachineEvent): Timer | undefined => {
+const toWakeTimer = (event: MachineEvent): Timer | undefined => {
   if (event.type !== 'clock.wake') return undefined;
   const { id, atMs } = event as unknown as { id: string; atMs: number };
   return { id: `wake ${id}`, atMs, event: { type: 'clock.due', id, atMs } };
 };
 
-const timersAfter = (
+const updateTimers = (
   before: readonly Timer[],
   effects: readonly Effect[],
   nowMs: number,
@@ -76,7 +76,7 @@ const timersAfter = (
     if (effect.kind === 'arm') {
       arm({ id: effect.id, atMs: nowMs + effect.delayMs, event: effect.event as MachineEvent });
     }
-    const wake = effect.kind === 'emit' ? wakeOf(effect.event as MachineEvent) : undefined;
+    const wake = effect.kind === 'emit' ? toWakeTimer(effect.event as MachineEvent) : undefined;
     if (wake) arm(wake);
   }
   return timers;
@@ -100,46 +100,46 @@ export class MachineRun {
     this.machine = new InstrumentedMachine(machine, options);
   }
 
-  start(): Moment {
-    return momentOf({ nowMs: 0, timers: [] }, this.machine.start(this.#input));
+  start(): RunState {
+    return createRunState({ nowMs: 0, timers: [] }, this.machine.start(this.#input));
   }
 
-  apply(moment: Moment, move: Move): Moment {
-    if (move.type === 'stall') return { ...withoutEffects(moment), nowMs: moment.nowMs + move.ms };
-    if (move.type === 'hear') return this.#step(moment, move.event);
-    const next = nextTimer(moment);
-    if (!next) return withoutEffects(moment);
-    const nowMs = Math.max(moment.nowMs, next.atMs);
-    const timers = moment.timers.filter((timer) => timer !== next);
-    return this.#step({ ...moment, nowMs, timers }, next.event);
+  apply(runState: RunState, move: Move): RunState {
+    if (move.type === 'stall') return { ...withoutEffects(runState), nowMs: runState.nowMs + move.ms };
+    if (move.type === 'hear') return this.#step(runState, move.event);
+    const next = nextTimer(runState);
+    if (!next) return withoutEffects(runState);
+    const nowMs = Math.max(runState.nowMs, next.atMs);
+    const timers = runState.timers.filter((timer) => timer !== next);
+    return this.#step({ ...runState, nowMs, timers }, next.event);
   }
 
-  #step(moment: Moment, event: MachineEvent): Moment {
-    const { nowMs } = moment;
-    let stepped: StepResult;
+  #step(runState: RunState, event: MachineEvent): RunState {
+    const { nowMs } = runState;
+    let result: StepResult;
     try {
-      stepped = this.machine.step(moment.snapshot, { ...event, at: nowMs } as EventObject);
+      result = this.machine.step(runState.snapshot, { ...event, at: nowMs } as EventObject);
     } catch (error) {
       const throws = error instanceof Error ? error.message : String(error);
-      return { ...withoutEffects(moment), throws };
+      return { ...withoutEffects(runState), throws };
     }
-    return momentOf(moment, stepped);
+    return createRunState(runState, result);
   }
 }
 
-const momentOf = (
-  { nowMs, timers }: Pick<Moment, 'nowMs' | 'timers'>,
+const createRunState = (
+  { nowMs, timers }: Pick<RunState, 'nowMs' | 'timers'>,
   { snapshot, effects, visited }: StepResult,
-): Moment => ({
+): RunState => ({
   snapshot,
   nowMs,
-  timers: timersAfter(timers, effects, nowMs),
+  timers: updateTimers(timers, effects, nowMs),
   startedTimers: timersStartedBy(effects),
   emitted: eventsEmittedBy(effects),
   visited,
 });
 
-const withoutEffects = ({ snapshot, nowMs, timers }: Moment): Moment => ({
+const withoutEffects = ({ snapshot, nowMs, timers }: RunState): RunState => ({
   snapshot,
   nowMs,
   timers,
@@ -149,15 +149,15 @@ const withoutEffects = ({ snapshot, nowMs, timers }: Moment): Moment => ({
 });
 
 /** Returns the timer that expires first. A tie goes to the timer that was started first. */
-export const nextTimer = ({ timers }: Pick<Moment, 'timers'>): Timer | undefined =>
+export const nextTimer = ({ timers }: Pick<RunState, 'timers'>): Timer | undefined =>
   timers.reduce<Timer | undefined>((a, b) => (a && a.atMs <= b.atMs ? a : b), undefined);
 
 /**
  * Serialises a run state for comparison. The key ignores the absolute time and what the last step
  * emitted and visited.
  */
-export const momentText = ({ snapshot, nowMs, timers, throws }: Moment): string => {
+export const serialiseRunState = ({ snapshot, nowMs, timers, throws }: RunState): string => {
   const { timing: _, ...context } = snapshot.context as Record<string, unknown>;
-  const left = timers.map(({ id, atMs }) => [id, atMs - nowMs]);
-  return canonicalText([snapshot.value, context, left, throws ?? '']);
+  const remainingTimers = timers.map(({ id, atMs }) => [id, atMs - nowMs]);
+  return canonicalText([snapshot.value, context, remainingTimers, throws ?? '']);
 };

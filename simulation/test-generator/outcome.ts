@@ -3,8 +3,8 @@
  * changes, and the delays that started or ended. Each row of a generated test asserts one outcome.
  */
 import { canonicalText } from '../canonical-text.ts';
-import { pathsIn } from './chart-elements.ts';
-import type { MachineEvent, Moment } from './machine-run.ts';
+import { toStatePaths } from './chart-elements.ts';
+import type { MachineEvent, RunState } from './machine-run.ts';
 
 export interface Outcome {
   /** The paths of the states that were entered. Empty if the state did not change. */
@@ -27,52 +27,52 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Returns the fields of `after` that differ from `before`, keyed by dotted path. */
-const changesIn = (before: unknown, after: unknown, above = ''): Record<string, unknown> => {
-  const [was, is] = [isRecord(before) ? before : {}, isRecord(after) ? after : {}];
-  const changed = [...new Set([...Object.keys(was), ...Object.keys(is)])].filter(
-    (key) => canonicalText(was[key]) !== canonicalText(is[key]),
+const diffFields = (before: unknown, after: unknown, pathPrefix = ''): Record<string, unknown> => {
+  const [oldFields, newFields] = [isRecord(before) ? before : {}, isRecord(after) ? after : {}];
+  const changed = [...new Set([...Object.keys(oldFields), ...Object.keys(newFields)])].filter(
+    (key) => canonicalText(oldFields[key]) !== canonicalText(newFields[key]),
   );
   return Object.fromEntries(
     changed.flatMap((key) => {
-      const isDeep = isRecord(was[key]) && isRecord(is[key]);
-      const path = `${above}${key}`;
-      return isDeep
-        ? Object.entries(changesIn(was[key], is[key], `${path}.`))
-        : [[path, is[key] ?? null]];
+      const isNested = isRecord(oldFields[key]) && isRecord(newFields[key]);
+      const path = `${pathPrefix}${key}`;
+      return isNested
+        ? Object.entries(diffFields(oldFields[key], newFields[key], `${path}.`))
+        : [[path, newFields[key] ?? null]];
     }),
   );
 };
 
-const DELAY = /^xstate\.after\.([^.]+)\.[^.]+\.?(.*)$/;
+const DELAY_ID_PATTERN = /^xstate\.after\.([^.]+)\.[^.]+\.?(.*)$/;
 
-const nameOfDelay = (id: string): string | undefined => {
-  const [, delay, state] = DELAY.exec(id) ?? [];
+const parseDelayName = (id: string): string | undefined => {
+  const [, delay, state] = DELAY_ID_PATTERN.exec(id) ?? [];
   return state ? `${delay} of ${state}` : delay;
 };
 
-const delayChangesAfter = (
-  before: Pick<Moment, 'timers'>,
-  after: Moment,
+const diffDelays = (
+  before: Pick<RunState, 'timers'>,
+  after: RunState,
 ): Outcome['delayChanges'] => {
-  const begun = after.timers.filter(({ id }) => after.startedTimers.includes(id));
+  const started = after.timers.filter(({ id }) => after.startedTimers.includes(id));
   const ended = before.timers.filter(({ id }) => after.timers.every((other) => other.id !== id));
   const all = [
-    ...begun.map(({ id, atMs }) => [nameOfDelay(id), atMs - after.nowMs] as const),
-    ...ended.map(({ id }) => [nameOfDelay(id), null] as const),
+    ...started.map(({ id, atMs }) => [parseDelayName(id), atMs - after.nowMs] as const),
+    ...ended.map(({ id }) => [parseDelayName(id), null] as const),
   ];
   return Object.fromEntries(all.filter(([name]) => name !== undefined));
 };
 
 /** Returns the paths of the machine's active states, one for each parallel region. */
-export const statesOf = ({ snapshot }: Moment): readonly string[] => pathsIn(snapshot.value);
+export const statesOf = ({ snapshot }: RunState): readonly string[] => toStatePaths(snapshot.value);
 
-export const outcomeOf = (before: Moment, after: Moment): Outcome => {
-  const left = statesOf(before);
+export const computeOutcome = (before: RunState, after: RunState): Outcome => {
+  const previousStates = statesOf(before);
   return {
-    entered: statesOf(after).filter((path) => !left.includes(path)),
+    entered: statesOf(after).filter((path) => !previousStates.includes(path)),
     emitted: after.emitted,
-    contextChanges: changesIn(before.snapshot.context, after.snapshot.context),
-    delayChanges: delayChangesAfter(before, after),
+    contextChanges: diffFields(before.snapshot.context, after.snapshot.context),
+    delayChanges: diffDelays(before, after),
     ...(after.throws !== undefined && { throws: after.throws }),
   };
 };
@@ -81,9 +81,9 @@ export const outcomeOf = (before: Moment, after: Moment): Outcome => {
  * Returns the outcome of starting a machine. The context changes are relative to the machine's
  * input.
  */
-export const startOutcome = (input: unknown, first: Moment): Outcome => ({
+export const computeStartOutcome = (input: unknown, first: RunState): Outcome => ({
   entered: statesOf(first),
   emitted: first.emitted,
-  contextChanges: changesIn(input, first.snapshot.context),
-  delayChanges: delayChangesAfter({ timers: [] }, first),
+  contextChanges: diffFields(input, first.snapshot.context),
+  delayChanges: diffDelays({ timers: [] }, first),
 });

@@ -32,7 +32,7 @@ export type Fields = Readonly<Record<string, unknown>>;
  * Returns the candidate values for a field, with the default first, or undefined to derive them
  * from the schema. An `undefined` candidate omits the field.
  */
-export type Choose = (field: string, sofar: Fields) => readonly unknown[] | undefined;
+export type ChooseValues = (field: string, partial: Fields) => readonly unknown[] | undefined;
 
 /**
  * Maximum number of field value combinations to enumerate in full. Above this limit, only one field
@@ -41,33 +41,33 @@ export type Choose = (field: string, sofar: Fields) => readonly unknown[] | unde
 const COMBINATIONS_MAX = 12;
 
 /** A matching example string for each regular expression in the protocol's schemas. */
-const FITTING: readonly (readonly [RegExp, string])[] = [
+const PATTERN_EXAMPLES: readonly (readonly [RegExp, string])[] = [
   [/\[0-9a-f\]\{16\}/, '0123456789abcdef'],
   [/\{22\}/, 'abcdefghijklmnopqrstuv'],
   [/22\[4-9\]/, '239.255.255.250'],
 ];
 
-const fittingText = ({ pattern = '' }: Schema): string =>
-  FITTING.find(([known]) => known.test(pattern))?.[1] ?? 'x';
+const exampleString = ({ pattern = '' }: Schema): string =>
+  PATTERN_EXAMPLES.find(([matcher]) => matcher.test(pattern))?.[1] ?? 'x';
 
-export const valuesOf = (schema: Schema, choose: Choose): readonly unknown[] => {
+export const generateValues = (schema: Schema, choose: ChooseValues): readonly unknown[] => {
   if (schema.const !== undefined) return [schema.const];
   if (schema.enum) return schema.enum;
-  if (schema.anyOf) return schema.anyOf.flatMap((one) => valuesOf(one, choose));
-  const least = schema.minimum ?? schema.exclusiveMinimum;
+  if (schema.anyOf) return schema.anyOf.flatMap((variant) => generateValues(variant, choose));
+  const lowerBound = schema.minimum ?? schema.exclusiveMinimum;
   switch (schema.type) {
     case 'boolean':
       return [true, false];
     case 'integer':
-      return least !== undefined && least > 0 ? [least, least + 1] : [1, 0, 2];
+      return lowerBound !== undefined && lowerBound > 0 ? [lowerBound, lowerBound + 1] : [1, 0, 2];
     case 'number':
-      return least !== undefined && least >= 0 ? [least + 1] : [0, 1];
+      return lowerBound !== undefined && lowerBound >= 0 ? [lowerBound + 1] : [0, 1];
     case 'array':
-      return listsOf(schema, choose);
+      return generateArrays(schema, choose);
     case 'object':
-      return objectsOf(schema, choose);
+      return generateObjects(schema, choose);
     default:
-      return [fittingText(schema)];
+      return [exampleString(schema)];
   }
 };
 
@@ -75,15 +75,15 @@ export const valuesOf = (schema: Schema, choose: Choose): readonly unknown[] => 
  * Generates example arrays: one of the minimum length (at least one element), and an empty one if
  * the schema allows it.
  */
-const listsOf = ({ items, prefixItems, minItems = 0 }: Schema, choose: Choose): unknown[] => {
-  const places = prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
-  if (places) return [places.map((place) => valuesOf(place, choose)[0])];
-  const values = valuesOf((items ?? {}) as Schema, choose);
+const generateArrays = ({ items, prefixItems, minItems = 0 }: Schema, choose: ChooseValues): unknown[] => {
+  const tupleItems = prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
+  if (tupleItems) return [tupleItems.map((item) => generateValues(item, choose)[0])];
+  const values = generateValues((items ?? {}) as Schema, choose);
   const full = Array.from({ length: Math.max(1, minItems) }, () => values[0]);
   return minItems === 0 ? [full, []] : [full];
 };
 
-type Lists = readonly (readonly [field: string, values: readonly unknown[]])[];
+type FieldCandidates = readonly (readonly [field: string, values: readonly unknown[]])[];
 
 /** An example object and the fields in which it differs from the default example. */
 export interface Example {
@@ -91,55 +91,55 @@ export interface Example {
   readonly varies: readonly string[];
 }
 
-const objectsOf = (schema: Schema, choose: Choose): Fields[] =>
-  examplesOf(schema, choose).map(({ object }) => object);
+const generateObjects = (schema: Schema, choose: ChooseValues): Fields[] =>
+  generateExamples(schema, choose).map(({ object }) => object);
 
-export const examplesOf = (schema: Schema, choose: Choose): Example[] => {
+export const generateExamples = (schema: Schema, choose: ChooseValues): Example[] => {
   const { properties = {}, required = [] } = schema;
-  const valuesFor = (field: string, one: Schema, sofar: Fields): readonly unknown[] => {
-    const chosen = choose(field, sofar);
+  const valuesFor = (field: string, fieldSchema: Schema, partial: Fields): readonly unknown[] => {
+    const chosen = choose(field, partial);
     if (chosen) return chosen;
-    const values = valuesOf(one, choose);
+    const values = generateValues(fieldSchema, choose);
     return required.includes(field) ? values : [...values, undefined];
   };
   /**
    * Builds an object field by field. A field takes its value from `fixed` if present, and otherwise
    * its default, which may depend on the preceding fields.
    */
-  const built = (fixed: Fields): { object: Fields; lists: Lists } => {
+  const build = (fixed: Fields): { object: Fields; candidates: FieldCandidates } => {
     const object: Record<string, unknown> = {};
-    const lists: [string, readonly unknown[]][] = [];
-    for (const [field, one] of Object.entries(properties)) {
-      const values = valuesFor(field, one, object);
-      lists.push([field, values]);
+    const candidates: [string, readonly unknown[]][] = [];
+    for (const [field, fieldSchema] of Object.entries(properties)) {
+      const values = valuesFor(field, fieldSchema, object);
+      candidates.push([field, values]);
       const value = Object.hasOwn(fixed, field) ? fixed[field] : values[0];
       if (value !== undefined) object[field] = value;
     }
-    return { object, lists };
+    return { object, candidates };
   };
-  const ordinary = built({});
-  const others = variationsOf(ordinary.lists).map((fixed) => ({
-    object: built(fixed).object,
+  const defaultExample = build({});
+  const others = listVariations(defaultExample.candidates).map((fixed) => ({
+    object: build(fixed).object,
     varies: Object.keys(fixed),
   }));
-  return [{ object: ordinary.object, varies: [] }, ...others];
+  return [{ object: defaultExample.object, varies: [] }, ...others];
 };
 
 /**
  * Lists the variations of the default example. Each variation holds only the fields that differ
  * from the default.
  */
-const variationsOf = (lists: Lists): Fields[] => {
-  const count = lists.reduce((product, [, { length }]) => product * length, 1);
+const listVariations = (candidates: FieldCandidates): Fields[] => {
+  const count = candidates.reduce((product, [, { length }]) => product * length, 1);
   if (count > COMBINATIONS_MAX) {
-    return lists.flatMap(([field, values]) => values.slice(1).map((value) => ({ [field]: value })));
+    return candidates.flatMap(([field, values]) => values.slice(1).map((value) => ({ [field]: value })));
   }
-  const all = lists.reduce<Fields[]>(
-    (sofar, [field, values]) =>
-      sofar.flatMap((one) =>
-        values.map((value, k) => (k === 0 ? one : { ...one, [field]: value })),
+  const all = candidates.reduce<Fields[]>(
+    (partial, [field, values]) =>
+      partial.flatMap((variation) =>
+        values.map((value, k) => (k === 0 ? variation : { ...variation, [field]: value })),
       ),
     [{}],
   );
-  return all.filter((one) => Object.keys(one).length > 0);
+  return all.filter((variation) => Object.keys(variation).length > 0);
 };

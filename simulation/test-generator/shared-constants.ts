@@ -20,16 +20,16 @@ export interface ExtractedConstants {
   readonly values: readonly unknown[];
 }
 
-type Walk = (key: string, value: unknown) => unknown;
+type Visitor = (key: string, value: unknown) => unknown;
 
-const within = (value: unknown, walk: Walk, key: string): unknown => {
-  if (Array.isArray(value)) return value.map((one) => walk(key, one));
+const mapChildren = (value: unknown, visit: Visitor, key: string): unknown => {
+  if (Array.isArray(value)) return value.map((child) => visit(key, child));
   if (typeof value !== 'object' || value === null) return value;
   if (value instanceof Variation) {
-    const fields = within(value.fields, walk, key) as Variation['fields'];
+    const fields = mapChildren(value.fields, visit, key) as Variation['fields'];
     return new Variation(value.of, fields);
   }
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, walk(name, one)]));
+  return Object.fromEntries(Object.entries(value).map(([name, child]) => [name, visit(name, child)]));
 };
 
 const canBeConstant = (key: string, value: unknown, text: string): boolean =>
@@ -46,37 +46,37 @@ const canBeConstant = (key: string, value: unknown, text: string): boolean =>
  */
 export const extractConstants = (
   values: readonly unknown[],
-  taken: readonly string[],
+  reservedNames: readonly string[],
 ): ExtractedConstants => {
   const counts = new Map<string, number>();
-  const count: Walk = (key, value) => {
+  const count: Visitor = (key, value) => {
     const text = JSON.stringify(value) ?? '';
-    const before = counts.get(text) ?? 0;
-    if (canBeConstant(key, value, text)) counts.set(text, before + 1);
+    const previousCount = counts.get(text) ?? 0;
+    if (canBeConstant(key, value, text)) counts.set(text, previousCount + 1);
     // Do not count the children of a repeated value again, because they appear only once, inside
     // its constant.
-    return before > 0 ? value : within(value, count, key);
+    return previousCount > 0 ? value : mapChildren(value, count, key);
   };
-  for (const value of values) within(value, count, '');
+  for (const value of values) mapChildren(value, count, '');
   const names = new Map<string, string>();
-  const used = new Set(taken);
+  const used = new Set(reservedNames);
   const constants: [string, unknown][] = [];
-  const refer: Walk = (key, value) => {
+  const replaceWithReference: Visitor = (key, value) => {
     const text = JSON.stringify(value) ?? '';
     if (!canBeConstant(key, value, text) || (counts.get(text) ?? 0) < 2) {
-      return within(value, refer, key);
+      return mapChildren(value, replaceWithReference, key);
     }
-    const known = names.get(text);
-    if (known !== undefined) return new Reference(known);
-    const made = within(value, refer, key);
+    const existingName = names.get(text);
+    if (existingName !== undefined) return new Reference(existingName);
+    const definition = mapChildren(value, replaceWithReference, key);
     const name = unusedName(key, used);
     used.add(name);
     names.set(text, name);
-    constants.push([name, made]);
+    constants.push([name, definition]);
     return new Reference(name);
   };
-  const referred = values.map((value) => within(value, refer, ''));
-  return { constants, values: referred };
+  const replaced = values.map((value) => mapChildren(value, replaceWithReference, ''));
+  return { constants, values: replaced };
 };
 
 const unusedName = (key: string, used: ReadonlySet<string>): string => {

@@ -5,15 +5,15 @@
  * must not depend on an external formatter.
  */
 const WIDTH = 100;
-const STEP = 2;
-const NAME = /^[A-Za-z_$][A-Za-z0-9_$]*$/;
+const INDENT_WIDTH = 2;
+const IDENTIFIER_PATTERN = /^[A-Za-z_$][A-Za-z0-9_$]*$/;
 
-const quoted = (text: string): string => {
+const quote = (text: string): string => {
   const json = JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"');
   return `'${json.replaceAll("'", "\\'")}'`;
 };
 
-const keyOf = (key: string): string => (NAME.test(key) ? key : quoted(key));
+const formatKey = (key: string): string => (IDENTIFIER_PATTERN.test(key) ? key : quote(key));
 
 /** A reference to a named constant in the generated file. */
 export class Reference {
@@ -36,27 +36,27 @@ export class Variation {
 }
 
 /** The elements of an array or an object, each paired with its prefix, such as `key: `. */
-type Pieces = readonly (readonly [before: string, value: unknown])[];
+type Elements = readonly (readonly [before: string, value: unknown])[];
 
-const piecesOf = (value: unknown): Pieces | undefined => {
+const listElements = (value: unknown): Elements | undefined => {
   if (typeof value !== 'object' || value === null || value instanceof Reference) return undefined;
-  if (Array.isArray(value)) return value.map((one) => ['', one]);
+  if (Array.isArray(value)) return value.map((element) => ['', element]);
   if (value instanceof Variation) {
-    return [[`...${value.of}`, new Reference('')], ...(piecesOf(value.fields) ?? [])];
+    return [[`...${value.of}`, new Reference('')], ...(listElements(value.fields) ?? [])];
   }
-  return Object.entries(value).flatMap(([key, one]) => {
-    if (one === undefined) return [];
-    const isShort = one instanceof Reference && one.name === key;
-    return [[isShort ? '' : `${keyOf(key)}: `, one] as const];
+  return Object.entries(value).flatMap(([key, element]) => {
+    if (element === undefined) return [];
+    const isShorthand = element instanceof Reference && element.name === key;
+    return [[isShorthand ? '' : `${formatKey(key)}: `, element] as const];
   });
 };
 
-const onOneLine = (value: unknown): string => {
+const formatInline = (value: unknown): string => {
   if (value instanceof Reference) return value.name;
-  if (typeof value === 'string') return quoted(value);
-  const pieces = piecesOf(value);
-  if (!pieces) return String(value);
-  const text = pieces.map(([before, one]) => before + onOneLine(one)).join(', ');
+  if (typeof value === 'string') return quote(value);
+  const elements = listElements(value);
+  if (!elements) return String(value);
+  const text = elements.map(([prefix, element]) => prefix + formatInline(element)).join(', ');
   if (Array.isArray(value)) return `[${text}]`;
   return text === '' ? '{}' : `{ ${text} }`;
 };
@@ -65,26 +65,26 @@ const onOneLine = (value: unknown): string => {
  * Formats a value as TypeScript source. `prefixWidth` is the number of columns that the preceding
  * text occupies on the first line.
  */
-export const formatValue = (value: unknown, indent: number, taken: number): string => {
-  const line = onOneLine(value);
-  const pieces = piecesOf(value);
-  if (!pieces || indent + taken + line.length < WIDTH) return line;
+export const formatValue = (value: unknown, indent: number, prefixWidth: number): string => {
+  const line = formatInline(value);
+  const elements = listElements(value);
+  if (!elements || indent + prefixWidth + line.length < WIDTH) return line;
   const [open, close] = Array.isArray(value) ? '[]' : '{}';
-  const inside = fillLines(pieces, indent + STEP);
-  return `${open}\n${inside.join('\n')}\n${' '.repeat(indent)}${close}`;
+  const lines = fillLines(elements, indent + INDENT_WIDTH);
+  return `${open}\n${lines.join('\n')}\n${' '.repeat(indent)}${close}`;
 };
 
-const fillLines = (pieces: Pieces, indent: number): string[] => {
+const fillLines = (elements: Elements, indent: number): string[] => {
   const lines: string[] = [];
-  let isOpen = false;
-  for (const [before, value] of pieces) {
-    const text = `${before}${formatValue(value, indent, before.length)},`;
-    const longer = `${lines.at(-1)} ${text}`;
-    const joins = isOpen && !text.includes('\n') && longer.length <= WIDTH;
-    if (joins) lines[lines.length - 1] = longer;
+  let canAppend = false;
+  for (const [prefix, value] of elements) {
+    const text = `${prefix}${formatValue(value, indent, prefix.length)},`;
+    const extendedLine = `${lines.at(-1)} ${text}`;
+    const fitsOnLine = canAppend && !text.includes('\n') && extendedLine.length <= WIDTH;
+    if (fitsOnLine) lines[lines.length - 1] = extendedLine;
     else lines.push(' '.repeat(indent) + text);
     // A multi-line element does not share its last line with the next element.
-    isOpen = !text.includes('\n');
+    canAppend = !text.includes('\n');
   }
   return lines;
 };
@@ -93,16 +93,16 @@ const fillLines = (pieces: Pieces, indent: number): string[] => {
  * Formats an object literal with one property per line. The optional `firstLine` is inserted before
  * the properties.
  */
-export const formatTable = (values: Readonly<Record<string, unknown>>, first?: string): string => {
+export const formatTable = (values: Readonly<Record<string, unknown>>, firstLine?: string): string => {
   const lines = Object.entries(values).map(([key, value]) => {
-    const isShort = value instanceof Reference && value.name === key;
-    const before = isShort ? '' : `${keyOf(key)}: `;
-    return `  ${before}${formatValue(value, STEP, before.length)},\n`;
+    const isShorthand = value instanceof Reference && value.name === key;
+    const prefix = isShorthand ? '' : `${formatKey(key)}: `;
+    return `  ${prefix}${formatValue(value, INDENT_WIDTH, prefix.length)},\n`;
   });
-  const all = [...(first === undefined ? [] : [`  ${first},\n`]), ...lines];
+  const all = [...(firstLine === undefined ? [] : [`  ${firstLine},\n`]), ...lines];
   return all.length === 0 ? '{}' : `{\n${all.join('')}}`;
 };
 
 /** Escapes a multi-line string as a template literal. */
-export const templateLiteral = (text: string): string =>
+export const toTemplateLiteral = (text: string): string =>
   `\`${text.replaceAll('\\', '\\\\').replaceAll('`', '\\`').replaceAll('${', '\\${')}\``;

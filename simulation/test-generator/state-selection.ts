@@ -5,8 +5,8 @@
  * states have the same shape if their contexts have the same shape and the same timers are pending.
  */
 import { canonicalText } from '../canonical-text.ts';
-import { pathsIn } from './chart-elements.ts';
-import { type Moment, momentText } from './machine-run.ts';
+import { toStatePaths } from './chart-elements.ts';
+import { type RunState, serialiseRunState } from './machine-run.ts';
 
 /**
  * Default limit on the number of distinct context shapes to expand in each state. An event domain
@@ -20,7 +20,7 @@ export class StateSelection {
   /** True while only duplicate run states have been rejected. */
   isComplete = true;
   readonly #contextsMax: number;
-  readonly #known = new Set<string>();
+  readonly #seen = new Set<string>();
   readonly #counts = new Map<string, number>();
 
   constructor(contextsMax: number | undefined) {
@@ -31,53 +31,53 @@ export class StateSelection {
    * Returns true if the exploration should expand the run state. Must be called only once for each
    * run state.
    */
-  accepts(moment: Moment): boolean {
-    const text = momentText(moment);
-    if (this.#known.has(text)) return false;
-    this.#known.add(text);
-    const state = pathsIn(moment.snapshot.value).join(' ');
-    const shape = shapeOfMoment(moment);
-    const isNew = !this.#known.has(shape);
-    this.#known.add(shape);
-    const [kind, most] = isNew ? ['new', this.#contextsMax] : ['alike', SAME_SHAPE_MAX];
+  accepts(runState: RunState): boolean {
+    const key = serialiseRunState(runState);
+    if (this.#seen.has(key)) return false;
+    this.#seen.add(key);
+    const state = toStatePaths(runState.snapshot.value).join(' ');
+    const shape = computeRunStateShape(runState);
+    const isNew = !this.#seen.has(shape);
+    this.#seen.add(shape);
+    const [kind, limit] = isNew ? ['new', this.#contextsMax] : ['alike', SAME_SHAPE_MAX];
     const count = (this.#counts.get(`${kind} ${state}`) ?? 0) + 1;
     this.#counts.set(`${kind} ${state}`, count);
-    if (count > (most as number)) this.isComplete = false;
-    return count <= (most as number);
+    if (count > (limit as number)) this.isComplete = false;
+    return count <= (limit as number);
   }
 }
 
-const shapeOfMoment = ({ snapshot, nowMs, timers, throws }: Moment): string => {
+const computeRunStateShape = ({ snapshot, nowMs, timers, throws }: RunState): string => {
   const ids = timers.map(({ id }) => id).sort();
-  return canonicalText([snapshot.value, shapeOf(snapshot.context, nowMs), ids, throws ?? '']);
+  return canonicalText([snapshot.value, computeShape(snapshot.context, nowMs), ids, throws ?? '']);
 };
 
 const DEPTH_MAX = 3;
-const LENGTH_MAX = 3;
-const NAME_MAX = 24;
+const ARRAY_LENGTH_MAX = 3;
+const NAME_CHARS_MAX = 24;
 
 /** Matches the names of context fields that hold a timestamp. */
-const INSTANT = /(At|Ms)$/;
+const TIMESTAMP_FIELD_PATTERN = /(At|Ms)$/;
 
 /**
  * Reduces a value to its shape, which keeps the structure and drops the magnitudes. A number
  * becomes its sign, a timestamp becomes past, present or future, and an array keeps only its first
  * elements. Short strings are kept, because they are usually identifiers.
  */
-const shapeOf = (value: unknown, nowMs: number, depth = 0): string => {
+const computeShape = (value: unknown, nowMs: number, depth = 0): string => {
   if (value === null || value === undefined) return '-';
   if (typeof value === 'number') return String(Math.sign(value));
-  if (typeof value === 'string') return value.length <= NAME_MAX ? value : 'text';
+  if (typeof value === 'string') return value.length <= NAME_CHARS_MAX ? value : 'text';
   if (typeof value !== 'object') return String(value);
   if (depth === DEPTH_MAX) return '…';
   if (Array.isArray(value)) {
-    const some = value.slice(0, LENGTH_MAX).map((one) => shapeOf(one, nowMs, depth + 1));
-    return `[${some}]${value.length > LENGTH_MAX ? '+' : ''}`;
+    const itemShapes = value.slice(0, ARRAY_LENGTH_MAX).map((child) => computeShape(child, nowMs, depth + 1));
+    return `[${itemShapes}]${value.length > ARRAY_LENGTH_MAX ? '+' : ''}`;
   }
   const fields = Object.entries(value).filter(([key]) => depth > 0 || key !== 'timing');
-  const shapes = fields.map(([key, one]) => {
-    const instant = typeof one === 'number' && INSTANT.test(key) ? one - nowMs : one;
-    return `${key}:${shapeOf(instant, nowMs, depth + 1)}`;
+  const shapes = fields.map(([key, child]) => {
+    const relative = typeof child === 'number' && TIMESTAMP_FIELD_PATTERN.test(key) ? child - nowMs : child;
+    return `${key}:${computeShape(relative, nowMs, depth + 1)}`;
   });
   return `{${shapes}}`;
 };

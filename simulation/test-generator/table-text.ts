@@ -8,31 +8,31 @@ import type { Outcome } from './outcome.ts';
 /** Maximum length of a formatted value. A longer value is replaced by its length and digest. */
 const VALUE_CHARS_MAX = 300;
 const WIDTH = 100;
-const ROW = '  ';
-const PART = '    ';
-const CONTINUATION = '      ';
+const ROW_INDENT = '  ';
+const PART_INDENT = '    ';
+const CONTINUATION_INDENT = '      ';
 
 /** Matches strings that can be written without quotes. */
-const PLAIN = /^[\w*/.:-]+( [\w*/.:-]+)*$/;
-const READS_AS_ANOTHER_TYPE = /^(true|false|null|-?\d+(\.\d+)?)$/;
+const UNQUOTED_PATTERN = /^[\w*/.:-]+( [\w*/.:-]+)*$/;
+const NON_STRING_LITERAL_PATTERN = /^(true|false|null|-?\d+(\.\d+)?)$/;
 
-const textOf = (value: unknown): string => {
+const stringify = (value: unknown): string => {
   if (typeof value === 'string') {
-    return PLAIN.test(value) && !READS_AS_ANOTHER_TYPE.test(value) ? value : JSON.stringify(value);
+    return UNQUOTED_PATTERN.test(value) && !NON_STRING_LITERAL_PATTERN.test(value) ? value : JSON.stringify(value);
   }
   if (typeof value !== 'object' || value === null) return String(value ?? null);
-  if (Array.isArray(value)) return `[${value.map(textOf).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map(stringify).join(', ')}]`;
   const { type, ...rest } = value as Readonly<Record<string, unknown>>;
   const [name, shown] = typeof type === 'string' ? [type, rest] : ['', value];
-  const fields = Object.entries(shown).flatMap(([key, one]) =>
-    one === undefined ? [] : [`${key}: ${textOf(one)}`],
+  const fields = Object.entries(shown).flatMap(([key, field]) =>
+    field === undefined ? [] : [`${key}: ${stringify(field)}`],
   );
   if (fields.length === 0) return name || '{}';
   return `${name}${name && ' '}{${fields.join(', ')}}`;
 };
 
-export const valueText = (value: unknown): string => {
-  const text = textOf(value);
+export const formatOutcomeValue = (value: unknown): string => {
+  const text = stringify(value);
   if (text.length <= VALUE_CHARS_MAX) return text;
   const { type } = (value ?? {}) as { readonly type?: unknown };
   const name = typeof type === 'string' ? `${type} of ` : '';
@@ -40,56 +40,56 @@ export const valueText = (value: unknown): string => {
 };
 
 const outcomeParts = ({ emitted, contextChanges, delayChanges, throws }: Outcome): string[] => {
-  const known = Object.entries(contextChanges).map(
-    ([path, value]) => `${path} = ${valueText(value)}`,
+  const assignments = Object.entries(contextChanges).map(
+    ([path, value]) => `${path} = ${formatOutcomeValue(value)}`,
   );
   const delays = Object.entries(delayChanges).map(([name, ms]) =>
     ms === null ? `no ${name}` : `${name} in ${ms} ms`,
   );
   return [
-    ...emitted.map((event) => `says ${valueText(event)}`),
-    ...[known, delays].flatMap((some) => (some.length > 0 ? [some.join('; ')] : [])),
-    ...(throws === undefined ? [] : [`throws ${valueText(throws)}`]),
+    ...emitted.map((event) => `says ${formatOutcomeValue(event)}`),
+    ...[assignments, delays].flatMap((texts) => (texts.length > 0 ? [texts.join('; ')] : [])),
+    ...(throws === undefined ? [] : [`throws ${formatOutcomeValue(throws)}`]),
   ];
 };
 
 /** Wraps text at spaces into indented lines of at most 100 columns. */
-const wrapped = (text: string): string => {
+const wrapText = (text: string): string => {
   const [head = '', ...words] = text.split(' ');
-  const lines = [`${PART}${head}`];
+  const lines = [`${PART_INDENT}${head}`];
   for (const word of words) {
     const line = `${lines.at(-1)} ${word}`;
     if (line.length <= WIDTH) lines[lines.length - 1] = line;
-    else lines.push(`${CONTINUATION}${word}`);
+    else lines.push(`${CONTINUATION_INDENT}${word}`);
   }
   return lines.join('\n');
 };
 
 /** Formats a row on one line if it fits, and otherwise starts a new line for each part. */
-const row = (head: string, parts: readonly string[]): string => {
-  const line = `${ROW}${[head, ...parts].join('; ')}`;
+const formatRow = (head: string, parts: readonly string[]): string => {
+  const line = `${ROW_INDENT}${[head, ...parts].join('; ')}`;
   if (line.length <= WIDTH) return line;
-  return [`${ROW}${head}`, ...parts.map(wrapped)].join('\n');
+  return [`${ROW_INDENT}${head}`, ...parts.map(wrapText)].join('\n');
 };
 
-export const statesText = (states: readonly string[]): string => states.join(' & ') || 'the state';
+export const formatStates = (states: readonly string[]): string => states.join(' & ') || 'the state';
 
-export const startRow = (outcome: Outcome): string =>
-  row(`starts in ${statesText(outcome.entered)}`, outcomeParts(outcome));
+export const formatStartRow = (outcome: Outcome): string =>
+  formatRow(`starts in ${formatStates(outcome.entered)}`, outcomeParts(outcome));
 
-export const givenRow = (states: readonly string[]): string => `${ROW}in ${statesText(states)}`;
+export const formatGivenRow = (states: readonly string[]): string => `${ROW_INDENT}in ${formatStates(states)}`;
 
 const ARROW = ' → ';
 
-export const outcomeRow = (when: string, outcome: Outcome): string => {
+export const formatOutcomeRow = (when: string, outcome: Outcome): string => {
   const { entered } = outcome;
-  const where = entered.length === 0 ? 'stays' : statesText(entered);
-  return row(`${when}${ARROW}${where}`, outcomeParts(outcome));
+  const target = entered.length === 0 ? 'stays' : formatStates(entered);
+  return formatRow(`${when}${ARROW}${target}`, outcomeParts(outcome));
 };
 
 /** Extracts the move name from each row of a table, in order. */
-export const movesIn = (table: string): string[] =>
+export const parseMoveNames = (table: string): string[] =>
   table.split('\n').flatMap((line) => {
-    const isRow = line.startsWith(ROW) && line[ROW.length] !== ' ' && line.includes(ARROW);
-    return isRow ? [line.slice(ROW.length, line.indexOf(ARROW))] : [];
+    const isRow = line.startsWith(ROW_INDENT) && line[ROW_INDENT.length] !== ' ' && line.includes(ARROW);
+    return isRow ? [line.slice(ROW_INDENT.length, line.indexOf(ARROW))] : [];
   });

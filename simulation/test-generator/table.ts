@@ -4,9 +4,9 @@
  * replays the table on the machine, renders it again, and expects identical text.
  */
 import type { AnyStateMachine } from 'xstate';
-import { type MachineEvent, MachineRun, type Moment, type Move } from './machine-run.ts';
-import { outcomeOf, startOutcome, statesOf } from './outcome.ts';
-import { givenRow, movesIn, outcomeRow, startRow } from './table-text.ts';
+import { type MachineEvent, MachineRun, type RunState, type Move } from './machine-run.ts';
+import { computeOutcome, computeStartOutcome, statesOf } from './outcome.ts';
+import { formatGivenRow, parseMoveNames, formatOutcomeRow, formatStartRow } from './table-text.ts';
 
 /** The definitions of the names that the tables of a generated test use. */
 export interface Words {
@@ -28,7 +28,7 @@ export interface Situation {
 }
 
 const SEPARATOR = '; ';
-const REPEATED = /^(.*) × (\d+)$/;
+const REPEATED_MOVE_PATTERN = /^(.*) × (\d+)$/;
 
 /**
  * Joins the input name and the move names into a test title. Consecutive identical moves are
@@ -47,16 +47,16 @@ export const abbreviateMoves = (start: string, moves: readonly string[]): string
 
 const expandMoves = (names: readonly string[]): string[] =>
   names.flatMap((text) => {
-    const [, name, count] = REPEATED.exec(text) ?? [];
+    const [, name, count] = REPEATED_MOVE_PATTERN.exec(text) ?? [];
     return name === undefined ? [text] : Array.from({ length: Number(count) }, () => name);
   });
 
-export const nameOfMove = (move: Move, nameOfEvent: (event: MachineEvent) => string): string => {
+export const formatMove = (move: Move, nameOfEvent: (event: MachineEvent) => string): string => {
   if (move.type === 'hear') return nameOfEvent(move.event);
   return move.type === 'wait' ? 'wait' : `stall ${move.ms}`;
 };
 
-const moveNamed = (name: string, { events }: Words): Move => {
+const parseMove = (name: string, { events }: Words): Move => {
   const event = events[name];
   if (event) return { type: 'hear', event };
   if (name === 'wait') return { type: 'wait' };
@@ -68,20 +68,20 @@ const moveNamed = (name: string, { events }: Words): Move => {
 
 export interface TableRow {
   readonly when: string;
-  readonly after: Moment;
+  readonly after: RunState;
 }
 
 /**
  * Renders a table. `started` holds the machine's input if the table describes the initial state,
  * and is undefined otherwise.
  */
-export const tableOf = (
-  before: Moment,
+export const renderTable = (
+  before: RunState,
   rows: readonly TableRow[],
   started: { readonly input: unknown } | undefined,
 ): string => {
-  const head = started ? startRow(startOutcome(started.input, before)) : givenRow(statesOf(before));
-  const lines = rows.map(({ when, after }) => outcomeRow(when, outcomeOf(before, after)));
+  const head = started ? formatStartRow(computeStartOutcome(started.input, before)) : formatGivenRow(statesOf(before));
+  const lines = rows.map(({ when, after }) => formatOutcomeRow(when, computeOutcome(before, after)));
   return `\n${[head, ...lines].join('\n')}\n`;
 };
 
@@ -102,14 +102,14 @@ export const tableOf = (
  */
 export const retold = (
   machine: AnyStateMachine,
-  words: Words,
+  definitions: Words,
   { given, table }: Situation,
 ): string => {
   const [start = '', ...moves] = given.split(SEPARATOR);
-  const input = words.starts[start];
+  const input = definitions.starts[start];
   const run = new MachineRun(machine, input, { isInstrumented: false });
-  const play = (moment: Moment, name: string) => run.apply(moment, moveNamed(name, words));
-  const before = expandMoves(moves).reduce(play, run.start());
-  const rows = movesIn(table).map((when) => ({ when, after: play(before, when) }));
-  return tableOf(before, rows, moves.length === 0 ? { input } : undefined);
+  const applyMove = (runState: RunState, name: string) => run.apply(runState, parseMove(name, definitions));
+  const before = expandMoves(moves).reduce(applyMove, run.start());
+  const rows = parseMoveNames(table).map((when) => ({ when, after: applyMove(before, when) }));
+  return renderTable(before, rows, moves.length === 0 ? { input } : undefined);
 };

@@ -5,7 +5,7 @@
  * the traffic, regardless of queues. The measure is independent of the nodes' own sensors.
  */
 
-import type { Sighting } from './sighting.ts';
+import type { VehicleObservation } from './sighting.ts';
 
 /**
  * Distance from the stop line at which vehicles are detected. A vehicle that starts closer is
@@ -20,11 +20,11 @@ export interface Arrival {
   readonly atS: number;
 }
 
-export class Arrivals {
+export class ArrivalRecorder {
   readonly all: Arrival[] = [];
   readonly #speedOf: (intersection: string, group: string) => number;
   /** The intersection at which each vehicle was last detected. */
-  #noticed = new Map<string, string>();
+  #detected = new Map<string, string>();
 
   /** `speedOf` returns the speed limit on a signal group's approach, in metres per second. */
   constructor(speedOf: (intersection: string, group: string) => number) {
@@ -32,15 +32,15 @@ export class Arrivals {
   }
 
   /** Records new arrivals from the positions of all vehicles at one point in time. */
-  observe(timeS: number, sightings: readonly Sighting[]): void {
-    const noticed = new Map<string, string>();
+  observe(timeS: number, sightings: readonly VehicleObservation[]): void {
+    const detected = new Map<string, string>();
     for (const { vehicle, intersection, group, distanceM } of sightings) {
       if (distanceM > SETBACK_M) continue;
-      noticed.set(vehicle, intersection);
-      if (this.#noticed.get(vehicle) === intersection) continue;
+      detected.set(vehicle, intersection);
+      if (this.#detected.get(vehicle) === intersection) continue;
       const atS = timeS + distanceM / this.#speedOf(intersection, group);
       this.all.push({ intersection, group, atS });
     }
-    this.#noticed = noticed;
+    this.#detected = detected;
   }
 }

@@ -4,10 +4,10 @@
  */
 
 /** Length of the sliding window for the recent mean delay. */
-const RECENT_MS = 300_000;
+const RECENT_WINDOW_MS = 300_000;
 
 /** Traffic statistics at one point in time. */
-export interface TrafficFigures {
+export interface TrafficStatistics {
   /**
    * Number of vehicles on the roads (`inside`), and the number of those that are stopped (`queue`).
    */
@@ -30,26 +30,26 @@ export interface TrafficFigures {
   readonly meanDelayS: number | undefined;
 }
 
-export class Delays {
+export class DelayTracker {
   readonly #recent: { readonly atMs: number; readonly delayS: number }[] = [];
   #count = 0;
   #sumS = 0;
 
-  left(atMs: number, delayS: number): void {
+  recordDeparture(atMs: number, delayS: number): void {
     this.#recent.push({ atMs, delayS });
     this.#count += 1;
     this.#sumS += delayS;
   }
 
-  figures(nowMs: number): Pick<TrafficFigures, 'left' | 'delayS' | 'meanDelayS'> {
-    while ((this.#recent[0]?.atMs ?? nowMs) < nowMs - RECENT_MS) this.#recent.shift();
+  statistics(nowMs: number): Pick<TrafficStatistics, 'left' | 'delayS' | 'meanDelayS'> {
+    while ((this.#recent[0]?.atMs ?? nowMs) < nowMs - RECENT_WINDOW_MS) this.#recent.shift();
     const recentS = this.#recent.reduce((sum, { delayS }) => sum + delayS, 0);
     return {
       left: this.#count,
-      delayS: meanOf(recentS, this.#recent.length),
-      meanDelayS: meanOf(this.#sumS, this.#count),
+      delayS: mean(recentS, this.#recent.length),
+      meanDelayS: mean(this.#sumS, this.#count),
     };
   }
 }
 
-const meanOf = (sum: number, count: number) => (count > 0 ? sum / count : undefined);
+const mean = (sum: number, count: number) => (count > 0 ? sum / count : undefined);

@@ -13,38 +13,38 @@
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Read, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { RoadsTold, TrafficTold } from '../../protocol/journal/traffic-lines.ts';
-import type { TrafficFigures } from './delays.ts';
-import type { Chance } from './drivers.ts';
+import type { RoadsRecord, TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
+import type { TrafficStatistics } from './delays.ts';
+import type { RandomStreams } from './drivers.ts';
 import { QueueModel } from './queue-model.ts';
 import { QueueSensors } from './queue-sensors.ts';
 import { STEP_MS } from './vehicle.ts';
 
 export interface DistrictTrafficOptions {
   readonly district: District;
-  readonly chance: Chance;
+  readonly random: RandomStreams;
   /** Start time of the traffic, on the clock passed to `advanceTo`. */
   readonly startMs: number;
   /** Warm-up period before `startMs`, during which vehicles arrive and queue at red signals. */
-  readonly waitedS?: number;
+  readonly warmUpS?: number;
   /**
    * Number of vehicles per hour that enter the district. Defaults to the estimated baseline demand.
    */
   readonly perHour?: number | undefined;
   readonly sensing: Sensing;
-  readonly tell: (line: TrafficLine) => void;
+  readonly onJournalLine: (line: TrafficLine) => void;
   /** Called once per simulated second with the sensor readings of each intersection. */
-  readonly sense: (intersection: string, read: Read) => void;
+  readonly onSensorFrame: (intersection: string, frame: SensorFrame) => void;
 }
 
 /** A traffic journal line without its timestamp and node name. */
-export type TrafficLine = ({ kind: 'roads' } & RoadsTold) | ({ kind: 'traffic' } & TrafficTold);
+export type TrafficLine = ({ kind: 'roads' } & RoadsRecord) | ({ kind: 'traffic' } & TrafficRecord);
 
 /** Completes a traffic journal line with the timestamp `t` and the node name. */
-export const stamped = (line: TrafficLine, t: number): JournalLine => ({
+export const stampTrafficLine = (line: TrafficLine, t: number): JournalLine => ({
   t,
   node: 'traffic',
   ...line,
@@ -54,12 +54,12 @@ export const stamped = (line: TrafficLine, t: number): JournalLine => ({
  * Each multiple of this number of vehicles on the roads adds one second to the interval at which
  * vehicle positions are written.
  */
-const VEHICLES_A_LINE = 1000;
+const VEHICLES_PER_INTERVAL_STEP = 1000;
 /**
  * Longest gap between two calls of `advanceTo` that is simulated. A longer gap, for example after a
  * system suspend, is skipped.
  */
-const GAP_MS_MAX = 10_000;
+const GAP_MAX_MS = 10_000;
 
 export class DistrictTraffic {
   readonly #model: QueueModel;
@@ -69,33 +69,33 @@ export class DistrictTraffic {
   #steps = 0;
 
   constructor(options: DistrictTrafficOptions) {
-    const { district, chance, startMs, waitedS = 0, perHour, sensing } = options;
+    const { district, random, startMs, warmUpS = 0, perHour, sensing } = options;
     this.#options = options;
     const { intersections, links, plans } = district;
-    this.#model = new QueueModel({ intersections, links, plans, chance, perHour, startMs: 0 });
-    while (this.#model.nowMs < waitedS * 1000) this.#model.step();
+    this.#model = new QueueModel({ intersections, links, plans, random, perHour, startMs: 0 });
+    while (this.#model.nowMs < warmUpS * 1000) this.#model.step();
     this.#startMs = startMs - this.#model.nowMs;
     this.#sensors = new QueueSensors(this.#model, sensing);
   }
 
   /** Emits the journal line that describes the roads. It must precede all other traffic lines. */
-  begin(): void {
+  emitRoads(): void {
     const { all } = this.#model.roads;
     const roads = all.map(({ from, to, towards, lengthM, lanes }) => ({
       ...(from !== undefined && { from }),
       ...(to !== undefined && { to }),
       ...(towards && {
-        towards: [hundredths(towards.x), hundredths(towards.y)] as [number, number],
+        towards: [roundToHundredths(towards.x), roundToHundredths(towards.y)] as [number, number],
       }),
       lengthM,
       lanes: lanes.map(({ index }) => index),
     }));
     const { ordinaryPerHour } = this.#model;
-    this.#options.tell({ kind: 'roads', ordinaryPerHour, roads });
+    this.#options.onJournalLine({ kind: 'roads', ordinaryPerHour, roads });
   }
 
-  get figures(): TrafficFigures {
-    return this.#model.figures();
+  get statistics(): TrafficStatistics {
+    return this.#model.statistics();
   }
 
   /** The current demand, in vehicles per hour. */
@@ -103,40 +103,40 @@ export class DistrictTraffic {
     return this.#model.perHour;
   }
 
-  demand(perHour: number): void {
-    this.#model.demand(perHour);
+  setDemand(perHour: number): void {
+    this.#model.setDemand(perHour);
   }
 
   /** Sets the lamp states of an intersection from `nowMs` onwards. */
-  show(intersection: string, lamps: Lamps, nowMs: number): void {
-    this.#model.show(intersection, lamps, nowMs - this.#startMs);
+  setLamps(intersection: string, lamps: Lamps, nowMs: number): void {
+    this.#model.setLamps(intersection, lamps, nowMs - this.#startMs);
   }
 
   /** Runs all one-second steps that have elapsed by `nowMs`. */
-  passTo(nowMs: number): void {
+  advanceTo(nowMs: number): void {
     const behindMs = nowMs - this.#startMs - this.#model.nowMs;
-    if (behindMs > GAP_MS_MAX) this.#startMs += behindMs - STEP_MS;
+    if (behindMs > GAP_MAX_MS) this.#startMs += behindMs - STEP_MS;
     while (this.#model.nowMs + STEP_MS <= nowMs - this.#startMs) this.#step();
   }
 
   #step(): void {
     this.#steps += 1;
-    const passings = this.#model.step();
-    for (const [intersection, read] of this.#sensors.read(passings)) {
-      this.#options.sense(intersection, read);
+    const crossings = this.#model.step();
+    for (const [intersection, frame] of this.#sensors.read(crossings)) {
+      this.#options.onSensorFrame(intersection, frame);
     }
-    const { delayS, meanDelayS: _, ...figures } = this.figures;
-    const every = 1 + Math.floor(figures.inside / VEHICLES_A_LINE);
-    this.#options.tell({
+    const { delayS, meanDelayS: _, ...statistics } = this.statistics;
+    const intervalSteps = 1 + Math.floor(statistics.inside / VEHICLES_PER_INTERVAL_STEP);
+    this.#options.onJournalLine({
       kind: 'traffic',
       perHour: this.perHour,
-      ...figures,
-      ...(delayS !== undefined && { delayS: hundredths(delayS) }),
-      ...(this.#steps % every === 0 && { vehicles: this.#places() }),
+      ...statistics,
+      ...(delayS !== undefined && { delayS: roundToHundredths(delayS) }),
+      ...(this.#steps % intervalSteps === 0 && { vehicles: this.#encodePositions() }),
     });
   }
 
-  #places(): number[] {
+  #encodePositions(): number[] {
     const numbers: number[] = [];
     for (const { id, lane, m } of this.#model.vehicles()) {
       numbers.push(id, lane.index, Math.round(m * 10));
@@ -145,4 +145,4 @@ export class DistrictTraffic {
   }
 }
 
-const hundredths = (value: number): number => Math.round(value * 100) / 100;
+const roundToHundredths = (value: number): number => Math.round(value * 100) / 100;

@@ -3,17 +3,17 @@
  * time to their delay.
  */
 
-import type { Choice, Road } from './roads.ts';
+import type { TurnChoice, Road } from './roads.ts';
 import { STEP_MS, type Vehicle } from './vehicle.ts';
 
-interface Waiting {
+interface WaitingVehicle {
   readonly atMs: number;
   readonly vehicle: Vehicle;
-  readonly choice: Choice | undefined;
+  readonly choice: TurnChoice | undefined;
 }
 
 export class Entrances {
-  readonly #waiting = new Map<Road, Waiting[]>();
+  readonly #waiting = new Map<Road, WaitingVehicle[]>();
 
   /** Number of vehicles waiting to enter the district. */
   get count(): number {
@@ -21,17 +21,17 @@ export class Entrances {
   }
 
   /** Queues a vehicle at the start of an entry road. */
-  arrive(road: Road, one: Waiting): void {
+  arrive(road: Road, arrival: WaitingVehicle): void {
     const waiting = this.#waiting.get(road);
-    if (waiting) waiting.push(one);
-    else this.#waiting.set(road, [one]);
+    if (waiting) waiting.push(arrival);
+    else this.#waiting.set(road, [arrival]);
   }
 
   /**
    * Admits vehicles in arrival order. The first vehicle in a queue blocks the others until there is
    * space for it.
    */
-  letIn(untilMs: number, enter: (vehicle: Vehicle, road: Road, choice?: Choice) => boolean): void {
+  admit(untilMs: number, enter: (vehicle: Vehicle, road: Road, choice?: TurnChoice) => boolean): void {
     for (const [road, waiting] of this.#waiting) {
       for (let first = waiting[0]; first; first = waiting[0]) {
         if (!enter(first.vehicle, road, first.choice)) break;

@@ -3,56 +3,56 @@
  * road that leaves the district.
  */
 import type { Link } from '../../protocol/district/district.ts';
-import { direction, dot, SAME_STREET, type Vector } from './approaches.ts';
-import type { Direction, Road } from './roads.ts';
+import { direction, dot, SAME_STREET_COSINE, type Vector } from './approaches.ts';
+import type { TurnDirection, Road } from './roads.ts';
 
 /**
  * Returns the road that traffic of signal group `group` takes when it approaches from `towards` and
  * makes the given turn.
  */
-export type Exits = (group: string, towards: Vector, turn: Direction) => Road;
+export type FindExit = (group: string, towards: Vector, turn: TurnDirection) => Road;
 
-interface Ways {
-  readonly at: Vector;
-  readonly places: ReadonlyMap<string, Vector>;
+interface ExitFinderOptions {
+  readonly centre: Vector;
+  readonly positions: ReadonlyMap<string, Vector>;
   /** The links that start at this intersection, with their roads. */
   readonly links: readonly { readonly link: Link; readonly road: Road }[];
   /** Creates an exit road that leaves the district in the given direction. */
-  readonly leave: (towards: Vector) => Road;
+  readonly createExitRoad: (towards: Vector) => Road;
 }
 
-export const exitsOf = ({ at, places, links, leave }: Ways): Exits => {
-  const ways = links.map(({ link, road }) => {
-    const place = places.get(link.to) ?? at;
-    return { link, road, towards: direction(at, place) };
+export const createExitFinder = ({ centre, positions, links, createExitRoad }: ExitFinderOptions): FindExit => {
+  const outgoing = links.map(({ link, road }) => {
+    const position = positions.get(link.to) ?? centre;
+    return { link, road, towards: direction(centre, position) };
   });
-  const left: { towards: Vector; road: Road }[] = [];
+  const exitRoads: { towards: Vector; road: Road }[] = [];
   return (group, from, turn) => {
-    const wanted = turned(from, turn);
-    const likeness = (one: { towards: Vector }) => dot(one.towards, wanted);
-    const best = <T extends { towards: Vector }>(some: readonly T[], least: number) =>
-      some
-        .filter((one) => likeness(one) > least)
+    const exitDirection = computeExitDirection(from, turn);
+    const alignment = (candidate: { towards: Vector }) => dot(candidate.towards, exitDirection);
+    const findBestAligned = <T extends { towards: Vector }>(candidates: readonly T[], minAlignment: number) =>
+      candidates
+        .filter((candidate) => alignment(candidate) > minAlignment)
         .reduce<T | undefined>(
-          (found, one) => (found && likeness(found) >= likeness(one) ? found : one),
+          (found, candidate) => (found && alignment(found) >= alignment(candidate) ? found : candidate),
           undefined,
         );
     // A link that lists the signal group is preferred even if the street bends. A link without
     // `fromGroups` must match the direction of the turn.
-    const named = ways.filter(({ link }) => link.fromGroups?.includes(group));
-    const open = ways.filter(({ link }) => link.fromGroups === undefined);
-    const way = best(named, 0) ?? best(open, SAME_STREET);
-    if (way) return way.road;
-    const known = best(left, SAME_STREET);
-    if (known) return known.road;
-    const road = leave(wanted);
-    left.push({ towards: wanted, road });
+    const linksForGroup = outgoing.filter(({ link }) => link.fromGroups?.includes(group));
+    const unrestrictedLinks = outgoing.filter(({ link }) => link.fromGroups === undefined);
+    const match = findBestAligned(linksForGroup, 0) ?? findBestAligned(unrestrictedLinks, SAME_STREET_COSINE);
+    if (match) return match.road;
+    const existing = findBestAligned(exitRoads, SAME_STREET_COSINE);
+    if (existing) return existing.road;
+    const road = createExitRoad(exitDirection);
+    exitRoads.push({ towards: exitDirection, road });
     return road;
   };
 };
 
 /** Returns the exit direction of a turn for traffic that approaches from the given direction. */
-const turned = ({ x, y }: Vector, turn: Direction): Vector => {
+const computeExitDirection = ({ x, y }: Vector, turn: TurnDirection): Vector => {
   switch (turn) {
     case 's':
       return { x: -x, y: -y };

@@ -4,8 +4,8 @@
  * street are assigned to through traffic.
  */
 import type { Group, Link } from '../../protocol/district/district.ts';
-import { dot, rankOf, type Vector } from './approaches.ts';
-import type { Direction } from './roads.ts';
+import { dot, computeLaneRank, type Vector } from './approaches.ts';
+import type { TurnDirection } from './roads.ts';
 
 export interface GroupMovements {
   readonly group: Group;
@@ -15,7 +15,7 @@ export interface GroupMovements {
 
 export interface TurnDraft {
   readonly group: string;
-  readonly direction: Direction;
+  readonly direction: TurnDirection;
   readonly isGuessed: boolean;
 }
 
@@ -30,20 +30,20 @@ interface Movement extends TurnDraft {
 }
 
 /** The turns allowed if the district file lists no movements: all except U-turns. */
-const ALL_WAYS: readonly Direction[] = ['l', 's', 'r'];
-const DIRECTIONS: Record<string, Direction> = { s: 's', l: 'l', L: 'l', r: 'r', R: 'r', t: 't' };
+const DEFAULT_TURNS: readonly TurnDirection[] = ['l', 's', 'r'];
+const DIRECTIONS: Record<string, TurnDirection> = { s: 's', l: 'l', L: 'l', r: 'r', R: 'r', t: 't' };
 
 /**
  * Returns the movements on one approach. If a signal group has several approaches, its movements
  * are assigned to them by origin street.
  */
-export const movementsOn = (towards: Vector, byGroup: readonly GroupMovements[]): Movement[] =>
+export const findMovements = (towards: Vector, byGroup: readonly GroupMovements[]): Movement[] =>
   byGroup.flatMap(({ group, approaches }): Movement[] => {
-    const place = approaches.findIndex((one) => dot(one, towards) > 0.999);
-    if (place < 0) return [];
+    const approachIndex = approaches.findIndex((approach) => dot(approach, towards) > 0.999);
+    if (approachIndex < 0) return [];
     const { id, movements = [] } = group;
     if (movements.length === 0) {
-      return ALL_WAYS.map((direction) => ({
+      return DEFAULT_TURNS.map((direction) => ({
         group: id,
         direction,
         isGuessed: true,
@@ -52,7 +52,7 @@ export const movementsOn = (towards: Vector, byGroup: readonly GroupMovements[])
     }
     const streets = [...new Set(movements.map(({ from }) => streetOf(from)))];
     return movements
-      .filter(({ from }) => streets.indexOf(streetOf(from)) % approaches.length === place)
+      .filter(({ from }) => streets.indexOf(streetOf(from)) % approaches.length === approachIndex)
       .map(({ from, direction = 's' }) => ({
         group: id,
         direction: DIRECTIONS[direction] ?? 's',
@@ -62,8 +62,8 @@ export const movementsOn = (towards: Vector, byGroup: readonly GroupMovements[])
   });
 
 /** Matches the lane index suffix of a SUMO lane id, which has the form `EDGE_INDEX`. */
-const LANE = /_\d+$/;
-const streetOf = (from: string): string => from.replace(LANE, '');
+const LANE_SUFFIX_PATTERN = /_\d+$/;
+const streetOf = (from: string): string => from.replace(LANE_SUFFIX_PATTERN, '');
 
 interface Approach {
   readonly movements: readonly Movement[];
@@ -73,15 +73,15 @@ interface Approach {
 }
 
 /** Builds the lanes of an approach, ordered from the centre line to the kerb. */
-export const lanesOf = ({ movements, link, name }: Approach): LaneDraft[] => {
-  const isNamed = movements.every(({ from }) => from !== undefined && LANE.test(from));
-  const lanes = isNamed ? namedLanes(movements) : groupLanes(movements, link?.lanes ?? 1, name);
-  return lanes.sort((a, b) => rankOf(waysOf(a)) - rankOf(waysOf(b)) || (a.name < b.name ? 1 : -1));
+export const buildLanes = ({ movements, link, name }: Approach): LaneDraft[] => {
+  const isNamed = movements.every(({ from }) => from !== undefined && LANE_SUFFIX_PATTERN.test(from));
+  const lanes = isNamed ? buildNamedLanes(movements) : buildGroupLanes(movements, link?.lanes ?? 1, name);
+  return lanes.sort((a, b) => computeLaneRank(directionsOf(a)) - computeLaneRank(directionsOf(b)) || (a.name < b.name ? 1 : -1));
 };
 
-const waysOf = ({ turns }: LaneDraft): string => turns.map(({ direction }) => direction).join('');
+const directionsOf = ({ turns }: LaneDraft): string => turns.map(({ direction }) => direction).join('');
 
-const namedLanes = (movements: readonly Movement[]): LaneDraft[] => {
+const buildNamedLanes = (movements: readonly Movement[]): LaneDraft[] => {
   const names = [...new Set(movements.map(({ from }) => from ?? ''))];
   return names.map((name) => ({
     name,
@@ -89,18 +89,18 @@ const namedLanes = (movements: readonly Movement[]): LaneDraft[] => {
   }));
 };
 
-const groupLanes = (movements: readonly Movement[], count: number, name: string): LaneDraft[] => {
+const buildGroupLanes = (movements: readonly Movement[], count: number, name: string): LaneDraft[] => {
   const groups = [...new Set(movements.map(({ group }) => group))];
-  const own = groups.map((group) =>
+  const turnsByGroup = groups.map((group) =>
     distinctTurns(movements.filter((movement) => movement.group === group)),
   );
-  const straight = own.filter((turns) => turns.some(({ direction }) => direction === 's'));
-  const wide = straight.length > 0 ? straight : own;
-  const more = Math.max(0, count - own.length);
-  const lanes = own.flatMap((turns) => {
-    const place = wide.indexOf(turns);
-    const share = Math.floor(more / wide.length) + (place < more % wide.length ? 1 : 0);
-    return place < 0 ? [turns] : spread(turns, 1 + share);
+  const straight = turnsByGroup.filter((turns) => turns.some(({ direction }) => direction === 's'));
+  const widenedGroups = straight.length > 0 ? straight : turnsByGroup;
+  const extraLaneCount = Math.max(0, count - turnsByGroup.length);
+  const lanes = turnsByGroup.flatMap((turns) => {
+    const rank = widenedGroups.indexOf(turns);
+    const share = Math.floor(extraLaneCount / widenedGroups.length) + (rank < extraLaneCount % widenedGroups.length ? 1 : 0);
+    return rank < 0 ? [turns] : distributeTurns(turns, 1 + share);
   });
   return lanes.map((turns, k) => ({ name: `${name}_${k}`, turns }));
 };
@@ -109,21 +109,21 @@ const groupLanes = (movements: readonly Movement[], count: number, name: string)
  * Distributes a signal group's turns over `count` lanes. Only the innermost lane allows left turns,
  * and only the kerb lane allows right turns.
  */
-const spread = (turns: readonly TurnDraft[], count: number): TurnDraft[][] =>
+const distributeTurns = (turns: readonly TurnDraft[], count: number): TurnDraft[][] =>
   Array.from({ length: count }, (_, k) => {
-    const kept = turns.filter(({ direction }) => {
+    const allowed = turns.filter(({ direction }) => {
       if (direction === 's') return true;
       return direction === 'r' ? k === count - 1 : k === 0;
     });
-    return kept.length > 0 ? kept : [...turns];
+    return allowed.length > 0 ? allowed : [...turns];
   });
 
 const distinctTurns = (movements: readonly Movement[]): TurnDraft[] => {
-  const found = new Map(
+  const byKey = new Map(
     movements.map(({ group, direction, isGuessed }) => [
       `${group} ${direction}`,
       { group, direction, isGuessed },
     ]),
   );
-  return [...found.values()];
+  return [...byKey.values()];
 };

@@ -11,16 +11,16 @@
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 
 /** A road user and the next signal group on their route. */
-export interface Approaching {
+export interface RoadUser {
   /** Id of the road user, which is stable across steps. */
-  readonly who: string;
+  readonly id: string;
   readonly intersection: string;
   readonly group: string;
-  readonly stands: boolean;
+  readonly isStopped: boolean;
 }
 
 interface Wait {
-  readonly place: string;
+  readonly signalKey: string;
   readonly sinceS: number;
   /** Number of greens that the signal group had shown when the road user last waited at its red. */
   readonly greens: number;
@@ -36,7 +36,7 @@ interface Signal {
   readonly waitedS: number;
 }
 
-export class LongestRed {
+export class RedWaitTracker {
   readonly #signals = new Map<string, Signal>();
   #waits: ReadonlyMap<string, Wait> = new Map();
   #nowS = 0;
@@ -56,50 +56,50 @@ export class LongestRed {
    * signal after it.
    */
   observe(
-    present: readonly Approaching[],
+    roadUsers: readonly RoadUser[],
     lampsOf: (intersection: string) => Lamps,
     stepS: number,
   ): void {
     this.#nowS += stepS;
-    const stood = new Set<string>();
-    for (const { intersection, group, stands } of present) {
-      const place = `${intersection} ${group}`;
-      if (stands) stood.add(place);
-      if (this.#signals.has(place)) continue;
-      this.#signals.set(place, { intersection, group, isGreen: false, greens: 0, waitedS: 0 });
+    const occupiedSignals = new Set<string>();
+    for (const { intersection, group, isStopped } of roadUsers) {
+      const signalKey = `${intersection} ${group}`;
+      if (isStopped) occupiedSignals.add(signalKey);
+      if (this.#signals.has(signalKey)) continue;
+      this.#signals.set(signalKey, { intersection, group, isGreen: false, greens: 0, waitedS: 0 });
     }
-    for (const [place, before] of this.#signals) {
+    for (const [signalKey, before] of this.#signals) {
       const isLit = isGreen(lampsOf(before.intersection)[before.group]);
       const greens = before.greens + (isLit && !before.isGreen ? 1 : 0);
-      const waitedS = !isLit && stood.has(place) ? before.waitedS + stepS : 0;
-      this.#signals.set(place, { ...before, isGreen: isLit, greens, waitedS });
+      const waitedS = !isLit && occupiedSignals.has(signalKey) ? before.waitedS + stepS : 0;
+      this.#signals.set(signalKey, { ...before, isGreen: isLit, greens, waitedS });
       if (waitedS <= this.longestS) continue;
       this.longestS = waitedS;
-      this.place = place;
+      this.place = signalKey;
     }
-    this.#waits = new Map(present.flatMap((one) => this.#waitOf(one, stepS)));
+    this.#waits = new Map(roadUsers.flatMap((roadUser) => this.#updateWait(roadUser, stepS)));
   }
 
   /**
    * Updates the wait of a road user who is stopped at red, or who stopped at an earlier red of the
    * same signal group.
    */
-  #waitOf({ who, intersection, group, stands }: Approaching, stepS: number): [string, Wait][] {
-    const place = `${intersection} ${group}`;
-    const { isGreen: isLit, greens } = this.#signals.get(place) as Signal;
-    const known = this.#waits.get(who);
-    const before = known?.place === place ? known : undefined;
-    if (!stands || isLit) return before ? [[who, before]] : [];
-    if (!before) return [[who, { place, sinceS: this.#nowS - stepS, greens, reds: 1 }]];
+  #updateWait({ id, intersection, group, isStopped }: RoadUser, stepS: number): [string, Wait][] {
+    const signalKey = `${intersection} ${group}`;
+    const { isGreen: isLit, greens } = this.#signals.get(signalKey) as Signal;
+    const previous = this.#waits.get(id);
+    const before = previous?.signalKey === signalKey ? previous : undefined;
+    if (!isStopped || isLit) return before ? [[id, before]] : [];
+    if (!before) return [[id, { signalKey, sinceS: this.#nowS - stepS, greens, reds: 1 }]];
     const reds = before.reds + (greens > before.greens ? 1 : 0);
     if (reds > 1) {
       if (before.reds === 1) this.inLine += 1;
       const waitedS = this.#nowS - before.sinceS;
       if (waitedS > this.longestInLineS) {
         this.longestInLineS = waitedS;
-        this.inLinePlace = place;
+        this.inLinePlace = signalKey;
       }
     }
-    return [[who, { ...before, greens, reds }]];
+    return [[id, { ...before, greens, reds }]];
   }
 }

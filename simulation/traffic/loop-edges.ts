@@ -3,7 +3,7 @@
  * constant within a step, so the times are exact for the model.
  */
 import type { DetectorEdge } from '../../protocol/cabinet/sensor-readings.ts';
-import { type Passing, STEP_MS, type Vehicle } from './vehicle.ts';
+import { type StopLineCrossing, STEP_MS, type Vehicle } from './vehicle.ts';
 
 const STEP_S = STEP_MS / 1000;
 
@@ -20,7 +20,7 @@ interface Loop {
  */
 interface LaneStep {
   readonly vehicles: readonly Vehicle[];
-  readonly passings: readonly Passing[];
+  readonly crossings: readonly StopLineCrossing[];
   /** Time at the end of the step. */
   readonly nowMs: number;
   readonly vehicleM: number;
@@ -28,40 +28,40 @@ interface LaneStep {
 
 export class LoopEdges {
   /** The vehicles on each loop, with the time at which each will clear the loop, if known. */
-  readonly #present = new Map<string, Map<number, number | undefined>>();
+  readonly #occupants = new Map<string, Map<number, number | undefined>>();
 
   /** Returns the detector's on and off edges during one step, in chronological order. */
-  read({ loop, fromM, toM }: Loop, { vehicles, passings, nowMs, vehicleM }: LaneStep) {
-    const present = this.#present.get(loop) ?? new Map<number, number | undefined>();
-    this.#present.set(loop, present);
+  read({ loop, fromM, toM }: Loop, { vehicles, crossings, nowMs, vehicleM }: LaneStep) {
+    const occupants = this.#occupants.get(loop) ?? new Map<number, number | undefined>();
+    this.#occupants.set(loop, occupants);
     const edges: DetectorEdge[] = [];
-    const edge = (isOn: boolean, agoS: number) => {
+    const addEdge = (isOn: boolean, agoS: number) => {
       edges.push({ loop, isOn, agoS: Math.min(STEP_S, Math.max(0, agoS)) });
     };
-    const come = (id: number, agoS: number) => {
-      if (present.has(id)) return;
-      present.set(id, undefined);
-      edge(true, agoS);
+    const enterLoop = (id: number, agoS: number) => {
+      if (occupants.has(id)) return;
+      occupants.set(id, undefined);
+      addEdge(true, agoS);
     };
     for (const { id, m, speedMps } of vehicles) {
-      const agoS = (placeM: number) => (speedMps > 0 ? (m - placeM) / speedMps : 0);
+      const agoS = (positionM: number) => (speedMps > 0 ? (m - positionM) / speedMps : 0);
       if (m < fromM || m - speedMps * STEP_S >= toM + vehicleM) continue;
-      come(id, agoS(fromM));
+      enterLoop(id, agoS(fromM));
       if (m < toM + vehicleM) continue;
-      present.delete(id);
-      edge(false, agoS(toM + vehicleM));
+      occupants.delete(id);
+      addEdge(false, agoS(toM + vehicleM));
     }
-    for (const { vehicle, turn, atMs } of passings) {
+    for (const { vehicle, turn, atMs } of crossings) {
       const { speedMps, lengthM } = turn.lane.road;
       const sinceS = (nowMs - atMs) / 1000;
       if (toM < lengthM) continue;
-      come(vehicle.id, sinceS + (lengthM - fromM) / speedMps);
-      present.set(vehicle.id, atMs + (vehicleM / speedMps) * 1000);
+      enterLoop(vehicle.id, sinceS + (lengthM - fromM) / speedMps);
+      occupants.set(vehicle.id, atMs + (vehicleM / speedMps) * 1000);
     }
-    for (const [id, leavesMs = Number.POSITIVE_INFINITY] of present) {
-      if (leavesMs > nowMs) continue;
-      present.delete(id);
-      edge(false, (nowMs - leavesMs) / 1000);
+    for (const [id, clearsAtMs = Number.POSITIVE_INFINITY] of occupants) {
+      if (clearsAtMs > nowMs) continue;
+      occupants.delete(id);
+      addEdge(false, (nowMs - clearsAtMs) / 1000);
     }
     return edges.sort((one, other) => other.agoS - one.agoS);
   }

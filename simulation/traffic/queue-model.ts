@@ -23,18 +23,18 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { Delays, type TrafficFigures } from './delays.ts';
-import { type Chance, Drivers } from './drivers.ts';
+import { DelayTracker, type TrafficStatistics } from './delays.ts';
+import { type RandomStreams, DemandGenerator } from './drivers.ts';
 import { Entrances } from './entrances.ts';
-import { type Choice, type Lane, type Road, type Roads, roadsOf } from './roads.ts';
+import { type TurnChoice, type Lane, type Road, type RoadNetwork, buildRoadNetwork } from './roads.ts';
 import { StopLine } from './stop-line.ts';
-import { JAM_M, type Passing, type Queue, STANDING_MPS, STEP_MS, type Vehicle } from './vehicle.ts';
+import { JAM_SPACING_M, type StopLineCrossing, type Queue, STOPPED_SPEED_MPS, STEP_MS, type Vehicle } from './vehicle.ts';
 
 export interface QueueModelOptions {
   readonly intersections: readonly Intersection[];
   readonly links: readonly Link[];
   readonly plans: readonly Plan[];
-  readonly chance: Chance;
+  readonly random: RandomStreams;
   /** Start time of the simulation. */
   readonly startMs: number;
   /**
@@ -44,30 +44,30 @@ export interface QueueModelOptions {
 }
 
 /** A lane, and the turn that a vehicle will take at its end. */
-interface Way {
+interface LaneChoice {
   readonly lane: Lane;
   readonly turn: Vehicle['turn'];
 }
 
 export class QueueModel {
-  readonly roads: Roads;
-  readonly #drivers: Drivers;
+  readonly roads: RoadNetwork;
+  readonly #demand: DemandGenerator;
   readonly #queues: readonly Queue[];
   readonly #stopLines: ReadonlyMap<string, StopLine>;
   readonly #entrances = new Entrances();
-  readonly #delays = new Delays();
+  readonly #delays = new DelayTracker();
   /**
    * The turn that each waiting vehicle will take on its next road. The turn is sampled only once,
    * however long the vehicle waits for space.
    */
-  readonly #wishes = new Map<Vehicle, Choice | undefined>();
+  readonly #plannedTurns = new Map<Vehicle, TurnChoice | undefined>();
   #nowMs: number;
   #steps = 0;
-  #came = 0;
+  #arrivalCount = 0;
 
-  constructor({ intersections, links, plans, chance, startMs, perHour }: QueueModelOptions) {
-    this.roads = roadsOf({ intersections, links });
-    this.#drivers = new Drivers(this.roads, plans[0], chance);
+  constructor({ intersections, links, plans, random, startMs, perHour }: QueueModelOptions) {
+    this.roads = buildRoadNetwork({ intersections, links });
+    this.#demand = new DemandGenerator(this.roads, plans[0], random);
     this.#nowMs = startMs;
     this.#queues = this.roads.lanes.map((lane) => ({
       lane,
@@ -77,12 +77,12 @@ export class QueueModel {
       passedMs: Number.NEGATIVE_INFINITY,
     }));
     this.#stopLines = new Map(
-      intersections.map((one) => [
-        one.id,
-        new StopLine(one, this.roads.approaching.get(one.id) ?? [], this.queueOf),
+      intersections.map((intersection) => [
+        intersection.id,
+        new StopLine(intersection, this.roads.approaching.get(intersection.id) ?? [], this.queueOf),
       ]),
     );
-    this.demand(perHour ?? this.#drivers.ordinaryPerHour);
+    this.setDemand(perHour ?? this.#demand.ordinaryPerHour);
   }
 
   /** Simulation time at the end of the last step. */
@@ -91,21 +91,21 @@ export class QueueModel {
   }
 
   get perHour(): number {
-    return this.#drivers.perHour;
+    return this.#demand.perHour;
   }
 
   get ordinaryPerHour(): number {
-    return this.#drivers.ordinaryPerHour;
+    return this.#demand.ordinaryPerHour;
   }
 
   /** Sets the demand from the current time onwards, in vehicles per hour. */
-  demand(perHour: number): void {
-    this.#drivers.demand(perHour, this.#nowMs);
+  setDemand(perHour: number): void {
+    this.#demand.setDemand(perHour, this.#nowMs);
   }
 
   /** Sets the lamp states of an intersection from `atMs` onwards. */
-  show(intersection: string, lamps: Lamps, atMs: number): void {
-    this.#stopLines.get(intersection)?.show(lamps, atMs);
+  setLamps(intersection: string, lamps: Lamps, atMs: number): void {
+    this.#stopLines.get(intersection)?.setLamps(lamps, atMs);
   }
 
   queueOf = (lane: Lane): Queue => this.#queues[lane.index] as Queue;
@@ -115,39 +115,39 @@ export class QueueModel {
     for (const { vehicles } of this.#queues) yield* vehicles;
   }
 
-  figures(): TrafficFigures {
-    const everybody = [...this.vehicles()];
+  statistics(): TrafficStatistics {
+    const vehicles = [...this.vehicles()];
     return {
-      inside: everybody.length,
-      queue: everybody.filter(({ speedMps }) => speedMps < STANDING_MPS).length,
+      inside: vehicles.length,
+      queue: vehicles.filter(({ speedMps }) => speedMps < STOPPED_SPEED_MPS).length,
       outside: this.#entrances.count,
-      came: this.#came,
-      ...this.#delays.figures(this.#nowMs),
+      came: this.#arrivalCount,
+      ...this.#delays.statistics(this.#nowMs),
     };
   }
 
   /** Simulates one second and returns the stop line crossings in that second. */
-  step(): readonly Passing[] {
+  step(): readonly StopLineCrossing[] {
     this.#steps += 1;
-    const passings = this.#pass();
+    const crossings = this.#crossStopLines();
     for (const queue of this.#queues) this.#move(queue);
     const untilMs = this.#nowMs + STEP_MS;
-    for (const { road, atMs } of this.#drivers.until(untilMs)) this.#arrive(road, atMs);
-    this.#entrances.letIn(untilMs, (vehicle, road, choice) => {
-      const way = this.#emptiest(road, choice, (lane) => this.#endM(lane));
-      if (way) this.#join(vehicle, way, 0);
-      return way !== undefined;
+    for (const { road, atMs } of this.#demand.arrivalsUntil(untilMs)) this.#arrive(road, atMs);
+    this.#entrances.admit(untilMs, (vehicle, road, choice) => {
+      const laneChoice = this.#findEmptiestLane(road, choice, (lane) => this.#tailPositionM(lane));
+      if (laneChoice) this.#join(vehicle, laneChoice, 0);
+      return laneChoice !== undefined;
     });
     this.#nowMs = untilMs;
-    return passings;
+    return crossings;
   }
 
   /**
    * Lets the first vehicle of each lane cross its stop line if the signal and the space ahead allow
    * it. Each step starts with a different lane, so that no lane always wins where two lanes merge.
    */
-  #pass(): Passing[] {
-    const passings: Passing[] = [];
+  #crossStopLines(): StopLineCrossing[] {
+    const crossings: StopLineCrossing[] = [];
     const count = this.#queues.length;
     for (let k = 0; k < count; k += 1) {
       const queue = this.#queues[(k + this.#steps) % count] as Queue;
@@ -158,9 +158,9 @@ export class QueueModel {
       const turn = vehicle?.turn;
       const stopLine = to === undefined ? undefined : this.#stopLines.get(to);
       if (!vehicle || !turn || !stopLine || vehicle.step === this.#steps) continue;
-      const atMs = stopLine.passes(queue, this.#nowMs);
+      const atMs = stopLine.findCrossingTime(queue, this.#nowMs);
       if (atMs === undefined) continue;
-      const next = this.#room(vehicle, turn.to);
+      const next = this.#chooseNextLane(vehicle, turn.to);
       if (!next) {
         queue.isBlocked = true;
         continue;
@@ -168,38 +168,38 @@ export class QueueModel {
       queue.vehicles.shift();
       queue.passedM = vehicle.m;
       queue.passedMs = atMs;
-      stopLine.passed(turn, atMs);
+      stopLine.recordCrossing(turn, atMs);
       this.#enter(vehicle, next, atMs);
-      passings.push({ vehicle, turn, atMs });
+      crossings.push({ vehicle, turn, atMs });
     }
-    return passings;
+    return crossings;
   }
 
   /**
    * Chooses the vehicle's lane on the next road, with the turn at its end. Returns undefined if no
    * lane has space.
    */
-  #room(vehicle: Vehicle, road: Road): Way | undefined {
-    if (!this.#wishes.has(vehicle)) this.#wishes.set(vehicle, this.#drivers.choice(road));
-    return this.#emptiest(road, this.#wishes.get(vehicle), (lane) => this.#endBeforeM(lane));
+  #chooseNextLane(vehicle: Vehicle, road: Road): LaneChoice | undefined {
+    if (!this.#plannedTurns.has(vehicle)) this.#plannedTurns.set(vehicle, this.#demand.sampleTurn(road));
+    return this.#findEmptiestLane(road, this.#plannedTurns.get(vehicle), (lane) => this.#tailPositionBeforeStepM(lane));
   }
 
-  #emptiest(road: Road, choice: Choice | undefined, endM: (lane: Lane) => number) {
-    const ways: readonly Way[] =
+  #findEmptiestLane(road: Road, choice: TurnChoice | undefined, tailPositionM: (lane: Lane) => number) {
+    const laneChoices: readonly LaneChoice[] =
       choice?.turns.map((turn) => ({ lane: turn.lane, turn })) ??
       road.lanes.map((lane) => ({ lane, turn: undefined }));
-    let best: Way | undefined;
+    let best: LaneChoice | undefined;
     let fewest = Number.POSITIVE_INFINITY;
-    for (const way of ways) {
-      const { length } = this.queueOf(way.lane).vehicles;
-      if (length >= fewest || endM(way.lane) < JAM_M) continue;
-      [best, fewest] = [way, length];
+    for (const laneChoice of laneChoices) {
+      const { length } = this.queueOf(laneChoice.lane).vehicles;
+      if (length >= fewest || tailPositionM(laneChoice.lane) < JAM_SPACING_M) continue;
+      [best, fewest] = [laneChoice, length];
     }
     return best;
   }
 
   /** Returns the position of the last vehicle in a lane. */
-  #endM(lane: Lane): number {
+  #tailPositionM(lane: Lane): number {
     const { vehicles, passedM = Number.POSITIVE_INFINITY } = this.queueOf(lane);
     return vehicles.at(-1)?.m ?? passedM;
   }
@@ -208,21 +208,21 @@ export class QueueModel {
    * Returns the position of the last vehicle in a lane, or 0 if that vehicle entered the lane
    * during the current step.
    */
-  #endBeforeM(lane: Lane): number {
-    return this.queueOf(lane).vehicles.at(-1)?.step === this.#steps ? 0 : this.#endM(lane);
+  #tailPositionBeforeStepM(lane: Lane): number {
+    return this.queueOf(lane).vehicles.at(-1)?.step === this.#steps ? 0 : this.#tailPositionM(lane);
   }
 
-  #enter(vehicle: Vehicle, way: Way, atMs: number): void {
-    const { speedMps, lengthM } = way.lane.road;
+  #enter(vehicle: Vehicle, laneChoice: LaneChoice, atMs: number): void {
+    const { speedMps, lengthM } = laneChoice.lane.road;
     const beforeM = vehicle.m - vehicle.lane.road.lengthM;
-    const leftS = (this.#nowMs + STEP_MS - atMs) / 1000;
-    const m = Math.min(speedMps * leftS, this.#endBeforeM(way.lane) - JAM_M, lengthM);
-    this.#wishes.delete(vehicle);
-    this.#join(vehicle, way, m);
+    const remainingS = (this.#nowMs + STEP_MS - atMs) / 1000;
+    const m = Math.min(speedMps * remainingS, this.#tailPositionBeforeStepM(laneChoice.lane) - JAM_SPACING_M, lengthM);
+    this.#plannedTurns.delete(vehicle);
+    this.#join(vehicle, laneChoice, m);
     this.#drive(vehicle, m, m - beforeM);
   }
 
-  #join(vehicle: Vehicle, { lane, turn }: Way, m: number): void {
+  #join(vehicle: Vehicle, { lane, turn }: LaneChoice, m: number): void {
     this.queueOf(lane).vehicles.push(vehicle);
     vehicle.lane = lane;
     vehicle.turn = turn;
@@ -237,36 +237,36 @@ export class QueueModel {
   #move({ lane, vehicles, passedM }: Queue): void {
     const { lengthM, speedMps } = lane.road;
     let aheadM = passedM ?? Number.POSITIVE_INFINITY;
-    const isEnd = lane.turns.length === 0;
+    const isExitLane = lane.turns.length === 0;
     for (const vehicle of vehicles) {
       if (vehicle.step === this.#steps) continue;
       const { m } = vehicle;
-      const free = m + speedMps * (STEP_MS / 1000);
-      const next = Math.max(m, Math.min(free, aheadM - JAM_M, isEnd ? free : lengthM));
+      const freeFlowM = m + speedMps * (STEP_MS / 1000);
+      const next = Math.max(m, Math.min(freeFlowM, aheadM - JAM_SPACING_M, isExitLane ? freeFlowM : lengthM));
       aheadM = m;
       this.#drive(vehicle, next, next - m);
     }
-    while (isEnd && (vehicles[0]?.m ?? 0) >= lengthM) this.#leave(vehicles.shift() as Vehicle);
+    while (isExitLane && (vehicles[0]?.m ?? 0) >= lengthM) this.#leave(vehicles.shift() as Vehicle);
   }
 
-  #drive(vehicle: Vehicle, m: number, byM: number): void {
+  #drive(vehicle: Vehicle, m: number, distanceM: number): void {
     vehicle.m = m;
     vehicle.step = this.#steps;
-    vehicle.speedMps = byM / (STEP_MS / 1000);
+    vehicle.speedMps = distanceM / (STEP_MS / 1000);
     const { speedMps } = vehicle.lane.road;
     vehicle.delayS += (STEP_MS / 1000) * Math.max(0, 1 - vehicle.speedMps / speedMps);
   }
 
   #leave({ delayS }: Vehicle): void {
-    this.#delays.left(this.#nowMs + STEP_MS, delayS);
+    this.#delays.recordDeparture(this.#nowMs + STEP_MS, delayS);
   }
 
   #arrive(road: Road, atMs: number): void {
     const [lane] = road.lanes;
     if (!lane) return;
-    this.#came += 1;
+    this.#arrivalCount += 1;
     const { speedMps } = road;
-    const vehicle = { id: this.#came, lane, turn: undefined, m: 0, speedMps, delayS: 0, step: 0 };
-    this.#entrances.arrive(road, { atMs, vehicle, choice: this.#drivers.choice(road) });
+    const vehicle = { id: this.#arrivalCount, lane, turn: undefined, m: 0, speedMps, delayS: 0, step: 0 };
+    this.#entrances.arrive(road, { atMs, vehicle, choice: this.#demand.sampleTurn(road) });
   }
 }

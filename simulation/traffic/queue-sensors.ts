@@ -6,32 +6,32 @@
 import {
   type DetectorEdge,
   type LoopReading,
-  type Read,
+  type SensorFrame,
   type Reading,
-  SENSED_M_MAX,
+  SENSOR_RANGE_M,
   type Sensing,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import { LoopEdges } from './loop-edges.ts';
 import type { QueueModel } from './queue-model.ts';
 import type { Lane } from './roads.ts';
-import { type Passing, STANDING_MPS, STEP_MS, type Vehicle } from './vehicle.ts';
+import { type StopLineCrossing, STOPPED_SPEED_MPS, STEP_MS, type Vehicle } from './vehicle.ts';
 
 /**
  * Distance of the stop line loop from the stop line, chosen so that the first queued vehicle
  * occupies it.
  */
-const STOP_LINE_M = 2;
+const STOP_LINE_LOOP_M = 2;
 /** Free-flow travel time from the advance loop to the stop line, as in the SUMO integration. */
-const ADVANCE_S = 5;
+const ADVANCE_TRAVEL_TIME_S = 5;
 /** Length of a vehicle. */
-const CAR_M = 4.5;
+const VEHICLE_LENGTH_M = 4.5;
 const STEP_S = STEP_MS / 1000;
 
 export class QueueSensors {
   readonly #model: QueueModel;
   readonly #sensing: Sensing;
   /** The simulation time at which a vehicle last left each loop. */
-  readonly #leftMs = new Map<string, number>();
+  readonly #lastDepartureMs = new Map<string, number>();
   readonly #startMs: number;
   readonly #edges = new LoopEdges();
 
@@ -42,31 +42,31 @@ export class QueueSensors {
   }
 
   /** Returns the sensor readings of each intersection for the step that has just ended. */
-  read(passings: readonly Passing[]): Map<string, Read> {
+  read(crossings: readonly StopLineCrossing[]): Map<string, SensorFrame> {
     const { approaching } = this.#model.roads;
-    const read = ([id, lanes]: [string, readonly Lane[]]): [string, Read] => {
-      const readings = lanes.flatMap((lane) => this.#readingsOf(lane, passings));
-      const edges = lanes.flatMap((lane) => this.#edgesOf(lane, passings));
-      const timed = this.#sensing === 'loops' && { edges };
-      return [id, { sensing: this.#sensing, stepS: STEP_S, readings, ...timed }];
+    const readIntersection = ([id, lanes]: [string, readonly Lane[]]): [string, SensorFrame] => {
+      const readings = lanes.flatMap((lane) => this.#readLane(lane, crossings));
+      const edges = lanes.flatMap((lane) => this.#readEdges(lane, crossings));
+      const edgeFields = this.#sensing === 'loops' && { edges };
+      return [id, { sensing: this.#sensing, stepS: STEP_S, readings, ...edgeFields }];
     };
-    return new Map([...approaching].map(read));
+    return new Map([...approaching].map(readIntersection));
   }
 
-  #readingsOf(lane: Lane, passings: readonly Passing[]): Reading[] {
+  #readLane(lane: Lane, crossings: readonly StopLineCrossing[]): Reading[] {
     const { lengthM } = lane.road;
-    const reachM = Math.min(SENSED_M_MAX, lengthM);
-    const near = this.#model.queueOf(lane).vehicles.filter(({ m }) => lengthM - m <= reachM);
+    const reachM = Math.min(SENSOR_RANGE_M, lengthM);
+    const nearbyVehicles = this.#model.queueOf(lane).vehicles.filter(({ m }) => lengthM - m <= reachM);
     switch (this.#sensing) {
       case 'loops':
-        return this.#loops(lane, near, passings);
+        return this.#readLoops(lane, nearbyVehicles, crossings);
       case 'lanes': {
-        const queue = near.filter(({ speedMps }) => speedMps < STANDING_MPS).length;
-        const place = { nearM: 0, farM: reachM, lanes: [lane.name], groups: groupsOf(lane) };
-        return [{ kind: 'lane', ...place, vehicles: near.length, queue }];
+        const queue = nearbyVehicles.filter(({ speedMps }) => speedMps < STOPPED_SPEED_MPS).length;
+        const zone = { nearM: 0, farM: reachM, lanes: [lane.name], groups: groupsOf(lane) };
+        return [{ kind: 'lane', ...zone, vehicles: nearbyVehicles.length, queue }];
       }
       case 'vehicles':
-        return near.flatMap(({ id, m, speedMps, turn }): Reading[] =>
+        return nearbyVehicles.flatMap(({ id, m, speedMps, turn }): Reading[] =>
           turn
             ? [
                 {
@@ -84,74 +84,74 @@ export class QueueSensors {
     }
   }
 
-  #edgesOf(lane: Lane, all: readonly Passing[]): DetectorEdge[] {
+  #readEdges(lane: Lane, all: readonly StopLineCrossing[]): DetectorEdge[] {
     if (this.#sensing !== 'loops') return [];
     const { lengthM } = lane.road;
     const step = {
       vehicles: this.#model.queueOf(lane).vehicles,
-      passings: all.filter(({ turn }) => turn.lane === lane),
+      crossings: all.filter(({ turn }) => turn.lane === lane),
       nowMs: this.#model.nowMs,
-      vehicleM: CAR_M,
+      vehicleM: VEHICLE_LENGTH_M,
     };
-    const advanceM = lengthM - advanceMOf(lane);
+    const advanceM = lengthM - advanceLoopDistanceM(lane);
     return [
-      { loop: nameOf('advance', lane), fromM: advanceM, toM: advanceM + STOP_LINE_M },
-      { loop: nameOf('stopLine', lane), fromM: lengthM - STOP_LINE_M, toM: lengthM },
+      { loop: formatLoopName('advance', lane), fromM: advanceM, toM: advanceM + STOP_LINE_LOOP_M },
+      { loop: formatLoopName('stopLine', lane), fromM: lengthM - STOP_LINE_LOOP_M, toM: lengthM },
     ].flatMap((loop) => this.#edges.read(loop, step));
   }
 
-  #loops(lane: Lane, near: readonly Vehicle[], passings: readonly Passing[]): LoopReading[] {
+  #readLoops(lane: Lane, nearbyVehicles: readonly Vehicle[], crossings: readonly StopLineCrossing[]): LoopReading[] {
     const { lengthM } = lane.road;
-    const advanceM = advanceMOf(lane);
+    const advanceM = advanceLoopDistanceM(lane);
     const atM = lengthM - advanceM;
-    const passed = passings.filter(({ turn }) => turn.lane === lane).length;
-    const crossed = near.filter(
+    const passed = crossings.filter(({ turn }) => turn.lane === lane).length;
+    const crossed = nearbyVehicles.filter(
       (vehicle) => vehicle.m >= atM && vehicle.m - vehicle.speedMps * STEP_S < atM,
     ).length;
-    const stands = (fromM: number, toM: number) =>
-      near.some((one) => one.speedMps < STANDING_MPS && one.m >= fromM && one.m < toM);
+    const hasStoppedVehicle = (fromM: number, toM: number) =>
+      nearbyVehicles.some((vehicle) => vehicle.speedMps < STOPPED_SPEED_MPS && vehicle.m >= fromM && vehicle.m < toM);
     return [
-      this.#loop(lane, {
+      this.#readLoop(lane, {
         place: 'stopLine',
-        distanceM: STOP_LINE_M,
+        distanceM: STOP_LINE_LOOP_M,
         passed,
-        isTaken: stands(lengthM - STOP_LINE_M, Number.POSITIVE_INFINITY),
+        isOccupied: hasStoppedVehicle(lengthM - STOP_LINE_LOOP_M, Number.POSITIVE_INFINITY),
       }),
-      this.#loop(lane, {
+      this.#readLoop(lane, {
         place: 'advance',
         distanceM: advanceM,
         passed: crossed,
-        isTaken: stands(atM, atM + CAR_M + STOP_LINE_M),
+        isOccupied: hasStoppedVehicle(atM, atM + VEHICLE_LENGTH_M + STOP_LINE_LOOP_M),
       }),
     ];
   }
 
-  #loop(lane: Lane, { isTaken, ...site }: LoopSite): LoopReading {
-    const loop = nameOf(site.place, lane);
+  #readLoop(lane: Lane, { isOccupied, ...site }: LoopSite): LoopReading {
+    const loop = formatLoopName(site.place, lane);
     const { nowMs } = this.#model;
-    if (site.passed > 0) this.#leftMs.set(loop, nowMs);
-    const sinceMs = nowMs - (this.#leftMs.get(loop) ?? this.#startMs);
-    const over = (site.passed * (CAR_M + STOP_LINE_M)) / (lane.road.speedMps * STEP_S);
+    if (site.passed > 0) this.#lastDepartureMs.set(loop, nowMs);
+    const sinceMs = nowMs - (this.#lastDepartureMs.get(loop) ?? this.#startMs);
+    const occupiedFraction = (site.passed * (VEHICLE_LENGTH_M + STOP_LINE_LOOP_M)) / (lane.road.speedMps * STEP_S);
     return {
       kind: 'loop',
       loop,
       ...site,
       lanes: [lane.name],
       groups: groupsOf(lane),
-      occupancy: isTaken ? 1 : Math.min(1, over),
-      gapS: isTaken ? 0 : sinceMs / 1000,
+      occupancy: isOccupied ? 1 : Math.min(1, occupiedFraction),
+      gapS: isOccupied ? 0 : sinceMs / 1000,
     };
   }
 }
 
 interface LoopSite extends Pick<LoopReading, 'place' | 'distanceM' | 'passed'> {
-  readonly isTaken: boolean;
+  readonly isOccupied: boolean;
 }
 
-const nameOf = (place: LoopReading['place'], lane: Lane): string => `${place}~${lane.name}`;
+const formatLoopName = (position: LoopReading['place'], lane: Lane): string => `${position}~${lane.name}`;
 
 /** Returns the distance from the advance loop to the stop line. */
-const advanceMOf = ({ road: { lengthM, speedMps } }: Lane): number =>
-  Math.min(ADVANCE_S * speedMps, lengthM / 2);
+const advanceLoopDistanceM = ({ road: { lengthM, speedMps } }: Lane): number =>
+  Math.min(ADVANCE_TRAVEL_TIME_S * speedMps, lengthM / 2);
 
 const groupsOf = ({ turns }: Lane): string[] => [...new Set(turns.map(({ group }) => group))];

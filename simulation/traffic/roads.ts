@@ -5,24 +5,24 @@
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import {
-  approachesOf,
-  around,
-  compass,
+  findApproaches,
+  findSurroundings,
+  formatBearing,
   direction,
   dot,
-  placesOf,
+  indexPositions,
   type Vector,
 } from './approaches.ts';
-import { type Exits, exitsOf } from './exits.ts';
-import { type GroupMovements, type LaneDraft, lanesOf, movementsOn } from './lane-geometry.ts';
+import { type FindExit, createExitFinder } from './exits.ts';
+import { type GroupMovements, type LaneDraft, buildLanes, findMovements } from './lane-geometry.ts';
 
 /** A turn direction: `s` (straight), `l` (left), `r` (right) or `t` (U-turn). */
-export type Direction = 's' | 'l' | 'r' | 't';
+export type TurnDirection = 's' | 'l' | 'r' | 't';
 
 /** A turning movement from a lane to another road. */
 export interface Turn {
   readonly group: string;
-  readonly direction: Direction;
+  readonly direction: TurnDirection;
   readonly lane: Lane;
   readonly to: Road;
   /**
@@ -47,8 +47,8 @@ export interface Lane {
 }
 
 /** A turn that a vehicle can choose at the end of a road, with the lanes that allow it. */
-export interface Choice {
-  readonly direction: Direction;
+export interface TurnChoice {
+  readonly direction: TurnDirection;
   readonly turns: readonly Turn[];
 }
 
@@ -67,10 +67,10 @@ export interface Road {
   readonly speedMps: number;
   /** The road's lanes, ordered from the centre line to the kerb. */
   readonly lanes: readonly Lane[];
-  readonly choices: readonly Choice[];
+  readonly choices: readonly TurnChoice[];
 }
 
-export interface Roads {
+export interface RoadNetwork {
   readonly all: readonly Road[];
   readonly lanes: readonly Lane[];
   /** Roads on which traffic enters the district. */
@@ -80,66 +80,66 @@ export interface Roads {
   readonly approaching: ReadonlyMap<string, readonly Lane[]>;
 }
 
-export interface Streets {
+export interface StreetLayout {
   readonly intersections: readonly Intersection[];
   readonly links: readonly Link[];
 }
 
 /** Length and speed (50 km/h) of the boundary roads, which the district file does not describe. */
-export const EDGE_M = 100;
-const SPEED_MPS = 13.9;
+export const BOUNDARY_ROAD_LENGTH_M = 100;
+const BOUNDARY_ROAD_SPEED_MPS = 13.9;
 
-type Draft = { -readonly [K in keyof Road]: Road[K] } & { lanes: Lane[]; choices: Choice[] };
+type RoadDraft = { -readonly [K in keyof Road]: Road[K] } & { lanes: Lane[]; choices: TurnChoice[] };
 
-export const roadsOf = ({ intersections, links }: Streets): Roads => {
-  const places = placesOf(intersections);
-  const known = links.filter(({ from, to }) => places.has(from) && places.has(to) && from !== to);
-  const roads = known.map((link, k): Draft => roadOf(link, k));
+export const buildRoadNetwork = ({ intersections, links }: StreetLayout): RoadNetwork => {
+  const positions = indexPositions(intersections);
+  const validLinks = links.filter(({ from, to }) => positions.has(from) && positions.has(to) && from !== to);
+  const roads = validLinks.map((link, k): RoadDraft => createLinkRoad(link, k));
   const lanes: Lane[] = [];
   const approaching = new Map<string, Lane[]>(intersections.map(({ id }) => [id, []]));
-  const fill: (() => void)[] = [];
+  const laneBuilders: (() => void)[] = [];
   for (const intersection of intersections) {
-    const here = around(intersection, known, places);
+    const surroundings = findSurroundings(intersection, validLinks, positions);
     const { id } = intersection;
-    const leave = (towards: Vector): Road => {
-      const road = edge({ id: `${id}>${compass(towards)}`, from: id, towards });
+    const createExitRoad = (towards: Vector): Road => {
+      const road = createBoundaryRoad({ id: `${id}>${formatBearing(towards)}`, from: id, towards });
       roads.push(road);
       return road;
     };
-    const links = known.flatMap((link, k) => {
+    const links = validLinks.flatMap((link, k) => {
       const road = roads[k];
       return link.from === id && road ? [{ link, road }] : [];
     });
-    const exits = exitsOf({ at: here.at, places, links, leave });
+    const findExit = createExitFinder({ centre: surroundings.centre, positions, links, createExitRoad });
     const byGroup = intersection.groups
       .filter(({ kind }) => kind === 'vehicle')
-      .map((group) => ({ group, approaches: approachesOf(group, here) }));
-    for (const towards of approachesTo(byGroup)) {
-      const into = known.findIndex(
+      .map((group) => ({ group, approaches: findApproaches(group, surroundings) }));
+    for (const towards of distinctApproaches(byGroup)) {
+      const linkIndex = validLinks.findIndex(
         ({ from, to }) =>
-          to === id && dot(direction(here.at, places.get(from) as Vector), towards) > 0.999,
+          to === id && dot(direction(surroundings.centre, positions.get(from) as Vector), towards) > 0.999,
       );
-      const road = roads[into] ?? edge({ id: `${id}<${compass(towards)}`, to: id, towards });
-      if (into < 0) roads.push(road);
-      const movements = movementsOn(towards, byGroup);
-      const drafts = lanesOf({ movements, link: known[into], name: road.id });
-      fill.push(() => {
-        const made = drafts.map((draft) => addLane(road, draft, lanes, { towards, exits }));
-        road.choices = choicesOf(made);
-        approaching.get(id)?.push(...made);
+      const road = roads[linkIndex] ?? createBoundaryRoad({ id: `${id}<${formatBearing(towards)}`, to: id, towards });
+      if (linkIndex < 0) roads.push(road);
+      const movements = findMovements(towards, byGroup);
+      const drafts = buildLanes({ movements, link: validLinks[linkIndex], name: road.id });
+      laneBuilders.push(() => {
+        const newLanes = drafts.map((draft) => addLane(road, draft, lanes, { towards, findExit }));
+        road.choices = groupTurnChoices(newLanes);
+        approaching.get(id)?.push(...newLanes);
       });
     }
   }
-  for (const one of fill) one();
+  for (const buildLane of laneBuilders) buildLane();
   roads.forEach((road, k) => {
-    if (road.lanes.length === 0) plainLanes(road, known[k]?.lanes ?? 1, lanes);
+    if (road.lanes.length === 0) addPlainLanes(road, validLinks[k]?.lanes ?? 1, lanes);
   });
   const entries = roads.filter(({ from, choices }) => from === undefined && choices.length > 0);
   return { all: roads, lanes, entries, intersections, approaching };
 };
 
-const roadOf = ({ from, to, lengthM, speedMps }: Link, place: number): Draft => ({
-  id: `${from}>${to}#${place}`,
+const createLinkRoad = ({ from, to, lengthM, speedMps }: Link, index: number): RoadDraft => ({
+  id: `${from}>${to}#${index}`,
   from,
   to,
   lengthM,
@@ -148,29 +148,29 @@ const roadOf = ({ from, to, lengthM, speedMps }: Link, place: number): Draft => 
   choices: [],
 });
 
-const edge = (ends: Pick<Road, 'id' | 'from' | 'to' | 'towards'>): Draft => ({
+const createBoundaryRoad = (ends: Pick<Road, 'id' | 'from' | 'to' | 'towards'>): RoadDraft => ({
   ...ends,
-  lengthM: EDGE_M,
-  speedMps: SPEED_MPS,
+  lengthM: BOUNDARY_ROAD_LENGTH_M,
+  speedMps: BOUNDARY_ROAD_SPEED_MPS,
   lanes: [],
   choices: [],
 });
 
-const approachesTo = (byGroup: readonly GroupMovements[]): Vector[] => {
+const distinctApproaches = (byGroup: readonly GroupMovements[]): Vector[] => {
   const all = byGroup.flatMap(({ approaches }) => approaches);
-  return all.filter((one, k) => all.findIndex((other) => dot(one, other) > 0.999) === k);
+  return all.filter((approach, k) => all.findIndex((other) => dot(approach, other) > 0.999) === k);
 };
 
-interface Leading {
+interface LaneContext {
   readonly towards: Vector;
-  readonly exits: Exits;
+  readonly findExit: FindExit;
 }
 
-const addLane = (road: Draft, draft: LaneDraft, lanes: Lane[], { towards, exits }: Leading) => {
+const addLane = (road: RoadDraft, draft: LaneDraft, lanes: Lane[], { towards, findExit }: LaneContext) => {
   const turns: Turn[] = [];
   const lane: Lane = { road, index: lanes.length, name: draft.name, towards, turns };
   for (const { group, direction: turn, isGuessed } of draft.turns) {
-    const to = exits(group, towards, turn);
+    const to = findExit(group, towards, turn);
     turns.push({ group, direction: turn, lane, to, isGuessed });
   }
   lanes.push(lane);
@@ -178,28 +178,28 @@ const addLane = (road: Draft, draft: LaneDraft, lanes: Lane[], { towards, exits 
   return lane;
 };
 
-const NOWHERE: Vector = { x: 0, y: 0 };
+const ZERO_VECTOR: Vector = { x: 0, y: 0 };
 
 /**
  * Adds lanes without turns to a road that leaves the district, or that ends at an intersection with
  * no signal group for it.
  */
-const plainLanes = (road: Draft, count: number, lanes: Lane[]): void => {
+const addPlainLanes = (road: RoadDraft, count: number, lanes: Lane[]): void => {
   for (let k = 0; k < count; k += 1) {
     const name = `${road.id}_${k}`;
-    const lane = { road, index: lanes.length, name, towards: NOWHERE, turns: [] };
+    const lane = { road, index: lanes.length, name, towards: ZERO_VECTOR, turns: [] };
     lanes.push(lane);
     road.lanes.push(lane);
   }
 };
 
-const choicesOf = (lanes: readonly Lane[]): Choice[] => {
-  const found = new Map<string, Turn[]>();
+const groupTurnChoices = (lanes: readonly Lane[]): TurnChoice[] => {
+  const byDestination = new Map<string, Turn[]>();
   for (const turn of lanes.flatMap(({ turns }) => turns)) {
     const key = `${turn.direction} ${turn.to.id}`;
-    found.set(key, [...(found.get(key) ?? []), turn]);
+    byDestination.set(key, [...(byDestination.get(key) ?? []), turn]);
   }
-  return [...found.values()].flatMap((turns) => {
+  return [...byDestination.values()].flatMap((turns) => {
     const [first] = turns;
     return first ? [{ direction: first.direction, turns }] : [];
   });

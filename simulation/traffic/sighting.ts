@@ -4,7 +4,7 @@
  */
 
 /** A vehicle's position and speed, with the next signal group on its route. */
-export interface Sighting {
+export interface VehicleObservation {
   readonly vehicle: string;
   readonly intersection: string;
   readonly group: string;

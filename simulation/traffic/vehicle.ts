@@ -10,18 +10,18 @@ import type { Lane, Turn } from './roads.ts';
 /** Duration of one simulation step. */
 export const STEP_MS = 1000;
 /** Jam spacing: the front-to-front distance between vehicles in a queue. */
-export const JAM_M = 7.5;
+export const JAM_SPACING_M = 7.5;
 /** Saturation flow of one lane (Highway Capacity Manual, ch. 19, rounded). */
 export const SATURATION_PER_H = 1800;
 export const HEADWAY_MS = 3_600_000 / SATURATION_PER_H;
 /** Start-up lost time of a queue (Highway Capacity Manual, ch. 19). */
-export const LOST_MS = 2000;
+export const START_UP_LOST_TIME_MS = 2000;
 /** Critical gap for a permissive left turn (Highway Capacity Manual, ch. 19). */
-export const GAP_S = 4.5;
+export const CRITICAL_GAP_S = 4.5;
 /** Headway between vehicles at an all-way stop. */
-export const ALL_WAY_MS = 2500;
+export const ALL_WAY_HEADWAY_MS = 2500;
 /** Speed below which a vehicle counts as stopped. All simulated sensors use this threshold. */
-export const STANDING_MPS = 1.39;
+export const STOPPED_SPEED_MPS = 1.39;
 
 export interface Vehicle {
   readonly id: number;
@@ -42,7 +42,7 @@ export interface Vehicle {
 }
 
 /** A vehicle's crossing of a stop line. */
-export interface Passing {
+export interface StopLineCrossing {
   readonly vehicle: Vehicle;
   readonly turn: Turn;
   /** Exact time at which the vehicle crossed the stop line. */

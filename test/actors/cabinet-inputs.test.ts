@@ -5,22 +5,22 @@ import { expect, test } from 'vitest';
 import { CabinetInputs } from '../../actors/cabinet-inputs.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 
-const started = () => {
-  const told: string[] = [];
+const createInputs = () => {
+  const changes: string[] = [];
   const inputs = new CabinetInputs(({ input, group, active }) => {
-    told.push(`${input} ${group} ${active ? 'on' : 'off'}`);
+    changes.push(`${input} ${group} ${active ? 'on' : 'off'}`);
   });
   const set = (input: 'preempt' | 'call', active = true) =>
     inputs.set({ input, group: 'p', active });
   const order = (...forced: readonly (readonly [string, boolean])[]) =>
-    inputs.order(forced.map(([of, on]): Order => ({ intersection: 'x', order: 'input', of, on })));
+    inputs.setOverrides(forced.map(([of, on]): Order => ({ intersection: 'x', order: 'input', of, on })));
   /** Returns and clears the input changes emitted since the previous call. */
-  const takeChanges = () => told.splice(0);
+  const takeChanges = () => changes.splice(0);
   return { inputs, set, order, takeChanges };
 };
 
 test('an input without an override is passed through unchanged', () => {
-  const { set, order, takeChanges } = started();
+  const { set, order, takeChanges } = createInputs();
   order(['preempt:q', true]);
   expect(takeChanges()).toEqual(['preempt q on']);
   set('preempt');
@@ -30,7 +30,7 @@ test('an input without an override is passed through unchanged', () => {
 });
 
 test('a preemption that is forced off ends, and resumes after the override if the input is still active', () => {
-  const { set, order, takeChanges } = started();
+  const { set, order, takeChanges } = createInputs();
   set('preempt');
   takeChanges();
   order(['preempt:p', false]);
@@ -43,7 +43,7 @@ test('a preemption that is forced off ends, and resumes after the override if th
 });
 
 test('a preemption that is forced on ends with the override, unless the physical input has become active', () => {
-  const { set, order, takeChanges } = started();
+  const { set, order, takeChanges } = createInputs();
   order(['preempt:p', true]);
   order();
   expect(takeChanges()).toEqual(['preempt p on', 'preempt p off']);
@@ -54,18 +54,18 @@ test('a preemption that is forced on ends with the override, unless the physical
 });
 
 test('a push button that is forced on places a call after each green, and one that is forced off places none', () => {
-  const { inputs, set, order, takeChanges } = started();
+  const { inputs, set, order, takeChanges } = createInputs();
   order(['call:p', true]);
   expect(takeChanges()).toEqual(['call p on']);
-  for (const lamp of ['red', 'green', 'green'] as const) inputs.shown({ p: lamp });
+  for (const lamp of ['red', 'green', 'green'] as const) inputs.onLampsShown({ p: lamp });
   expect(takeChanges()).toEqual([]);
-  inputs.shown({ p: 'amber' });
-  inputs.shown({ p: 'red' });
+  inputs.onLampsShown({ p: 'amber' });
+  inputs.onLampsShown({ p: 'red' });
   expect(takeChanges()).toEqual(['call p on']);
   order(['call:p', false]);
   set('call');
-  inputs.shown({ p: 'green' });
-  inputs.shown({ p: 'red' });
+  inputs.onLampsShown({ p: 'green' });
+  inputs.onLampsShown({ p: 'red' });
   expect(takeChanges()).toEqual([]);
   order();
   set('call');
@@ -73,12 +73,12 @@ test('a push button that is forced on places a call after each green, and one th
 });
 
 test('after a reconnect, the physical inputs are unknown and the forced inputs remain active', () => {
-  const { inputs, set, order, takeChanges } = started();
+  const { inputs, set, order, takeChanges } = createInputs();
   set('preempt');
   order(['preempt:q', true], ['preempt:r', false]);
   takeChanges();
-  inputs.forget();
-  inputs.repeat();
+  inputs.clearPhysicalInputs();
+  inputs.resendForced();
   expect(takeChanges()).toEqual(['preempt q on']);
   // The physical input is unknown after the reconnect, so forcing it off emits no change.
   order(['preempt:q', true], ['preempt:p', false]);

@@ -5,11 +5,11 @@ import { createNode } from '../../actors/node.ts';
 import { storageActor, volatileStore } from '../../actors/storage.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { Town, townOf } from './town.ts';
+import { TestDistrict, createDistrictConfig } from './town.ts';
 
 describe('component failures', () => {
   test('if the store fails, the node enters fail-safe, reports the reason and sends nothing more', async () => {
-    const town = new Town(1);
+    const town = new TestDistrict(1);
     const broken = {
       ...volatileStore({ id: 's', incarnation: 1 }),
       write: () => {
@@ -17,7 +17,7 @@ describe('component failures', () => {
       },
     };
     const { node, lines, failures } = await town.open('n1', { store: broken });
-    await town.walk(20_000);
+    await town.advance(20_000);
     expect(failures).toEqual([expect.stringContaining('no space left on device')]);
     const errors = lines.filter(({ kind }) => kind === 'error');
     expect(errors).toMatchObject([{ message: expect.stringContaining('no space left') }]);
@@ -25,28 +25,28 @@ describe('component failures', () => {
     expect(states.at(-1)).toMatchObject({ value: 'failSafe' });
     expect(node.stateOf('phases')).toBeUndefined();
     const until = lines.length;
-    await town.walk(20_000);
+    await town.advance(20_000);
     expect(lines).toHaveLength(until);
   });
 
   test('a store receives no further requests after a reset', async () => {
     const clock = new VirtualClock();
-    const asked: string[] = [];
+    const requests: string[] = [];
     const store = {
       ...volatileStore({ id: 's', incarnation: 1 }),
-      write: () => void asked.push('write'),
-      reset: () => void asked.push('reset'),
+      write: () => void requests.push('write'),
+      reset: () => void requests.push('reset'),
     };
     const actor = createActor(storageActor(store, () => {})).start();
     const write = { type: 'storage.write' as const, owner: 'election', ticket: 1, puts: [] };
     actor.send({ ...write, removes: [], at: clock.now() });
     actor.send({ ...write, type: 'storage.reset', owner: 'merge', at: clock.now() });
     actor.send({ ...write, removes: [], at: clock.now() });
-    expect(asked).toEqual(['write', 'reset']);
+    expect(requests).toEqual(['write', 'reset']);
   });
 
   test('if the lamp driver connection fails, the node enters fail-safe and closes the connection', async () => {
-    const town = new Town(1);
+    const town = new TestDistrict(1);
     const closed: string[] = [];
     const { failures } = await town.open('n1', {
       lamps: (who, handlers) => {
@@ -63,13 +63,13 @@ describe('component failures', () => {
         };
       },
     });
-    await town.walk(10_000);
+    await town.advance(10_000);
     expect(failures).toEqual([expect.stringContaining('broken pipe')]);
     expect(closed).toEqual(['n1']);
   });
 
   test('if the transport fails, the node enters fail-safe and closes its port', async () => {
-    const town = new Town(1);
+    const town = new TestDistrict(1);
     const closed: string[] = [];
     const port = {
       address: { host: '10.0.0.1', port: 6000 },
@@ -80,13 +80,13 @@ describe('component failures', () => {
       close: async () => void closed.push('n1'),
     };
     const { failures } = await town.open('n1', { transport: { open: async () => port } });
-    await town.walk(10_000);
+    await town.advance(10_000);
     expect(failures).toEqual([expect.stringContaining('no buffer space')]);
     expect(closed).toEqual(['n1']);
   });
 
   test('a failed component does not prevent a clean shutdown', async () => {
-    const town = new Town(1);
+    const town = new TestDistrict(1);
     const { node, failures } = await town.open('n1', {
       lamps: () => {
         throw new Error('no such cabinet');
@@ -97,14 +97,14 @@ describe('component failures', () => {
     void node.stop().then(() => {
       isStopped = true;
     });
-    await town.walk(2000);
+    await town.advance(2000);
     expect(isStopped).toBe(true);
   });
 });
 
 describe('node id validation', () => {
   const options = {
-    district: townOf(2),
+    district: createDistrictConfig(2),
     store: volatileStore({ id: 's', incarnation: 1 }),
     transport: { open: () => Promise.reject(new Error('never opened')) },
     lamps: () => {
@@ -123,36 +123,36 @@ describe('node id validation', () => {
 
 describe('stopping a node', () => {
   test('sends a goodbye message, so that peers do not have to wait for a timeout', async () => {
-    const town = new Town(3);
-    const places = [await town.open('n1'), await town.open('n2'), await town.open('n3')];
-    await town.walk(10_000);
+    const town = new TestDistrict(3);
+    const nodes = [await town.open('n1'), await town.open('n2'), await town.open('n3')];
+    await town.advance(10_000);
     let isStopped = false;
-    void places[2]?.node.stop().then(() => {
+    void nodes[2]?.node.stop().then(() => {
       isStopped = true;
     });
-    await town.walk(2000);
+    await town.advance(2000);
     expect(isStopped).toBe(true);
-    for (const { lines } of places.slice(0, 2)) {
+    for (const { lines } of nodes.slice(0, 2)) {
       const left = lines.flatMap((line) =>
         line.kind === 'fact' && line.event.type === 'membership.left' ? [line.event] : [],
       );
       expect(left).toMatchObject([{ peer: 'n3', how: 'goodbye' }]);
     }
-    await town.walk(60_000);
-    expect(town.judge.verdict().unsafe).toEqual([]);
+    await town.advance(60_000);
+    expect(town.safetyChecker.verdict().unsafe).toEqual([]);
   });
 
   test('can be requested twice', async () => {
-    const town = new Town(1);
+    const town = new TestDistrict(1);
     const { node } = await town.open('n1');
-    await town.walk(5000);
+    await town.advance(5000);
     let stops = 0;
     for (let time = 0; time < 2; time += 1) {
       void node.stop().then(() => {
         stops += 1;
       });
     }
-    await town.walk(4000);
+    await town.advance(4000);
     expect(stops).toBe(2);
   });
 });

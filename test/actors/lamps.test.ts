@@ -1,10 +1,10 @@
 /** Tests when a node may start sending commands to its lamp driver. */
 import { expect, test } from 'vitest';
 import { lan } from '../../protocol/district/timing.ts';
-import { Town } from './town.ts';
+import { TestDistrict } from './town.ts';
 
 test('a node sends no lamp commands until it has checked that no other node uses its id', async () => {
-  const town = new Town(1);
+  const town = new TestDistrict(1);
   const shownMs: number[] = [];
   const open = (drop: boolean) =>
     town.open('n1', {
@@ -20,16 +20,16 @@ test('a node sends no lamp commands until it has checked that no other node uses
     lines.flatMap((line) =>
       line.kind === 'fact' && line.event.type === 'lamps.ready' ? [line.t] : [],
     );
-  const place = await open(false);
+  const first = await open(false);
   const listensMs = 2 * lan().joinAnnounceMs;
-  await town.walk(20_000);
-  expect(readyMs(place)).toHaveLength(1);
-  expect(readyMs(place)[0]).toBeGreaterThanOrEqual(listensMs);
+  await town.advance(20_000);
+  expect(readyMs(first)).toHaveLength(1);
+  expect(readyMs(first)[0]).toBeGreaterThanOrEqual(listensMs);
   expect(shownMs[0]).toBeGreaterThan(listensMs);
-  place.node.kill();
+  first.node.kill();
   // A driver that disconnects before the duplicate id check ends is not reported as ready.
   const another = await open(true);
-  await town.walk(20_000);
+  await town.advance(20_000);
   expect(readyMs(another)).toEqual([]);
 });
 
@@ -41,7 +41,7 @@ test.each([
   ],
   ['after the duplicate id check releases the lamps', 5_000, 1],
 ])('a node that stops %s', async (_, afterMs, leaves) => {
-  const town = new Town(1);
+  const town = new TestDistrict(1);
   let left = 0;
   const { node } = await town.open('n1', {
     lamps: (_, handlers) => {
@@ -52,9 +52,9 @@ test.each([
       return { show: () => {}, leave, close: () => {} };
     },
   });
-  await town.walk(afterMs);
+  await town.advance(afterMs);
   const stopped = node.stop();
-  await town.walk(2_000);
+  await town.advance(2_000);
   await stopped;
   expect(left).toBe(leaves);
 });

@@ -1,29 +1,29 @@
 /** Tests that an input override takes effect on a node's lamps and is reported to observers. */
 import { expect, test } from 'vitest';
-import type { HeardAs } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
-import { Town } from './town.ts';
+import { TestDistrict } from './town.ts';
 
 test('a preempt input that is forced on holds its green until the override ends, and observers see the override and the lamps', async () => {
-  const town = new Town(1);
+  const town = new TestDistrict(1);
   const { node, lines } = await town.open('n1');
   const watcher = await town.open('watcher', { isObserver: true });
-  const told: HeardAs<'node.alarms'>[] = [];
+  const reports: InboundMessageOf<'node.alarms'>[] = [];
   watcher.node.watch((event) => {
     const { type } = event as { type: string };
-    if (type === 'node.alarms') told.push(event as unknown as HeardAs<'node.alarms'>);
+    if (type === 'node.alarms') reports.push(event as unknown as InboundMessageOf<'node.alarms'>);
   });
-  await town.walk(30_000);
+  await town.advance(30_000);
   const untilMs = town.clock.now() + 120_000;
   const order: Order = { intersection: 'x1', order: 'input', of: 'preempt:b', on: true, untilMs };
-  await Promise.all([node.propose({ kind: 'order.give', ...order }), town.walk(60_000)]);
+  await Promise.all([node.propose({ kind: 'order.give', ...order }), town.advance(60_000)]);
   watcher.node.survey(1_000, { alarms: true });
-  await town.walk(1_000);
-  expect(told.at(-1)).toMatchObject({ orders: [order], lamps: { a: 'red', b: 'green' } });
-  await town.walk(100_000);
+  await town.advance(1_000);
+  expect(reports.at(-1)).toMatchObject({ orders: [order], lamps: { a: 'red', b: 'green' } });
+  await town.advance(100_000);
   watcher.node.survey(1_000, { alarms: true });
-  await town.walk(1_000);
-  expect(told.at(-1)).not.toHaveProperty('orders');
+  await town.advance(1_000);
+  expect(reports.at(-1)).not.toHaveProperty('orders');
   const inputs = lines.flatMap((line) =>
     line.kind === 'fact' && line.event.type === 'lamps.input' ? [line] : [],
   );
@@ -39,5 +39,5 @@ test('a preempt input that is forced on holds its green until the override ends,
   );
   expect(modes.length).toBeGreaterThan(1);
   expect(modes).not.toContain('preempted');
-  expect(town.judge.verdict().unsafe).toEqual([]);
+  expect(town.safetyChecker.verdict().unsafe).toEqual([]);
 });

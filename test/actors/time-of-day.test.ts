@@ -3,14 +3,14 @@
  * time zone of the leader's host.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { localTimeIn } from '../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { createNode } from '../../actors/node.ts';
 import { volatileStore } from '../../actors/storage.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../transport/memory.ts';
 import { seeded } from '../transport/seeded-random.ts';
-import { settle, townOf } from './town.ts';
+import { settle, createDistrictConfig } from './town.ts';
 
 const MINUTE_MS = 60_000;
 const SPRING = '2026-03-29';
@@ -25,7 +25,7 @@ describe('the local time', () => {
       const instants = [SPRING, AUTUMN].flatMap((day) =>
         ['00:59', '01:00', '23:30'].map((time) => Date.parse(`${day}T${time}Z`)),
       );
-      expect(instants.map(localTimeIn())).toEqual(instants.map(localTimeIn(zone)));
+      expect(instants.map(createLocalTimeConverter())).toEqual(instants.map(createLocalTimeConverter(zone)));
     },
   );
 
@@ -45,21 +45,21 @@ describe('the local time', () => {
     // On Lord Howe Island, clocks go back by only half an hour, from 02:00 to 01:30.
     ['Australia/Lord_Howe', '2026-04-04T15:00:00Z', '01:30'],
   ])('in %s at %s is %s', (timeZone, instant, expected) => {
-    const { minute } = localTimeIn(timeZone)(Date.parse(instant));
+    const { minute } = createLocalTimeConverter(timeZone)(Date.parse(instant));
     const parts = [Math.floor(minute / 60), minute % 60];
     expect(parts.map((part) => `${part}`.padStart(2, '0')).join(':')).toBe(expected);
   });
 
   test('equals the host’s time if no time zone is given', () => {
     const now = new Date(`${SPRING}T12:34:56Z`);
-    const { minute } = localTimeIn()(now.getTime());
+    const { minute } = createLocalTimeConverter()(now.getTime());
     expect(minute).toBe(now.getHours() * 60 + now.getMinutes());
   });
 
   test('includes the date in the given time zone', () => {
     const instant = Date.parse('2026-12-31T11:00:00Z');
-    expect(localTimeIn('Pacific/Kiritimati')(instant).date).toBe('2027-01-01');
-    expect(localTimeIn('America/Los_Angeles')(instant).date).toBe('2026-12-31');
+    expect(createLocalTimeConverter('Pacific/Kiritimati')(instant).date).toBe('2027-01-01');
+    expect(createLocalTimeConverter('America/Los_Angeles')(instant).date).toBe('2026-12-31');
   });
 });
 
@@ -79,7 +79,7 @@ const planOf = (id: string, splitS: number): Plan => ({
  * Runs a node in the Berlin time zone from `instant`, and returns each adopted plan with the minute
  * of its adoption.
  */
-const adoptedFrom = async (
+const collectAdoptedPlans = async (
   instant: string,
   minutes: number,
   hours: { from: string; to: string },
@@ -91,7 +91,7 @@ const adoptedFrom = async (
     id: 'n1',
     clock,
     transport: network.transport('n1'),
-    district: { ...townOf(1), plans, timeZone: 'Europe/Berlin' },
+    district: { ...createDistrictConfig(1), plans, timeZone: 'Europe/Berlin' },
     store: volatileStore({ id: 's', incarnation: 1 }),
     lamps: () => ({ show: () => {}, leave: () => {}, close: () => {} }),
     wall: () => Date.parse(instant) + clock.now(),
@@ -112,12 +112,12 @@ const adoptedFrom = async (
 
 describe('a scheduled plan in the district’s time zone', () => {
   test('is adopted twice if a clock change repeats its hour', async () => {
-    const adopted = await adoptedFrom(`${AUTUMN}T00:03:00Z`, 65, { from: '02:00', to: '02:05' });
+    const adopted = await collectAdoptedPlans(`${AUTUMN}T00:03:00Z`, 65, { from: '02:00', to: '02:05' });
     expect(adopted).toEqual(['night 0', 'day 2', 'night 57', 'day 62']);
   });
 
   test('is adopted late if a clock change skips its start time', async () => {
-    const adopted = await adoptedFrom(`${SPRING}T00:58:00Z`, 5, { from: '02:30', to: '04:00' });
+    const adopted = await collectAdoptedPlans(`${SPRING}T00:58:00Z`, 5, { from: '02:30', to: '04:00' });
     expect(adopted).toEqual(['day 0', 'night 2']);
   });
 });

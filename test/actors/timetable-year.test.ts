@@ -6,14 +6,14 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { daysOf, localTimeIn } from '../../actors/bus/clock.ts';
+import { getDayNames, createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { coordinationMachine } from '../../machines/coordination/coordination.ts';
-import { nextPlan } from '../../machines/coordination/plan-selection.ts';
+import { selectNextPlan } from '../../machines/coordination/plan-selection.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import type { FiledPlan } from '../../protocol/district/plan.ts';
+import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import { only, Play } from '../machines/play.ts';
+import { only, MachineRunner } from '../machines/play.ts';
 import { crossroads } from '../machines/signal-control/two-stage-intersection.ts';
 
 const MINUTE_MS = 60_000;
@@ -30,7 +30,7 @@ const state: State = {
     },
   ],
 };
-const computed = nextPlan({
+const computed = selectNextPlan({
   filed: [],
   state,
   term: 1,
@@ -40,7 +40,7 @@ const computed = nextPlan({
   absences: [],
 });
 const names = ['rest', 'morning', 'friday', 'party', 'quiet', 'market'];
-const plan = (id: string, hours?: NonNullable<FiledPlan['hours']>): FiledPlan => ({
+const plan = (id: string, hours?: NonNullable<ConfiguredPlan['hours']>): ConfiguredPlan => ({
   id,
   cycleS: computed.cycleS + names.indexOf(id),
   intersections: computed.intersections.map(({ splits: [first, ...rest], ...one }) => ({
@@ -62,7 +62,7 @@ const filed = [
  * Reference calendar: derives the expected plan from the formatted local time, such as `2026-03-29
  * 03:00:00`.
  */
-const wantedAt = (() => {
+const expectedPlanAt = (() => {
   const zone = 'Europe/Berlin';
   const wall = new Intl.DateTimeFormat('sv-SE', {
     timeZone: zone,
@@ -98,39 +98,39 @@ const wantedAt = (() => {
 })();
 
 test('the correct plan is active at every minute of a year', () => {
-  const play = new Play(coordinationMachine, { id: 'n1', timing: lan(), filed });
-  const localTime = localTimeIn('Europe/Berlin');
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing: lan(), filed });
+  const localTime = createLocalTimeConverter('Europe/Berlin');
   let nowMs = Date.parse('2025-12-31T23:00:00Z');
   const endMs = Date.parse('2026-12-31T23:00:00Z');
   let index = 1;
-  let inForce = '';
-  const take = (said: readonly Emitted[]): void => {
-    for (const { command, ticket, owner } of only(said, 'replica.request')) {
+  let activePlan = '';
+  const commitRequests = (emitted: readonly Emitted[]): void => {
+    for (const { command, ticket, owner } of only(emitted, 'replica.request')) {
       const answer = { owner, ticket, problems: [], transient: false };
-      take(play.hear({ type: 'replica.answered', ...answer }));
-      if (command.kind === 'plan.adopt') inForce = command.plan.id.replace(/\..*/, '');
+      commitRequests(runner.send({ type: 'replica.answered', ...answer }));
+      if (command.kind === 'plan.adopt') activePlan = command.plan.id.replace(/\..*/, '');
       index += 1;
-      take(play.hear({ type: 'replica.committed', index, term: 2, command }));
+      commitRequests(runner.send({ type: 'replica.committed', index, term: 2, command }));
     }
   };
-  const tell = () => {
+  const sendLocalTime = () => {
     const { minute, date } = localTime(nowMs);
-    take(play.hear({ type: 'clock.told', minute, ...daysOf(date, HOLIDAYS) }));
+    commitRequests(runner.send({ type: 'clock.told', minute, ...getDayNames(date, HOLIDAYS) }));
   };
-  play.hear({ type: 'replica.restored', index, term: 1, state });
-  take(play.hear({ type: 'election.elected', leader: 'n1', term: 2 }));
-  tell();
+  runner.send({ type: 'replica.restored', index, term: 1, state });
+  commitRequests(runner.send({ type: 'election.elected', leader: 'n1', term: 2 }));
+  sendLocalTime();
   index += 1;
   const opening = { kind: 'term.open', leader: 'n1' } as const;
-  take(play.hear({ type: 'replica.committed', index, term: 2, command: opening }));
+  commitRequests(runner.send({ type: 'replica.committed', index, term: 2, command: opening }));
   const wrong: string[] = [];
   const seen = new Set<string>();
   for (; nowMs < endMs; nowMs += MINUTE_MS) {
-    tell();
-    const wanted = wantedAt(nowMs);
-    seen.add(wanted);
-    if (inForce !== wanted && wrong.length < 10) {
-      wrong.push(`${new Date(nowMs).toISOString()}: ${inForce} instead of ${wanted}`);
+    sendLocalTime();
+    const expected = expectedPlanAt(nowMs);
+    seen.add(expected);
+    if (activePlan !== expected && wrong.length < 10) {
+      wrong.push(`${new Date(nowMs).toISOString()}: ${activePlan} instead of ${expected}`);
     }
   }
   expect(wrong).toEqual([]);

@@ -9,7 +9,7 @@ import type { InspectorFeed } from '../../actors/observability/inspector-feed.ts
 import { type Store, volatileStore } from '../../actors/storage.ts';
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
@@ -42,7 +42,7 @@ const crossroads = (id: string, node: string): Intersection => ({
   ],
 });
 
-export const townOf = (count: number): District => {
+export const createDistrictConfig = (count: number): District => {
   const intersections = Array.from({ length: count }, (_, k) =>
     crossroads(`x${k + 1}`, `n${k + 1}`),
   );
@@ -52,14 +52,14 @@ export const townOf = (count: number): District => {
 };
 
 /** A running node with its journal lines and reported failures. */
-export interface Place {
+export interface TestNode {
   readonly id: string;
   readonly node: GreenwaveNode;
   readonly lines: JournalLine[];
   readonly failures: string[];
 }
 
-export interface PlaceOptions {
+export interface TestNodeOptions {
   readonly incarnation?: number;
   readonly store?: Store;
   readonly lamps?: OpenLamps;
@@ -69,22 +69,22 @@ export interface PlaceOptions {
   readonly hasContents?: boolean;
 }
 
-export class Town {
+export class TestDistrict {
   readonly clock = new VirtualClock();
   readonly district: District;
   readonly network: MemoryNetwork;
-  readonly judge;
-  readonly #cabinets = new Map<string, ReturnType<Town['cabinet']>>();
+  readonly safetyChecker;
+  readonly #cabinets = new Map<string, ReturnType<TestDistrict['cabinet']>>();
 
   constructor(count: number, seed = 1) {
-    this.district = townOf(count);
+    this.district = createDistrictConfig(count);
     const later = (fn: () => void, ms: number) => this.clock.setTimeout(fn, ms);
     this.network = new MemoryNetwork({ random: seeded(seed), later });
-    this.judge = createJudge(this.district.intersections);
+    this.safetyChecker = createSafetyChecker(this.district.intersections);
   }
 
   /** Creates and starts the node `id` on the district's virtual clock. */
-  async open(id: string, options: PlaceOptions = {}): Promise<Place> {
+  async open(id: string, options: TestNodeOptions = {}): Promise<TestNode> {
     const { incarnation = 1, isObserver = false, hasContents = false, inspector } = options;
     const lines: JournalLine[] = [];
     const failures: string[] = [];
@@ -100,7 +100,7 @@ export class Town {
       failed: (reason) => failures.push(reason),
       isObserver,
       hasContents,
-      ...(inspector && { inspect: inspector.step }),
+      ...(inspector && { inspect: inspector.inspect }),
     });
     if (inspector) node.watch(inspector.observe);
     node.start();
@@ -113,7 +113,7 @@ export class Town {
   }
 
   /** Advances the clock in steps and lets promises resolve between them. */
-  async walk(ms: number): Promise<void> {
+  async advance(ms: number): Promise<void> {
     for (let passed = 0; passed < ms; passed += 100) {
       this.run(100);
       await settle();
@@ -127,8 +127,8 @@ export class Town {
       clock: this.clock,
       latch: memoryLatch(),
       show: (lamps, t) => {
-        this.judge.see({ t, intersection: intersection.id, lamps });
-        for (const hear of listeners) hear();
+        this.safetyChecker.see({ t, intersection: intersection.id, lamps });
+        for (const listener of listeners) listener();
       },
       report: () => {},
     });
@@ -141,12 +141,12 @@ export class Town {
       const cabinet = this.#cabinets.get(id) ?? this.cabinet(intersection);
       this.#cabinets.set(id, cabinet);
       const { driver, listeners } = cabinet;
-      const hear = () => handlers.shown(driver.lamps());
-      listeners.add(hear);
+      const listener = () => handlers.shown(driver.lamps());
+      listeners.add(listener);
       let counter = 0;
       this.clock.setTimeout(() => {
         handlers.ready({ boundMs: 0 });
-        hear();
+        listener();
       }, 1);
       return {
         show: (sequence) => {
@@ -155,7 +155,7 @@ export class Town {
           if (refused !== undefined) handlers.refused(refused);
         },
         leave: () => driver.leave(who.node, who.incarnation),
-        close: () => void listeners.delete(hear),
+        close: () => void listeners.delete(listener),
       };
     };
   }

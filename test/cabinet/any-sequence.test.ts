@@ -5,14 +5,14 @@
  * must be accepted, many rejected, and every kind of green must be shown.
  */
 import { describe, expect, test } from 'vitest';
-import { type Driver, SLEEP_MS_MIN } from '../../cabinet/driver.ts';
+import { type Driver, SUSPENSION_THRESHOLD_MS } from '../../cabinet/driver.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { bench, crossing, sharedCrossing } from './crossing.ts';
+import { setUpDriver, crossing, sharedCrossing } from './crossing.ts';
 
 const SEEDS = 60;
-const THROWS = 250;
+const SEQUENCES_PER_SEED = 250;
 
 type Random = () => number;
 
@@ -39,7 +39,7 @@ const roughly = (random: Random, ms: number) => {
  * Generates the timelines of a faulty stage controller: stages in random order, phases of random
  * length and some invalid lamp states.
  */
-const anyTimelines = (
+const randomTimelines = (
   random: Random,
   { groups }: Intersection,
   { nowMs, lamps }: { nowMs: number; lamps: Record<string, Lamp> },
@@ -50,26 +50,26 @@ const anyTimelines = (
   for (const { id } of groups) {
     const steps: Timeline = [];
     let atMs = nowMs - (random() < 0.2 ? 8_000 * random() : 300 * random());
-    const say = (lamp: Lamp, ms: number) => {
+    const addStep = (lamp: Lamp, ms: number) => {
       atMs += ms;
       steps.push({ lamp, untilMs: atMs });
     };
-    if (lamps[id] === 'amber') say('amber', 3_000);
-    else if (lamps[id] !== 'green' && lamps[id] !== 'greenPermissive') say('red', 5_000);
+    if (lamps[id] === 'amber') addStep('amber', 3_000);
+    else if (lamps[id] !== 'green' && lamps[id] !== 'greenPermissive') addStep('red', 5_000);
     for (const [k, spanMs] of spans.entries()) {
       const isGreen = stages[k]?.includes(id) === true || (id === 'left' && random() < 0.3);
       if (!isGreen) {
-        say('red', spanMs + 5_000);
+        addStep('red', spanMs + 5_000);
         continue;
       }
       const isPermissive = id === 'left' && random() < 0.6;
-      if (random() < 0.2) say('redAmber', 1_000);
-      say(isPermissive ? 'greenPermissive' : 'green', spanMs);
-      if (random() < 0.1) say(isPermissive ? 'green' : 'greenPermissive', 2_000);
-      if (random() < 0.97) say('amber', roughly(random, 3_000));
-      say('red', roughly(random, 2_000));
+      if (random() < 0.2) addStep('redAmber', 1_000);
+      addStep(isPermissive ? 'greenPermissive' : 'green', spanMs);
+      if (random() < 0.1) addStep(isPermissive ? 'green' : 'greenPermissive', 2_000);
+      if (random() < 0.97) addStep('amber', roughly(random, 3_000));
+      addStep('red', roughly(random, 2_000));
     }
-    say('red', 1_000);
+    addStep('red', 1_000);
     found[id] = steps;
   }
   return found;
@@ -90,21 +90,21 @@ interface Tally {
 /** Runs one seed and returns the safety violations. */
 const run = (seed: number, intersection: Intersection, tally: Tally) => {
   const random = seeded(seed);
-  const { clock, driver, judge, latch, reports } = bench({ intersection });
+  const { clock, driver, checker, latch, reports } = setUpDriver({ intersection });
   const nodes = [...new Set(Object.values(intersection.nodes ?? { all: 'n1' }))];
-  for (let counter = 0; counter < THROWS; counter += 1) {
+  for (let counter = 0; counter < SEQUENCES_PER_SEED; counter += 1) {
     const node = pick(random, nodes);
     const nowMs = clock.now();
-    const drawn = anyTimelines(random, intersection, { nowMs, lamps: driver.lamps() });
+    const generated = randomTimelines(random, intersection, { nowMs, lamps: driver.lamps() });
     const timelines = Object.fromEntries(
-      Object.entries(drawn).filter(([id]) => (intersection.nodes?.[id] ?? 'n1') === node),
+      Object.entries(generated).filter(([id]) => (intersection.nodes?.[id] ?? 'n1') === node),
     );
     const { refused } = driver.accept({ incarnation: 1, counter, notAfterMs: 1e12, timelines });
     tally[refused === undefined ? 'accepted' : 'refused'] += 1;
-    pass(random, clock, driver, tally);
+    advanceTime(random, clock, driver, tally);
   }
   clock.run(clock.now() + 400_000);
-  const { unsafe, lines } = judge.verdict();
+  const { unsafe, lines } = checker.verdict();
   const hasSlept = (t: number) => tally.slept.some((at) => Math.abs(at - t) < 1);
   tally.lines += lines;
   tally.sleeps += reports.filter((message) => message.startsWith('the host was suspended')).length;
@@ -113,9 +113,9 @@ const run = (seed: number, intersection: Intersection, tally: Tally) => {
 };
 
 /** Advances the clock by a few seconds, with late timers and occasional suspensions. */
-const pass = (
+const advanceTime = (
   random: Random,
-  clock: ReturnType<typeof bench>['clock'],
+  clock: ReturnType<typeof setUpDriver>['clock'],
   driver: Driver,
   tally: Tally,
 ) => {
@@ -125,11 +125,11 @@ const pass = (
     for (const lamp of Object.values(driver.lamps())) tally.lamps.add(lamp);
     if (random() < 0.005) {
       tally.slept.push(clock.now());
-      driver.suspended(10_000 * random());
+      driver.handleSuspension(10_000 * random());
     }
     const stallMs = random() < 0.02 ? 6_000 * random() : 1 + 220 * random() ** 3;
     clock.stall(stallMs);
-    if (stallMs > SLEEP_MS_MIN) tally.slept.push(clock.now());
+    if (stallMs > SUSPENSION_THRESHOLD_MS) tally.slept.push(clock.now());
     clock.run(clock.now());
   }
 };
@@ -151,7 +151,7 @@ describe.each([
       tally.slept.length = 0;
       expect({ seed, unsafe: run(seed, intersection, tally) }).toEqual({ seed, unsafe: [] });
     }
-    const atLeast = (SEEDS * THROWS) / 50;
+    const atLeast = (SEEDS * SEQUENCES_PER_SEED) / 50;
     expect(tally.accepted).toBeGreaterThan(atLeast);
     expect(tally.refused).toBeGreaterThan(atLeast);
     expect(tally.sleeps).toBeGreaterThan(SEEDS);

@@ -5,7 +5,7 @@ import {
   type Bulbs,
   bulbsFor,
   isFlashing,
-  lampOf,
+  perceiveLamp,
   switchesFor,
 } from '../../cabinet/bulbs.ts';
 import { claimOf } from '../../cabinet/conflict-table.ts';
@@ -43,7 +43,7 @@ test.each([
 
 test('the lit bulbs claim the road exactly when the lamp state does, except in the dark half of a flash', () => {
   for (const lamp of LAMPS) {
-    const taken = lampOf(bulbsFor(lamp, vehicle, true));
+    const taken = perceiveLamp(bulbsFor(lamp, vehicle, true));
     if (claimOf(lamp) !== 'none') expect(claimOf(taken)).not.toBe('none');
     else expect(claimOf(taken)).toBe('none');
   }
@@ -55,7 +55,7 @@ describe('switching the bulbs of three signal groups', () => {
     .map((group, k): Group => (k === 2 ? { ...group, kind: 'pedestrian' } : group));
   const bulbs = (lamps: readonly Lamp[]): Bulbs =>
     Object.fromEntries(heads.map((head, k) => [head.id, bulbsFor(lamps[k] ?? 'red', head, true)]));
-  const lets = (on: ReadonlySet<string>, id: string) =>
+  const releasesTraffic = (on: ReadonlySet<string>, id: string) =>
     on.has(`${id} green`) || on.has(`${id} amber`);
 
   /** Valid successors of each lamp state, including the state itself. */
@@ -81,15 +81,15 @@ describe('switching the bulbs of three signal groups', () => {
     for (const [before, after] of changes) {
       const on = new Set(names(bulbs(before ?? [])));
       const wanted = bulbs(after ?? []);
-      const begins = heads.filter(({ id }) => !lets(on, id) && wanted[id]?.join() !== 'red');
-      const ends = heads.filter(({ id }) => lets(on, id) && wanted[id]?.join() === 'red');
+      const begins = heads.filter(({ id }) => !releasesTraffic(on, id) && wanted[id]?.join() !== 'red');
+      const ends = heads.filter(({ id }) => releasesTraffic(on, id) && wanted[id]?.join() === 'red');
       for (const { group, bulb, isOn } of switchesFor(heads, wanted)) {
         if (isOn) on.add(`${group} ${bulb}`);
         else on.delete(`${group} ${bulb}`);
         const dark = heads.filter(({ id }) => ![...on].some((name) => name.startsWith(id)));
         expect({ before, after, dark }).toEqual({ before, after, dark: [] });
-        const hasBegun = begins.some(({ id }) => lets(on, id));
-        if (hasBegun) expect(ends.filter(({ id }) => lets(on, id))).toEqual([]);
+        const hasBegun = begins.some(({ id }) => releasesTraffic(on, id));
+        if (hasBegun) expect(ends.filter(({ id }) => releasesTraffic(on, id))).toEqual([]);
       }
       expect([...on].sort()).toEqual(names(wanted).sort());
     }

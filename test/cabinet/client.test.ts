@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import { ClockComparison } from '../../cabinet/clock-comparison.ts';
-import { hostClock, hostStamp } from '../../cabinet/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type Cabinet, openCabinet } from '../../cabinet/server.ts';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
 const close = async (cabinet: Cabinet) => {
-  for (const driver of cabinet.drivers.values()) driver.end(() => {});
+  for (const driver of cabinet.drivers.values()) driver.stop(() => {});
   await cabinet.close();
 };
 
@@ -18,9 +18,9 @@ const close = async (cabinet: Cabinet) => {
 const AHEAD_MS = 123_456;
 const now = () => hostClock.now() + AHEAD_MS;
 
-const bench = async () => {
+const setUp = async () => {
   const path = join(temporaryFolder(), 's');
-  const judge = createJudge([quickCrossing()]);
+  const checker = createSafetyChecker([quickCrossing()]);
   const shown: string[] = [];
   const open = () =>
     openCabinet(
@@ -28,46 +28,46 @@ const bench = async () => {
       {
         intersections: [quickCrossing()],
         clock: hostClock,
-        stamp: hostStamp,
+        timestamp: hostTimestamp,
         latchOf: () => memoryLatch(),
         show: (intersection, { lamps, t, nowMs }) => {
-          judge.see({ intersection, lamps, t, nowMs });
+          checker.see({ intersection, lamps, t, nowMs });
           const { north = 'nothing' } = lamps;
           shown.push(north);
         },
         report: () => {},
       },
     );
-  const told: string[] = [];
+  const events: string[] = [];
   const client = connectLamps({
-    door: { path },
+    address: { path },
     node: 'n1',
     intersection: 'crossing',
     incarnation: 1,
     now,
-    heard: {
-      entered: () => told.push('entered'),
-      compared: () => {},
-      answer: ({ counter, refused }) => told.push(`${counter} ${refused ?? 'accepted'}`),
-      showing: ({ lamps: { north } }) => told.push(`north ${north}`),
-      input: ({ input, group, active }) => told.push(`${input} ${group} ${active}`),
-      refused: (reason) => told.push(reason),
-      lost: () => told.push('lost'),
+    handlers: {
+      onRegistered: () => events.push('entered'),
+      onClockSync: () => {},
+      onReply: ({ counter, refused }) => events.push(`${counter} ${refused ?? 'accepted'}`),
+      onLampChange: ({ lamps: { north } }) => events.push(`north ${north}`),
+      onInput: ({ input, group, active }) => events.push(`${input} ${group} ${active}`),
+      onRejected: (reason) => events.push(reason),
+      onConnectionLost: () => events.push('lost'),
     },
   });
   onTestFinished(() => client.close());
-  const tells = (what: string) => vi.waitFor(() => expect(told).toContain(what), 4_000);
-  return { open, client, told, tells, shown, judge };
+  const waitForEvent = (event: string) => vi.waitFor(() => expect(events).toContain(event), 4_000);
+  return { open, client, events, waitForEvent, shown, checker };
 };
 
 const red = (untilMs: number) => [{ lamp: 'red' as const, untilMs }];
 
 test('timestamps are converted from the node’s clock to the driver’s clock', async () => {
-  const { open, client, told, tells, shown, judge } = await bench();
+  const { open, client, events, waitForEvent, shown, checker } = await setUp();
   expect(client.send({ counter: 0, notAfterMs: 0, timelines: {} })).toBe(false);
   const cabinet = await open();
-  await tells('entered');
-  const synced = client.synced();
+  await waitForEvent('entered');
+  const synced = client.clockOffset();
   expect(Math.abs((synced?.offsetMs ?? 0) + AHEAD_MS)).toBeLessThanOrEqual(
     (synced?.boundMs ?? 0) + 0.001,
   );
@@ -81,38 +81,38 @@ test('timestamps are converted from the node’s clock to the driver’s clock',
   const rest = red(startMs + 1_200);
   const timelines = { north: [...north], south: rest, left: rest, east: rest };
   expect(client.send({ counter: 1, notAfterMs: startMs, timelines })).toBe(true);
-  await tells('1 accepted');
+  await waitForEvent('1 accepted');
   const whole = ['green', 'amber', 'red', 'flashingAmber'];
   await vi.waitFor(() => expect(shown.slice(shown.indexOf('green'))).toEqual(whole), 4_000);
-  expect(judge.verdict().unsafe).toEqual([]);
+  expect(checker.verdict().unsafe).toEqual([]);
   client.leave();
   expect(client.send({ counter: 2, notAfterMs: startMs, timelines })).toBe(false);
-  expect(told.filter((what) => what === 'entered')).toHaveLength(1);
+  expect(events.filter((event) => event === 'entered')).toHaveLength(1);
   await close(cabinet);
 });
 
 test('a node reconnects after its driver restarts', async () => {
-  const { open, told, tells } = await bench();
-  await tells('lost');
+  const { open, events, waitForEvent } = await setUp();
+  await waitForEvent('lost');
   const first = await open();
-  await tells('entered');
+  await waitForEvent('entered');
   await close(first);
-  told.length = 0;
-  await tells('lost');
+  events.length = 0;
+  await waitForEvent('lost');
   const second = await open();
-  await tells('entered');
+  await waitForEvent('entered');
   await close(second);
 });
 
 test('the fastest recent round trip is used, and its error bound grows with age', () => {
   const clocks = new ClockComparison();
-  expect(clocks.synced(0)).toBeUndefined();
-  const slow = clocks.asked(0);
-  clocks.answered({ id: slow, nowMs: 1_000 }, 100);
-  const quick = clocks.asked(100);
-  clocks.answered({ id: quick, nowMs: 1_101 }, 102);
-  clocks.answered({ id: quick, nowMs: 9_999 }, 102);
-  expect(clocks.synced(102)).toEqual({ offsetMs: 1_000, boundMs: 1 });
-  expect(clocks.synced(10_102)).toEqual({ offsetMs: 1_000, boundMs: 2 });
+  expect(clocks.estimate(0)).toBeUndefined();
+  const slow = clocks.recordRequest(0);
+  clocks.recordResponse({ id: slow, nowMs: 1_000 }, 100);
+  const quick = clocks.recordRequest(100);
+  clocks.recordResponse({ id: quick, nowMs: 1_101 }, 102);
+  clocks.recordResponse({ id: quick, nowMs: 9_999 }, 102);
+  expect(clocks.estimate(102)).toEqual({ offsetMs: 1_000, boundMs: 1 });
+  expect(clocks.estimate(10_102)).toEqual({ offsetMs: 1_000, boundMs: 2 });
   expect(clocks.unanswered).toBe(0);
 });

@@ -4,9 +4,9 @@
  * their own table, and none of them may accept a pair that is marked as unsafe here.
  */
 import { describe, expect, test } from 'vitest';
-import { type Claim, claimOf, createTable } from '../../cabinet/conflict-table.ts';
+import { type Claim, claimOf, createConflictTable } from '../../cabinet/conflict-table.ts';
 import { isLit, type Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { crossing } from './crossing.ts';
 
@@ -75,7 +75,7 @@ const RELATIONS: Record<string, { conflicts: Pairs; yields: Pairs }> = {
   'that are unrelated': { conflicts: [], yields: [] },
 };
 
-const place = (relation: string): Intersection => {
+const intersectionWith = (relation: string): Intersection => {
   const [first, second] = crossing().groups;
   const { conflicts, yields } = RELATIONS[relation] ?? { conflicts: [], yields: [] };
   const groups = [
@@ -92,23 +92,23 @@ describe.each(Object.keys(TABLES))('for two signal groups %s', (relation) => {
   const expected = TABLES[relation] ?? [];
 
   test('the driver’s conflict table matches the expected one, in either argument order', () => {
-    const { clash } = createTable(place(relation));
+    const { hasConflict: clash } = createConflictTable(intersectionWith(relation));
     const one = (group: string, lamp: Lamp) => ({ group, claim: claimOf(lamp) });
     expect(tableOf((a, b) => clash(one('a', a), one('b', b)))).toEqual(expected);
     expect(tableOf((a, b) => clash(one('b', b), one('a', a)))).toEqual(expected);
   });
 
   test('the safety checker reports exactly the forbidden pairs', () => {
-    const sees = (a: Lamp, b: Lamp) => {
-      const judge = createJudge([place(relation)]);
-      judge.see({ t: 0, intersection: 'crossing', lamps: { a, b } });
-      return judge.verdict().unsafe.length > 0;
+    const isViolation = (a: Lamp, b: Lamp) => {
+      const checker = createSafetyChecker([intersectionWith(relation)]);
+      checker.see({ t: 0, intersection: 'crossing', lamps: { a, b } });
+      return checker.verdict().unsafe.length > 0;
     };
-    expect(tableOf(sees)).toEqual(expected);
+    expect(tableOf(isViolation)).toEqual(expected);
   });
 
   test('amber after a permissive green still counts as yielding', () => {
-    const { clash } = createTable(place(relation));
+    const { hasConflict: clash } = createConflictTable(intersectionWith(relation));
     const claims = (lamp: Lamp, before: Claim) => ({ group: 'a', claim: claimOf(lamp, before) });
     for (const b of LAMPS) {
       const other = { group: 'b', claim: claimOf(b) };
@@ -135,6 +135,6 @@ test('a lamp state counts as lit in plans exactly when it claims the road in the
 });
 
 test('a signal group never conflicts with itself', () => {
-  const { clash } = createTable(place('that conflict'));
+  const { hasConflict: clash } = createConflictTable(intersectionWith('that conflict'));
   expect(clash({ group: 'a', claim: 'protected' }, { group: 'a', claim: 'protected' })).toBe(false);
 });

@@ -8,7 +8,7 @@ import { createDriver } from '../../cabinet/driver.ts';
 import { type Latch, memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { createJudge, type LampsSeen } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
@@ -55,9 +55,9 @@ export const sharedCrossing = (): Intersection => {
 /**
  * Compact timeline of lamp states and end times in seconds, such as `['green', 10, 'amber', 13]`.
  */
-export type Short = readonly (Lamp | number)[];
+export type CompactTimeline = readonly (Lamp | number)[];
 
-export const timeline = (short: Short): Timeline =>
+export const timeline = (short: CompactTimeline): Timeline =>
   short.flatMap((lamp, k) =>
     typeof lamp === 'string' ? [{ lamp, untilMs: Number(short[k + 1]) * 1000 }] : [],
   );
@@ -65,7 +65,7 @@ export const timeline = (short: Short): Timeline =>
 /**
  * Builds timelines for `groups`. Groups missing from `shorts` stay red until the longest one ends.
  */
-export const timelines = (shorts: Record<string, Short>, groups?: readonly string[]): Timelines => {
+export const timelines = (shorts: Record<string, CompactTimeline>, groups?: readonly string[]): Timelines => {
   const endS = Math.max(...Object.values(shorts).map((short) => Number(short.at(-1))));
   return Object.fromEntries(
     (groups ?? ['north', 'south', 'left', 'east']).map((id) => [
@@ -75,7 +75,7 @@ export const timelines = (shorts: Record<string, Short>, groups?: readonly strin
   );
 };
 
-export interface BenchOptions {
+export interface DriverFixtureOptions {
   readonly intersection?: Intersection;
   readonly latch?: Latch;
   readonly clock?: VirtualClock;
@@ -89,24 +89,24 @@ export interface BenchOptions {
  * An interval in which `lamps` were certainly lit: from the end of one bulb change to the start of
  * the next.
  */
-export interface Lit {
+export interface LitInterval {
   readonly lamps: Lamps;
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
 /** Creates a driver under test and records its lamp states and reports. */
-export const bench = ({
+export const setUpDriver = ({
   intersection = crossing(),
   latch = memoryLatch(),
   clock = new VirtualClock(),
   switchMs = () => 0,
   create = createDriver,
-}: BenchOptions = {}) => {
-  const judge = createJudge([intersection]);
-  const seen: LampsSeen[] = [];
+}: DriverFixtureOptions = {}) => {
+  const checker = createSafetyChecker([intersection]);
+  const seen: LampObservation[] = [];
   const reports: string[] = [];
-  const lit: Lit[] = [];
+  const lit: LitInterval[] = [];
   const driver = create({
     intersection,
     clock,
@@ -114,7 +114,7 @@ export const bench = ({
     show(lamps, nowMs, byOrder) {
       const line = { t: nowMs, intersection: intersection.id, lamps, byOrder };
       seen.push(line);
-      judge.see(line);
+      checker.see(line);
       const last = lit.at(-1);
       if (last) lit[lit.length - 1] = { ...last, untilMs: readClock(clock) };
       clock.stall(switchMs());
@@ -126,12 +126,12 @@ export const bench = ({
   return {
     clock,
     driver,
-    judge,
+    checker,
     latch,
     reports,
     lit,
     /** Sends a sequence with the next counter value. Unlisted groups stay red. */
-    send: (shorts: Record<string, Short>, groups?: readonly string[]) =>
+    send: (shorts: Record<string, CompactTimeline>, groups?: readonly string[]) =>
       driver.accept({
         incarnation: 1,
         counter: ++counter,
@@ -147,7 +147,7 @@ export const bench = ({
         untilMs: untilS * 1000,
       }).refused,
     /** Returns a group's lamp states with their start times in seconds: `red 0, green 5, …`. */
-    story: (id: string): string =>
+    history: (id: string): string =>
       seen
         .filter(({ lamps }, k) => lamps[id] !== seen[k - 1]?.lamps[id])
         .map(({ t, lamps }) => `${lamps[id]} ${t / 1000}`)

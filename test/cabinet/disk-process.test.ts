@@ -8,7 +8,7 @@ import { temporaryFolder } from './quick-district.ts';
 import { childrenOf, crashAfter, SOON, send, startLamps } from './start-lamps.ts';
 
 /** Simulates a hung disk: the latch's temporary file is a named pipe, so opening it blocks. */
-const hangingFolder = (home: string) => {
+const simulateHungDisk = (home: string) => {
   mkdirSync(join(home, 'latch'));
   execFileSync('mkfifo', [join(home, 'latch', 'crossing.latch.draft')]);
 };
@@ -29,7 +29,7 @@ test('on a hung disk, latched lamps keep flashing and the driver reports that th
   tags: 'long',
 }, async () => {
   const home = temporaryFolder();
-  hangingFolder(home);
+  simulateHungDisk(home);
   const { driver, exit, socket, text } = start(home);
   await send(socket, 1);
   writeFileSync(bulb(home, 'north/green'), '1\n');
@@ -52,7 +52,7 @@ test('a driver that crashes with a hung disk leaves the lamps red, exits with co
   tags: 'long',
 }, async () => {
   const home = temporaryFolder();
-  hangingFolder(home);
+  simulateHungDisk(home);
   const { driver, exit, socket } = start(home, ...crashAfter('refused'));
   await send(socket, 1);
   const [io] = childrenOf(driver);
@@ -92,6 +92,6 @@ test('a driver reloads its key file when the file changes', async () => {
   await send(socket, 1);
   const next = newDistrictKey('seal');
   replaceKeyFiles([{ file, content: { district: [next] } }]);
-  const taken = `reloaded the keys from ${file}: ${next.id} (seal)`;
-  await vi.waitFor(() => expect(text).toContain(taken), SOON);
+  const reloaded = `reloaded the keys from ${file}: ${next.id} (seal)`;
+  await vi.waitFor(() => expect(text).toContain(reloaded), SOON);
 });

@@ -1,93 +1,93 @@
 /** Tests which lamp states the lamp driver shows, and when, for given sequences. */
 import { describe, expect, test } from 'vitest';
-import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
+import { computeMaxShutdownMs } from '../../cabinet/conflict-table.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { bench, crossing, type Short, sharedCrossing, timelines } from './crossing.ts';
+import { setUpDriver, crossing, type CompactTimeline, sharedCrossing, timelines } from './crossing.ts';
 
 /** A green from second 6 to 16, followed by amber and red clearance. */
-const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
+const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
 /** Signal groups that n1 serves at the shared intersection. */
 const n1 = ['north', 'south', 'left'];
 
 describe('without commands', () => {
   test('the driver shows red, then all groups start flashing together', () => {
-    const { clock, story } = bench();
+    const { clock, history } = setUpDriver();
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, flashingAmber 5');
-    expect(story('east')).toBe('red 0, flashingRed 5');
+    expect(history('north')).toBe('red 0, flashingAmber 5');
+    expect(history('east')).toBe('red 0, flashingRed 5');
   });
 
   test('a shared intersection flashes red, regardless of its `flash` settings', () => {
-    const { clock, story } = bench({ intersection: sharedCrossing() });
+    const { clock, history } = setUpDriver({ intersection: sharedCrossing() });
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, flashingRed 5');
+    expect(history('north')).toBe('red 0, flashingRed 5');
   });
 
   test('conflicting groups never flash amber together, even if they are configured to', () => {
     const intersection = crossing();
     const groups = intersection.groups.map((group) => ({ ...group, flash: 'amber' as const }));
-    const { clock, story } = bench({ intersection: { ...intersection, groups } });
+    const { clock, history } = setUpDriver({ intersection: { ...intersection, groups } });
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, flashingRed 5');
+    expect(history('north')).toBe('red 0, flashingRed 5');
   });
 });
 
 describe('a sequence', () => {
   test('ends in red if its node dies, and the lamps then flash', () => {
-    const { clock, send, story, judge } = bench();
+    const { clock, send, history, checker } = setUpDriver();
     expect(send({ north: green })).toBeUndefined();
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
-    expect(story('east')).toBe('red 0, flashingRed 21');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
+    expect(history('east')).toBe('red 0, flashingRed 21');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('is followed by flashing only after the last red clearance has elapsed', () => {
-    const { clock, send, story } = bench();
+    const { clock, send, history } = setUpDriver();
     send({ north: ['red', 6, 'green', 16, 'amber', 19, 'red', 19] });
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
+    expect(history('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
   });
 
   test('that arrives late takes effect from the current time', () => {
-    const { clock, send, story } = bench();
+    const { clock, send, history } = setUpDriver();
     send({ east: ['red', 30] });
     clock.run(10_000);
     expect(send({ north: green })).toBeUndefined();
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 10, amber 16, red 19, flashingAmber 21');
+    expect(history('north')).toBe('red 0, green 10, amber 16, red 19, flashingAmber 21');
   });
 
   test('skips a green with less than its minimum remaining, and shows the next green', () => {
-    const { clock, send, story, reports } = bench();
+    const { clock, send, history, reports } = setUpDriver();
     send({ east: ['red', 30] });
     clock.run(12_000);
-    const twice: Short = [...green.slice(0, -1), 30, 'green', 40, 'amber', 43, 'red', 50];
+    const twice: CompactTimeline = [...green.slice(0, -1), 30, 'green', 40, 'amber', 43, 'red', 50];
     expect(send({ north: twice })).toBeUndefined();
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 30, amber 40, red 43, flashingAmber 50');
+    expect(history('north')).toBe('red 0, green 30, amber 40, red 43, flashingAmber 50');
     expect(reports).toEqual(['north stays red: too late for its minimum green']);
   });
 
   test('delays its first green until start-up red has ended', () => {
-    const { clock, send, story } = bench();
+    const { clock, send, history } = setUpDriver();
     expect(send({ north: ['green', 16, 'amber', 19, 'red', 21] })).toBeUndefined();
     clock.run(20_000);
-    expect(story('north')).toBe('red 0, green 5, amber 16, red 19');
+    expect(history('north')).toBe('red 0, green 5, amber 16, red 19');
   });
 
   test('ends flashing with a steady start-up red', () => {
-    const { clock, send, story } = bench();
+    const { clock, send, history } = setUpDriver();
     clock.run(100_000);
     send({ north: ['green', 116, 'amber', 119, 'red', 121] });
     clock.run(117_000);
-    expect(story('north')).toBe('red 0, flashingAmber 5, red 100, green 105, amber 116');
-    expect(story('east')).toBe('red 0, flashingRed 5, red 100');
+    expect(history('north')).toBe('red 0, flashingAmber 5, red 100, green 105, amber 116');
+    expect(history('east')).toBe('red 0, flashingRed 5, red 100');
   });
 
   test('must respect the minimum of a green that the previous sequence started', () => {
-    const { clock, send, story } = bench();
+    const { clock, send, history } = setUpDriver();
     send({ north: green });
     clock.run(8_000);
     expect(send({ north: ['green', 10, 'amber', 13, 'red', 15] })).toBe(
@@ -95,25 +95,25 @@ describe('a sequence', () => {
     );
     expect(send({ north: ['green', 11, 'amber', 14, 'red', 16] })).toBeUndefined();
     clock.run(15_000);
-    expect(story('north')).toBe('red 0, green 6, amber 11, red 14');
+    expect(history('north')).toBe('red 0, green 6, amber 11, red 14');
   });
 
   test('continues a green of the previous sequence without a gap', () => {
-    const { clock, send, story } = bench();
+    const { clock, send, history } = setUpDriver();
     send({ north: green });
     clock.run(15_000);
     expect(send({ north: ['green', 26, 'amber', 29, 'red', 31] })).toBeUndefined();
     clock.run(30_000);
-    expect(story('north')).toBe('red 0, green 6, amber 26, red 29');
+    expect(history('north')).toBe('red 0, green 6, amber 26, red 29');
   });
 
   test('turns a permissive green into a protected one when the opposing groups are red', () => {
-    const { clock, send, story, judge } = bench();
-    const left: Short = ['red', 6, 'greenPermissive', 21, 'green', 27, 'amber', 30, 'red', 32];
+    const { clock, send, history, checker } = setUpDriver();
+    const left: CompactTimeline = ['red', 6, 'greenPermissive', 21, 'green', 27, 'amber', 30, 'red', 32];
     expect(send({ south: green, left })).toBeUndefined();
     clock.run(31_000);
-    expect(story('left')).toBe('red 0, greenPermissive 6, green 21, amber 27, red 30');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('left')).toBe('red 0, greenPermissive 6, green 21, amber 27, red 30');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 });
 
@@ -121,117 +121,117 @@ describe('with two nodes at one intersection', () => {
   const n2 = ['east'];
 
   test('the second of two conflicting sequences is rejected', () => {
-    const { clock, send, story } = bench({ intersection: sharedCrossing() });
+    const { clock, send, history } = setUpDriver({ intersection: sharedCrossing() });
     expect(send({ north: green }, n1)).toBeUndefined();
     expect(send({ east: ['red', 18, 'green', 28, 'amber', 31, 'red', 33] }, n2)).toBe(
       'east: green from 18000 ms to 28000 ms conflicts with north: amber from 16000 ms to 19000 ms',
     );
     expect(send({ east: ['red', 21, 'green', 28, 'amber', 31, 'red', 33] }, n2)).toBeUndefined();
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 16, red 19, flashingRed 33');
-    expect(story('east')).toBe('red 0, green 21, amber 28, red 31, flashingRed 33');
+    expect(history('north')).toBe('red 0, green 6, amber 16, red 19, flashingRed 33');
+    expect(history('east')).toBe('red 0, green 21, amber 28, red 31, flashingRed 33');
   });
 
   test('a sequence for groups of both nodes is rejected', () => {
-    const { send } = bench({ intersection: sharedCrossing() });
+    const { send } = setUpDriver({ intersection: sharedCrossing() });
     expect(send({ north: green })).toBe(
       'signal groups north and east are commanded by different nodes',
     );
   });
 
   test('each node has its own sequence counter', () => {
-    const { driver } = bench({ intersection: sharedCrossing() });
-    const say = (counter: number, group: string, groups: string[]) =>
+    const { driver } = setUpDriver({ intersection: sharedCrossing() });
+    const sendRed = (counter: number, group: string, groups: string[]) =>
       driver.accept({
         incarnation: 1,
         counter,
         notAfterMs: 100_000,
         timelines: timelines({ [group]: ['red', 20] }, groups),
       }).refused;
-    expect(say(7, 'north', n1)).toBeUndefined();
-    expect(say(1, 'east', n2)).toBeUndefined();
-    expect(say(6, 'north', n1)).toBe('stale command from n1: 1.6 is not newer than 1.7');
+    expect(sendRed(7, 'north', n1)).toBeUndefined();
+    expect(sendRed(1, 'east', n2)).toBeUndefined();
+    expect(sendRed(6, 'north', n1)).toBe('stale command from n1: 1.6 is not newer than 1.7');
   });
 });
 
 describe('when timers fire late', () => {
   test('a late amber keeps its full duration, and conflicting greens are delayed', () => {
-    const { clock, send, story, judge } = bench();
+    const { clock, send, history, checker } = setUpDriver();
     send({ north: green, east: ['red', 21, 'green', 31, 'amber', 34, 'red', 36] });
     clock.run(15_900);
     clock.stall(300);
     clock.run(35_000);
-    expect(story('north')).toBe('red 0, green 6, amber 16.2, red 19.2');
-    expect(story('east')).toBe('red 0, green 21.2, amber 31, red 34');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('north')).toBe('red 0, green 6, amber 16.2, red 19.2');
+    expect(history('east')).toBe('red 0, green 21.2, amber 31, red 34');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('a long pause discards all sequences: the lamps show amber, red, then flash', () => {
-    const { clock, send, story, reports } = bench();
+    const { clock, send, history, reports } = setUpDriver();
     send({ north: green, east: ['red', 21, 'green', 51, 'amber', 54, 'red', 56] });
     clock.run(10_000);
     clock.stall(15_000);
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 25, red 28, flashingAmber 30');
-    expect(story('east')).toBe('red 0, flashingRed 30');
+    expect(history('north')).toBe('red 0, green 6, amber 25, red 28, flashingAmber 30');
+    expect(history('east')).toBe('red 0, flashingRed 30');
     expect(reports).toEqual(['the process was paused for 9000 ms; discarded all sequences']);
   });
 });
 
 describe('after a host suspension that stopped the clock, the driver', () => {
   test('discards all sequences: the lamps show amber, red, then flash', () => {
-    const { clock, driver, send, story, reports, judge } = bench();
+    const { clock, driver, send, history, reports, checker } = setUpDriver();
     send({ north: green, east: ['red', 21, 'green', 51, 'amber', 54, 'red', 56] });
     clock.run(12_000);
-    driver.suspended(3_600_000);
-    expect(story('north')).toBe('red 0, green 6, amber 12');
+    driver.handleSuspension(3_600_000);
+    expect(history('north')).toBe('red 0, green 6, amber 12');
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 12, red 15, flashingAmber 17');
-    expect(story('east')).toBe('red 0, flashingRed 17');
+    expect(history('north')).toBe('red 0, green 6, amber 12, red 15, flashingAmber 17');
+    expect(history('east')).toBe('red 0, flashingRed 17');
     expect(reports).toEqual(['the host was suspended for 3600000 ms; discarded all sequences']);
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('flashes red immediately at a shared intersection, because conflicting groups may have turned green', () => {
-    const { clock, driver, send, story, reports } = bench({ intersection: sharedCrossing() });
+    const { clock, driver, send, history, reports } = setUpDriver({ intersection: sharedCrossing() });
     send({ north: green }, n1);
     clock.run(7_000);
-    driver.suspended(500);
-    expect(story('north')).toBe('red 0, green 6, flashingRed 7');
+    driver.handleSuspension(500);
+    expect(history('north')).toBe('red 0, green 6, flashingRed 7');
     expect(reports).toEqual(['the host was suspended for 500 ms; discarded all sequences']);
     send({ north: ['red', 11, 'green', 30, 'amber', 33, 'red', 40] }, n1);
     clock.run(20_000);
-    expect(story('north')).toBe('red 0, green 6, flashingRed 7, red 7, green 12');
+    expect(history('north')).toBe('red 0, green 6, flashingRed 7, red 7, green 12');
   });
 
   test('still completes the minimum of a green that has just started', () => {
-    const { clock, driver, send, story } = bench();
+    const { clock, driver, send, history } = setUpDriver();
     send({ north: green });
     clock.run(7_000);
-    driver.suspended(500);
+    driver.handleSuspension(500);
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 11, red 14, flashingAmber 16');
+    expect(history('north')).toBe('red 0, green 6, amber 11, red 14, flashingAmber 16');
   });
 
   test('shows no green until start-up red has elapsed, even if a sequence requests it', () => {
-    const { clock, driver, send, story } = bench();
+    const { clock, driver, send, history } = setUpDriver();
     send({ east: ['red', 60] });
     clock.run(20_000);
-    driver.suspended(500);
+    driver.handleSuspension(500);
     expect(send({ north: ['green', 40, 'amber', 43, 'red', 45] })).toBeUndefined();
     clock.run(50_000);
-    expect(story('north')).toBe('red 0, green 25, amber 40, red 43, flashingAmber 45');
+    expect(history('north')).toBe('red 0, green 25, amber 40, red 43, flashingAmber 45');
   });
 });
 
 describe('at a pedestrian crossing', () => {
   /** East is a pedestrian crossing with 5 s of walk, 3 s of clearance and 2 s of red clearance. */
-  const walking = () => {
+  const setUpWithPedestrians = () => {
     const { groups, ...rest } = crossing();
     const east = { ...groups[3]!, kind: 'pedestrian' as const };
-    return bench({ intersection: { ...rest, groups: [...groups.slice(0, 3), east] } });
+    return setUpDriver({ intersection: { ...rest, groups: [...groups.slice(0, 3), east] } });
   };
-  const walk: Short = ['red', 6, 'green', 11, 'amber', 14, 'red', 30];
+  const walk: CompactTimeline = ['red', 6, 'green', 11, 'amber', 14, 'red', 30];
 
   test.each([
     [
@@ -255,7 +255,7 @@ describe('at a pedestrian crossing', () => {
       undefined,
     ],
   ] as const)('a conflicting vehicle green is %s', (_, north, refused) => {
-    expect(walking().send({ east: walk, north })).toBe(refused);
+    expect(setUpWithPedestrians().send({ east: walk, north })).toBe(refused);
   });
 
   test.each([
@@ -270,7 +270,7 @@ describe('at a pedestrian crossing', () => {
       'east: amber from 11000 ms to 13000 ms is shorter than the required 3000 ms',
     ],
   ] as const)('a sequence that shortens the %s interval is rejected', (_, east, refused) => {
-    expect(walking().send({ east })).toBe(refused);
+    expect(setUpWithPedestrians().send({ east })).toBe(refused);
   });
 });
 
@@ -278,7 +278,7 @@ describe('the driver’s built-in safety checker', () => {
   test('latches instead of showing a conflict that is missing from the driver’s conflict table', () => {
     const { conflicts: all, ...rest } = crossing();
     let reads = 0;
-    const forgetful = {
+    const inconsistent = {
       ...rest,
       /** Returns all conflicts to the fixture's and the driver's safety checkers, then none. */
       get conflicts() {
@@ -286,16 +286,16 @@ describe('the driver’s built-in safety checker', () => {
         return reads <= 2 ? all : [];
       },
     };
-    const { clock, send, story, judge, latch } = bench({ intersection: forgetful });
+    const { clock, send, history, checker, latch } = setUpDriver({ intersection: inconsistent });
     expect(send({ north: green, east: green })).toBeUndefined();
     clock.run(60_000);
     expect(reads).toBe(3);
     expect(latch.read()).toBe(
       'blocked an unsafe lamp change: north shows green while east shows green',
     );
-    expect(story('north')).toBe('red 0, flashingRed 6');
-    expect(story('east')).toBe('red 0, flashingRed 6');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('north')).toBe('red 0, flashingRed 6');
+    expect(history('east')).toBe('red 0, flashingRed 6');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 });
 
@@ -304,34 +304,34 @@ describe('latching', () => {
 
   test('sensed conflicting lamps latch the driver to flashing until it is cleared, even across restarts', () => {
     const latch = memoryLatch();
-    const { clock, driver, send, story } = bench({ latch });
+    const { clock, driver, send, history } = setUpDriver({ latch });
     send({ north: green });
     clock.run(10_000);
-    driver.sensed(clash);
-    expect(story('north')).toBe('red 0, green 6, flashingRed 10');
+    driver.checkSensedLamps(clash);
+    expect(history('north')).toBe('red 0, green 6, flashingRed 10');
     expect(latch.read()).toBe('sensed conflicting lamps: north green with east amber');
     expect(send({ north: green })).toBe(
       'latched to flashing: sensed conflicting lamps: north green with east amber',
     );
-    const next = bench({ latch, clock });
+    const next = setUpDriver({ latch, clock });
     clock.run(20_000);
-    expect(next.story('north')).toBe('flashingRed 10');
+    expect(next.history('north')).toBe('flashingRed 10');
     next.driver.clear();
     clock.run(40_000);
-    expect(next.story('north')).toBe('flashingRed 10, red 20, flashingAmber 25');
+    expect(next.history('north')).toBe('flashingRed 10, red 20, flashingAmber 25');
     expect(latch.read()).toBeUndefined();
   });
 
   test('a latch that cannot be persisted or deleted is reported and stays in effect', () => {
-    let kept: string | undefined;
+    let stored: string | undefined;
     const latch = {
-      read: () => kept,
+      read: () => stored,
       write: (reason: string | undefined) => {
-        kept = reason;
+        stored = reason;
         return 'EROFS';
       },
     };
-    const { driver, reports } = bench({ latch });
+    const { driver, reports } = setUpDriver({ latch });
     driver.fail('a relay');
     expect(reports).toEqual([
       'latched to flashing: a relay; after the repair, run: greenwave clear crossing',
@@ -357,7 +357,7 @@ describe('latching', () => {
         });
       },
     };
-    const { driver } = bench({ latch });
+    const { driver } = setUpDriver({ latch });
     driver.fail('a relay');
     const first = driver.clear();
     expect(driver.clear()).toMatchObject({ refused: expect.stringContaining('another operator') });
@@ -374,59 +374,59 @@ describe('latching', () => {
   });
 
   test('a cleared intersection shows steady red, then executes sequences again', () => {
-    const { clock, driver, send, story } = bench();
+    const { clock, driver, send, history } = setUpDriver();
     driver.fail('a relay');
     clock.run(10_000);
     expect(driver.clear()).toEqual({ reason: 'a relay' });
     expect(send({ north: ['green', 30, 'amber', 33, 'red', 35] })).toBeUndefined();
     clock.run(36_000);
-    expect(story('north')).toBe(
+    expect(history('north')).toBe(
       'red 0, flashingRed 0, red 10, green 15, amber 30, red 33, flashingAmber 35',
     );
     expect(driver.clear()).toEqual({});
   });
 
   test('sensed lamps without a conflict do not latch the driver', () => {
-    const { driver, latch } = bench();
-    driver.sensed({ north: 'green', south: 'green', left: 'greenPermissive', east: 'red' });
+    const { driver, latch } = setUpDriver();
+    driver.checkSensedLamps({ north: 'green', south: 'green', left: 'greenPermissive', east: 'red' });
     expect(latch.read()).toBeUndefined();
   });
 });
 
 describe('on shutdown', () => {
   test('the driver ends a green after its minimum, with amber and red clearance', () => {
-    const { clock, driver, send, story } = bench();
+    const { clock, driver, send, history } = setUpDriver();
     send({ north: green });
     clock.run(8_000);
     let endedMs = 0;
-    driver.end(() => {
+    driver.stop(() => {
       endedMs = clock.now();
     });
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 11, red 14');
+    expect(history('north')).toBe('red 0, green 6, amber 11, red 14');
     expect(endedMs).toBe(16_000);
   });
 
   test('the driver completes a long minimum green and stops within its stated maximum shutdown time', () => {
     const groups = crossing().groups.map((group) => ({ ...group, minGreenS: 20 }));
     const intersection = { ...crossing(), groups };
-    const { clock, driver, send, story, judge } = bench({ intersection });
+    const { clock, driver, send, history, checker } = setUpDriver({ intersection });
     send({ north: ['red', 6, 'green', 40, 'amber', 43, 'red', 45] });
     clock.run(6_000);
     let endedMs = 0;
-    driver.end(() => {
+    driver.stop(() => {
       endedMs = clock.now();
     });
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 26, red 29');
-    expect(endedMs).toBe(6_000 + stopMsMaxOf(intersection));
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('north')).toBe('red 0, green 6, amber 26, red 29');
+    expect(endedMs).toBe(6_000 + computeMaxShutdownMs(intersection));
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('a driver whose lamps are red or flashing stops immediately', () => {
-    const { clock, driver } = bench();
+    const { clock, driver } = setUpDriver();
     let ended = 0;
-    driver.end(() => {
+    driver.stop(() => {
       ended += 1;
     });
     expect(ended).toBe(1);

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CabinetError } from '../../cabinet/address.ts';
 import { fileHardware } from '../../cabinet/file-hardware.ts';
-import { hostClock, hostStamp } from '../../cabinet/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -126,26 +126,26 @@ describe('bulb files', () => {
 describe('a cabinet with file-backed bulbs', () => {
   const open = async (folder: string) => {
     const latch = memoryLatch();
-    const said: Lamps[] = [];
+    const shown: Lamps[] = [];
     const reports: string[] = [];
     const cabinet = await openCabinet(
       { path: join(temporaryFolder(), 's') },
       {
         intersections: [quickCrossing()],
         clock: hostClock,
-        stamp: hostStamp,
+        timestamp: hostTimestamp,
         latchOf: () => latch,
         hardwareOf: (one) => fileHardware(folder, one),
-        show: (_, { lamps }) => said.push(lamps),
+        show: (_, { lamps }) => shown.push(lamps),
         report: ({ message }) => reports.push(message),
       },
     );
     const end = async () => {
-      for (const driver of cabinet.drivers.values()) driver.end(() => {});
+      for (const driver of cabinet.drivers.values()) driver.stop(() => {});
       await cabinet.close();
     };
     onTestFinished(end);
-    return { cabinet, latch, said, reports, end };
+    return { cabinet, latch, shown, reports, end };
   };
   const shows = (folder: string, bulb: string) =>
     readFileSync(fileOf(folder, bulb), 'utf8').trim() === '1';
@@ -165,11 +165,11 @@ describe('a cabinet with file-backed bulbs', () => {
 
   test('latches when another process switches a bulb on, and reports which bulb', async () => {
     const folder = temporaryFolder();
-    const { latch, said, reports } = await open(folder);
+    const { latch, shown, reports } = await open(folder);
     writeFileSync(fileOf(folder, 'north/green'), '1\n');
     await vi.waitFor(() => expect(latch.read()).toBeDefined(), 4_000);
     expect(latch.read()).toBe('north green is lit but switched off');
-    expect(said.at(-1)).toMatchObject({ north: 'flashingRed', east: 'flashingRed' });
+    expect(shown.at(-1)).toMatchObject({ north: 'flashingRed', east: 'flashingRed' });
     expect(reports).toEqual([
       'latched to flashing: north green is lit but switched off; after the repair, run: greenwave clear crossing',
     ]);

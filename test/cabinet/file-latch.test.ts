@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
-import { diskLatch } from '../../runtime/io/disk.ts';
+import { openDiskLatch } from '../../runtime/io/disk.ts';
 import { temporaryFolder } from './quick-district.ts';
 
 test('the cause of a latch stays on disk until the latch is cleared', async () => {
@@ -21,7 +21,7 @@ test('the cause of a latch stays on disk until the latch is cleared', async () =
 test('a failed write is reported, and the latch stays in effect in memory', async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'taken'), '');
-  const latch = await diskLatch(latchFile(join(folder, 'taken'), 'x'));
+  const latch = await openDiskLatch(latchFile(join(folder, 'taken'), 'x'));
   expect(await latch.write('north with east')).toMatch(/ENOTDIR|EEXIST/);
   expect(latch.read()).toBe('north with east');
 });
@@ -33,7 +33,7 @@ test('writing a latch fails if its directory cannot be created', async () => {
 test('an unreadable latch file counts as latched, and stays latched if it cannot be deleted', async () => {
   const file = latchFile(temporaryFolder(), 'x');
   mkdirSync(file);
-  const latch = await diskLatch(file);
+  const latch = await openDiskLatch(file);
   expect(latch.read()).toBe(`${file} cannot be read (EISDIR)`);
   expect(await latch.write(undefined)).toMatch(/EISDIR|directory/);
   expect(await readLatch(file)).toBe(`${file} cannot be read (EISDIR)`);
@@ -41,7 +41,7 @@ test('an unreadable latch file counts as latched, and stays latched if it cannot
 
 test('the last of several concurrent writes wins', async () => {
   const file = latchFile(temporaryFolder(), 'x');
-  const latch = await diskLatch(file);
+  const latch = await openDiskLatch(file);
   const reasons = ['a', undefined, 'b', undefined, 'c'];
   expect(await Promise.all(reasons.map(latch.write))).toEqual(reasons.map(() => undefined));
   expect(await readLatch(file)).toBe('c');

@@ -11,7 +11,7 @@ import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { ROOT } from '../source-text.ts';
-import { crossing, type Short, timelines } from './crossing.ts';
+import { crossing, type CompactTimeline, timelines } from './crossing.ts';
 import { temporaryFolder } from './quick-district.ts';
 
 interface Board {
@@ -26,22 +26,22 @@ type Relays = (intersection: Intersection, board: Board) => Hardware;
 const { relays }: { relays: Relays } = await import(join(ROOT, 'examples/project/relays.ts'));
 
 /** Creates an in-memory relay board that records writes and can be made to fail. */
-const boardOf = () => {
+const createBoard = () => {
   let register = 0;
   let left = Number.POSITIVE_INFINITY;
-  const words: number[] = [];
+  const values: number[] = [];
   const board: Board = {
     write: (bits) => {
       if (left === 0) throw new Error('EIO: no board');
       left -= 1;
       register = bits;
-      words.push(bits);
+      values.push(bits);
     },
     read: () => register,
   };
   return {
     board,
-    words,
+    values,
     breakAfter: (writes: number) => {
       left = writes;
     },
@@ -51,31 +51,31 @@ const boardOf = () => {
 const kinds: [string, (intersection: Intersection) => Hardware][] = [
   ['in memory', memoryHardware],
   ['in files', (intersection) => fileHardware(temporaryFolder(), intersection)],
-  ['on the relays of examples/project', (intersection) => relays(intersection, boardOf().board)],
+  ['on the relays of examples/project', (intersection) => relays(intersection, createBoard().board)],
 ];
 
-const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
+const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
 
 /** Starts a driver on `hardware` and schedules one green for north. */
-const play = (hardware: Hardware) => {
+const runGreen = (hardware: Hardware) => {
   const intersection = crossing();
   const clock = new VirtualClock();
   const latch = memoryLatch();
   let driver: Driver | undefined;
-  const player = new LampOutput({
+  const output = new LampOutput({
     intersection,
     clock,
     hardware,
-    failed: (reason) => driver?.fail(reason),
+    onFault: (reason) => driver?.fail(reason),
   });
   driver = createDriver({
     intersection,
     clock,
     latch,
-    show: (lamps, nowMs) => player.show(lamps, nowMs),
+    show: (lamps, nowMs) => output.show(lamps, nowMs),
     report: () => {},
   });
-  player.start();
+  output.start();
   const sent = { incarnation: 1, counter: 1, notAfterMs: 1e12 };
   driver.accept({ ...sent, timelines: timelines({ north: green }) });
   return { clock, latch };
@@ -90,24 +90,24 @@ describe.each(kinds)('bulbs %s', (_, make) => {
 
   test('follow the driver through a green without a fault', () => {
     const hardware = make(crossing());
-    const { clock, latch } = play(hardware);
-    const story = [1, 6.1, 16.1, 19.1].map((atS) => {
+    const { clock, latch } = runGreen(hardware);
+    const history = [1, 6.1, 16.1, 19.1].map((atS) => {
       clock.run(atS * 1000);
       const { north, east } = hardware.sense();
       return `${north}/${east}`;
     });
-    expect(story).toEqual(['red/red', 'green/red', 'amber/red', 'red/red']);
+    expect(history).toEqual(['red/red', 'green/red', 'amber/red', 'red/red']);
     clock.run(120_000);
     expect(latch.read()).toBeUndefined();
   });
 
   test('make the driver latch if they are sensed as lit while switched off', () => {
     const good = make(crossing());
-    const lying: Hardware = {
+    const faulty: Hardware = {
       light: good.light,
       sense: () => ({ ...good.sense(), east: ['green'] }),
     };
-    const { clock, latch } = play(lying);
+    const { clock, latch } = runGreen(faulty);
     clock.run(1_000);
     expect(latch.read()).toContain('east green is lit but switched off');
   });
@@ -128,20 +128,20 @@ describe('during a lamp change, relays', () => {
 
   test('light no green before conflicting greens have ended, and leave no signal head dark', () => {
     for (const { from, to } of pairs) {
-      const { board, words } = boardOf();
+      const { board, values } = createBoard();
       const hardware = relays(crossing(), board);
       hardware.light(from);
-      words.length = 0;
+      values.length = 0;
       hardware.light(to);
       const own = board.read();
-      for (const word of [...words]) {
-        board.write(word);
+      for (const value of [...values]) {
+        board.write(value);
         for (const [group, bulbs] of Object.entries(hardware.sense())) {
           const [was, next] = [from[group] ?? [], to[group] ?? []];
           for (const bulb of bulbs) expect([...was, ...next]).toContain(bulb);
           // Green never directly follows amber.
-          const isCourse = !(was.includes('amber') && !was.includes('red') && next[0] === 'green');
-          if (was.length > 0 && next.length > 0 && isCourse) expect(bulbs).not.toEqual([]);
+          const isValidChange = !(was.includes('amber') && !was.includes('red') && next[0] === 'green');
+          if (was.length > 0 && next.length > 0 && isValidChange) expect(bulbs).not.toEqual([]);
         }
         const lit = hardware.sense();
         const goes = (group: string) => lit[group]?.includes('green') === true;
@@ -152,7 +152,7 @@ describe('during a lamp change, relays', () => {
   });
 
   test.each([0, 1])('that fail after %i writes throw an error and release no traffic', (writes) => {
-    const { board, breakAfter } = boardOf();
+    const { board, breakAfter } = createBoard();
     const hardware = relays(crossing(), board);
     hardware.light({ ...red, north: ['amber'] });
     breakAfter(writes);

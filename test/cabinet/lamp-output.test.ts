@@ -3,12 +3,12 @@ import { describe, expect, test } from 'vitest';
 import type { Bulb, Bulbs } from '../../cabinet/bulbs.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
-import { FAULT_MS, FLASH_HALF_MS, LampOutput, LOOK_MS } from '../../cabinet/lamp-output.ts';
+import { FAULT_THRESHOLD_MS, FLASH_HALF_PERIOD_MS, LampOutput, BULB_POLL_INTERVAL_MS } from '../../cabinet/lamp-output.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { crossing, type Short, timelines } from './crossing.ts';
+import { crossing, type CompactTimeline, timelines } from './crossing.ts';
 
 /** In-memory hardware with fault injection. */
 const faulty = (intersection: Intersection) => {
@@ -16,13 +16,13 @@ const faulty = (intersection: Intersection) => {
   const stuck = new Map<string, boolean>();
   let broken: string | undefined;
   const bulbs = (sensed: Bulbs): Bulbs => {
-    const shining = Object.entries(sensed).map(([group, on]) => {
+    const litBulbs = Object.entries(sensed).map(([group, on]) => {
       const all = (['red', 'amber', 'green'] as const).filter(
         (bulb: Bulb) => stuck.get(`${group} ${bulb}`) ?? on.includes(bulb),
       );
       return [group, all] as const;
     });
-    return Object.fromEntries(shining);
+    return Object.fromEntries(litBulbs);
   };
   const hardware: Hardware = {
     light: (wanted) => {
@@ -34,7 +34,7 @@ const faulty = (intersection: Intersection) => {
   return {
     hardware,
     stick: (bulb: string, isOn: boolean) => stuck.set(bulb, isOn),
-    mend: () => {
+    repair: () => {
       stuck.clear();
       broken = undefined;
     },
@@ -45,19 +45,19 @@ const faulty = (intersection: Intersection) => {
 };
 
 /** Creates a driver whose lamp output is connected to hardware with fault injection. */
-const bench = (intersection = crossing(), startMs = 0) => {
+const setUp = (intersection = crossing(), startMs = 0) => {
   const clock = new VirtualClock(startMs);
   const bulbs = faulty(intersection);
   const latch = memoryLatch();
   const reports: string[] = [];
-  const said: Lamps[] = [];
+  const shown: Lamps[] = [];
   let driver: Driver | undefined;
   const output = new LampOutput({
     intersection,
     clock,
     hardware: bulbs.hardware,
-    failed: (reason, lamps = {}) => {
-      driver?.sensed(lamps);
+    onFault: (reason, lamps = {}) => {
+      driver?.checkSensedLamps(lamps);
       driver?.fail(reason);
     },
   });
@@ -66,7 +66,7 @@ const bench = (intersection = crossing(), startMs = 0) => {
     clock,
     latch,
     show: (lamps, nowMs) => {
-      said.push(lamps);
+      shown.push(lamps);
       output.show(lamps, nowMs);
     },
     report: (message) => reports.push(message),
@@ -81,13 +81,13 @@ const bench = (intersection = crossing(), startMs = 0) => {
     bulbs,
     latch,
     reports,
-    said,
+    shown,
     output,
     driver: made,
     clear: clear.bind(made),
     lamps: lamps.bind(made),
-    shining: (group: string) => bulbs.hardware.sense()[group]?.join(' '),
-    send: (shorts: Record<string, Short>) => {
+    litBulbs: (group: string) => bulbs.hardware.sense()[group]?.join(' '),
+    send: (shorts: Record<string, CompactTimeline>) => {
       counter += 1;
       const all = timelines(shorts);
       return accept.call(made, { incarnation: 1, counter, notAfterMs: 1e12, timelines: all })
@@ -96,28 +96,28 @@ const bench = (intersection = crossing(), startMs = 0) => {
   };
 };
 
-const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
+const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
 
 describe('working bulbs', () => {
   test('match the lamp states, and no fault is reported', () => {
-    const { clock, send, shining, latch, reports } = bench();
+    const { clock, send, litBulbs, latch, reports } = setUp();
     send({ north: green });
-    const story: string[] = [];
+    const history: string[] = [];
     for (const atS of [1, 6.1, 16.1, 19.1]) {
       clock.run(atS * 1000);
-      story.push(`${shining('north')}/${shining('east')}`);
+      history.push(`${litBulbs('north')}/${litBulbs('east')}`);
     }
-    expect(story).toEqual(['red/red', 'green/red', 'amber/red', 'red/red']);
+    expect(history).toEqual(['red/red', 'green/red', 'amber/red', 'red/red']);
     clock.run(120_000);
     expect(latch.read()).toBeUndefined();
     expect(reports).toEqual([]);
   });
 
   test('flash in sync, starting with the lit half', () => {
-    const { clock, shining } = bench(crossing(), 700);
+    const { clock, litBulbs } = setUp(crossing(), 700);
     const halves = [0, 1, 2, 3].map((half) => {
-      clock.run(5_700 + half * FLASH_HALF_MS + 10);
-      return `${shining('north')}/${shining('east')}`;
+      clock.run(5_700 + half * FLASH_HALF_PERIOD_MS + 10);
+      return `${litBulbs('north')}/${litBulbs('east')}`;
     });
     expect(halves).toEqual(['amber/red', '/', 'amber/red', '/']);
   });
@@ -127,22 +127,22 @@ describe('working bulbs', () => {
     const walking = groups.map((group) =>
       group.id === 'east' ? { ...group, kind: 'pedestrian' as const } : group,
     );
-    const { clock, send, shining, latch } = bench({ ...rest, groups: walking });
+    const { clock, send, litBulbs, latch } = setUp({ ...rest, groups: walking });
     send({ east: green });
     clock.run(16_100);
-    expect(shining('east')).toBe('green');
+    expect(litBulbs('east')).toBe('green');
     clock.run(16_600);
-    expect(shining('east')).toBe('');
+    expect(litBulbs('east')).toBe('');
     clock.run(19_100);
-    expect(shining('east')).toBe('red');
+    expect(litBulbs('east')).toBe('red');
     expect(latch.read()).toBeUndefined();
   });
 
   test('are left red if the driver shuts down while they flash', () => {
-    const { clock, output, shining } = bench();
+    const { clock, output, litBulbs } = setUp();
     clock.run(5_600);
     output.close();
-    expect([shining('north'), shining('east')]).toEqual(['red', 'red']);
+    expect([litBulbs('north'), litBulbs('east')]).toEqual(['red', 'red']);
     expect(clock.nextMs()).toBeUndefined();
   });
 });
@@ -159,18 +159,18 @@ describe('with faulty bulbs', () => {
       'north green is dark but switched on',
     ],
   ])('%s latches the driver to flashing within half a second', (_, bulb, isOn, atMs, reason) => {
-    const { clock, bulbs, send, latch, lamps } = bench();
+    const { clock, bulbs, send, latch, lamps } = setUp();
     send({ north: green });
     clock.run(atMs);
     bulbs.stick(bulb, isOn);
-    clock.run(atMs + LOOK_MS + FAULT_MS + 50);
+    clock.run(atMs + BULB_POLL_INTERVAL_MS + FAULT_THRESHOLD_MS + 50);
     expect(latch.read()).toBe(reason);
     expect(lamps()).toMatchObject({ north: 'flashingRed', east: 'flashingRed' });
     expect(send({ north: green })).toBe(`latched to flashing: ${reason}`);
   });
 
   test('a bulb that causes a conflict latches the driver with the conflict as the cause', () => {
-    const { clock, bulbs, send, latch, reports } = bench();
+    const { clock, bulbs, send, latch, reports } = setUp();
     send({ north: green });
     clock.run(10_000);
     bulbs.stick('east green', true);
@@ -180,44 +180,44 @@ describe('with faulty bulbs', () => {
   });
 
   test('a mismatch shorter than the switching time of a relay is not a fault', () => {
-    const { clock, bulbs, latch } = bench();
+    const { clock, bulbs, latch } = setUp();
     clock.run(1_000);
     bulbs.stick('north green', true);
-    clock.run(1_000 + LOOK_MS + FAULT_MS / 2);
-    bulbs.mend();
+    clock.run(1_000 + BULB_POLL_INTERVAL_MS + FAULT_THRESHOLD_MS / 2);
+    bulbs.repair();
     clock.run(4_000);
     expect(latch.read()).toBeUndefined();
   });
 
   test('a bulb that cannot be switched latches the driver immediately, even at start-up', () => {
-    const running = bench();
+    const running = setUp();
     running.clock.run(1_000);
     running.bulbs.break('EIO: north');
-    running.clock.run(1_000 + LOOK_MS);
+    running.clock.run(1_000 + BULB_POLL_INTERVAL_MS);
     expect(running.latch.read()).toBe('EIO: north');
     const broken = faulty(crossing());
     broken.break('ENOSPC: east');
-    const told: string[] = [];
+    const failures: string[] = [];
     const output = new LampOutput({
       intersection: crossing(),
       clock: new VirtualClock(),
       hardware: broken.hardware,
-      failed: (reason) => told.push(reason),
+      onFault: (reason) => failures.push(reason),
     });
     output.show({ north: 'red' }, 0);
-    expect(told).toEqual([]);
+    expect(failures).toEqual([]);
     output.start();
-    expect(told).toEqual(['ENOSPC: east']);
+    expect(failures).toEqual(['ENOSPC: east']);
   });
 
   test('a fault is reported once while it lasts, and again if it recurs', () => {
-    const { clock, bulbs, reports } = bench();
+    const { clock, bulbs, reports } = setUp();
     clock.run(1_000);
     bulbs.break('EIO');
     clock.run(20_000);
     const countReports = () => reports.filter((message) => message.includes('EIO')).length;
     expect(countReports()).toBe(1);
-    bulbs.mend();
+    bulbs.repair();
     clock.run(21_000);
     bulbs.break('EIO');
     clock.run(22_000);
@@ -227,14 +227,14 @@ describe('with faulty bulbs', () => {
 
 describe('an operator', () => {
   test('can clear a latch only after the fault is repaired', () => {
-    const { clock, bulbs, latch, clear, lamps } = bench();
+    const { clock, bulbs, latch, clear, lamps } = setUp();
     clock.run(1_000);
     bulbs.stick('north green', true);
     clock.run(3_000);
     const reason = 'north green is lit but switched off';
     expect(clear()).toEqual({ reason, refused: `the fault is still present: ${reason}` });
     expect(latch.read()).toBe(reason);
-    bulbs.mend();
+    bulbs.repair();
     clock.run(5_000);
     expect(clear()).toEqual({ reason });
     expect(latch.read()).toBeUndefined();
@@ -245,7 +245,7 @@ describe('an operator', () => {
   });
 
   test('cannot clear a latch during the dark half of a flash, when a broken bulb looks correct', () => {
-    const { clock, bulbs, clear, output } = bench();
+    const { clock, bulbs, clear, output } = setUp();
     clock.run(1_000);
     bulbs.stick('north red', false);
     clock.run(9_000);

@@ -15,7 +15,7 @@ const withWalk = {
 };
 
 /** Creates a clock whose timers fire without waiting for real time. */
-const hurried = (): DriverClock => {
+const createInstantClock = (): DriverClock => {
   let nowMs = 0;
   return {
     now: () => nowMs,
@@ -26,7 +26,7 @@ const hurried = (): DriverClock => {
     clearTimeout: () => {},
   };
 };
-const faultsOf = (hardware: Hardware) => checkHardware(withWalk, hardware, hurried());
+const faultsOf = (hardware: Hardware) => checkHardware(withWalk, hardware, createInstantClock());
 
 test.each([
   ['in memory', () => memoryHardware(withWalk)],
@@ -69,15 +69,15 @@ test('an unresponsive board is reported as a fault instead of throwing', async (
 
 test('bulbs that switch with a delay, as relays do, pass', async () => {
   const good = memoryHardware(withWalk);
-  let looks = 0;
+  let reads = 0;
   const late: Hardware = {
     light: (wanted) => {
-      looks = 0;
+      reads = 0;
       good.light(wanted);
     },
     sense: () => {
-      looks += 1;
-      return looks < 3 ? {} : good.sense();
+      reads += 1;
+      return reads < 3 ? {} : good.sense();
     },
   };
   expect(await faultsOf(late)).toEqual([]);

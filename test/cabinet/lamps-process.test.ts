@@ -7,7 +7,7 @@ import { build } from 'vite';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createJudge, type LampsSeen } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import {
   quickCrossing,
   quickDistrictFile,
@@ -29,7 +29,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-interface Line extends LampsSeen {
+interface Line extends LampObservation {
   readonly node: string;
   readonly kind: string;
 }
@@ -45,12 +45,12 @@ const start = (args: readonly string[], environment: NodeJS.ProcessEnv = {}) => 
     env: { ...process.env, ...environment },
   });
   let out = '';
-  let complaints = '';
+  let stderr = '';
   child.stdout?.on('data', (bytes) => {
     out += bytes;
   });
   child.stderr?.on('data', (bytes) => {
-    complaints += bytes;
+    stderr += bytes;
   });
   onTestFinished(() => {
     child.kill('SIGKILL');
@@ -62,24 +62,24 @@ const start = (args: readonly string[], environment: NodeJS.ProcessEnv = {}) => 
   return {
     child,
     lines,
-    complaints: () => complaints,
+    stderr: () => stderr,
     shows: (lamp: string) => vi.waitFor(() => expect(northOf(lines().at(-1))).toBe(lamp), 6_000),
     exit: new Promise<number | null>((resolve) => child.on('exit', resolve)),
   };
 };
 
 /** Connects as a node and requests one long green for north. */
-const askForGreen = (path: string) => {
+const requestGreen = (path: string) => {
   const now = () => performance.now();
   const client = connectLamps({
-    door: { path },
+    address: { path },
     node: 'n1',
     intersection: 'crossing',
     incarnation: 1,
     now,
-    heard: {
-      compared: () => {},
-      entered: () => {
+    handlers: {
+      onClockSync: () => {},
+      onRegistered: () => {
         const rest = [{ lamp: 'red' as const, untilMs: now() + 40_000 }];
         const north = [
           { lamp: 'green' as const, untilMs: now() + 30_000 },
@@ -89,11 +89,11 @@ const askForGreen = (path: string) => {
         const timelines = { north, south: rest, left: rest, east: rest };
         client.send({ counter: 1, notAfterMs: now() + 1_000, timelines });
       },
-      answer: () => {},
-      showing: () => {},
-      input: () => {},
-      refused: () => {},
-      lost: () => {},
+      onReply: () => {},
+      onLampChange: () => {},
+      onInput: () => {},
+      onRejected: () => {},
+      onConnectionLost: () => {},
     },
   });
   onTestFinished(() => client.close());
@@ -104,12 +104,12 @@ test('SIGTERM during a green shows amber, then red, before the process exits', a
   const home = temporaryFolder();
   const socket = join(home, 's');
   const args = [quickDistrictFile(home), 'crossing', '--socket', socket, '--json'];
-  const { child, lines, shows, exit, complaints } = start(args);
-  askForGreen(socket);
+  const { child, lines, shows, exit, stderr } = start(args);
+  requestGreen(socket);
   await shows('green');
   child.kill('SIGTERM');
   expect(await exit).toBe(0);
-  expect(complaints()).toBe('');
+  expect(stderr()).toBe('');
   const seen = lines();
   // On a slow host, the driver may start flashing before the node connects.
   expect(seen.map(northOf).slice(-4)).toEqual(['red', 'green', 'amber', 'red']);
@@ -121,9 +121,9 @@ test('SIGTERM during a green shows amber, then red, before the process exits', a
     intersection: 'crossing',
     lamps: { north: 'red', south: 'red', left: 'red', east: 'red' },
   });
-  const judge = createJudge([quickCrossing()]);
-  for (const line of seen) judge.see(line);
-  expect(judge.verdict().unsafe).toEqual([]);
+  const checker = createSafetyChecker([quickCrossing()]);
+  for (const line of seen) checker.see(line);
+  expect(checker.verdict().unsafe).toEqual([]);
   expect(existsSync(socket)).toBe(false);
 });
 
@@ -137,7 +137,7 @@ test('a second signal makes the process exit immediately', async () => {
     socket,
     '--json',
   ]);
-  askForGreen(socket);
+  requestGreen(socket);
   await shows('green');
   child.kill('SIGTERM');
   await shows('amber');
@@ -158,8 +158,8 @@ test('the driver keeps running when the reader of its output closes the pipe', a
   ]);
   await shows('red');
   child.stdout?.destroy();
-  const client = askForGreen(socket);
-  await vi.waitFor(() => expect(client.synced()).toBeDefined(), 4_000);
+  const client = requestGreen(socket);
+  await vi.waitFor(() => expect(client.clockOffset()).toBeDefined(), 4_000);
   await new Promise((resolve) => setTimeout(resolve, 2 * START_UP_MS));
   expect(child.exitCode).toBeNull();
   child.kill('SIGTERM');
@@ -184,7 +184,7 @@ test('a second driver for the same intersection reports the first one and exits'
   await first.shows('flashingAmber');
   const second = start(args, { TMPDIR: home });
   expect(await second.exit).toBe(2);
-  expect(second.complaints()).toContain('another lamp driver serves crossing');
+  expect(second.stderr()).toContain('another lamp driver serves crossing');
   first.child.kill('SIGKILL');
   await first.exit;
   const third = start(args, { TMPDIR: home });
@@ -203,7 +203,7 @@ test('a second driver for the same bulbs reports the first one and exits, even w
   symlinkSync(join(home, 'bulbs'), join(elsewhere, 'wires'));
   const second = drive(join(elsewhere, 'wires'), elsewhere);
   expect(await second.exit).toBe(2);
-  expect(second.complaints()).toContain(
+  expect(second.stderr()).toContain(
     `another lamp driver serves crossing (process ${first.child.pid}, ${elsewhere}/wires/crossing/north/red/value)`,
   );
   first.child.kill('SIGKILL');
@@ -216,7 +216,7 @@ test('a driver that starts while the previous one is ending a green waits until 
   const socket = join(home, 's');
   const args = [quickDistrictFile(home), 'crossing', '--socket', socket, '--json'];
   const first = start(args);
-  askForGreen(socket);
+  requestGreen(socket);
   await first.shows('green');
   first.child.kill('SIGTERM');
   await first.shows('amber');
@@ -224,9 +224,9 @@ test('a driver that starts while the previous one is ending a green waits until 
   await second.shows('red');
   expect(await first.exit).toBe(0);
   const seen = [...first.lines(), ...second.lines().filter(({ kind }) => kind === 'lamps')];
-  const judge = createJudge([quickCrossing()]);
-  for (const line of seen) judge.see(line);
-  expect(judge.verdict().unsafe).toEqual([]);
+  const checker = createSafetyChecker([quickCrossing()]);
+  for (const line of seen) checker.see(line);
+  expect(checker.verdict().unsafe).toEqual([]);
 });
 
 test('a driver starts latched if a latch file exists', async () => {
@@ -257,7 +257,7 @@ test.each([
     '--socket requires exactly one intersection',
   ],
 ])('%s is a usage error', async (_, args, message) => {
-  const { exit, complaints } = start([quickDistrictFile(temporaryFolder()), ...args]);
+  const { exit, stderr } = start([quickDistrictFile(temporaryFolder()), ...args]);
   expect(await exit).toBe(2);
-  expect(complaints()).toContain(message);
+  expect(stderr()).toContain(message);
 });

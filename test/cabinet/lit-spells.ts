@@ -1,11 +1,11 @@
 /** Computes from recorded bulb changes how long each lamp state was certainly lit. */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import type { Lit } from './crossing.ts';
+import type { LitInterval } from './crossing.ts';
 
 /**
  * Returns the uninterrupted intervals, as [from, until], in which `group` showed one of `lamps`.
  */
-export const spells = (lit: readonly Lit[], group: string, lamps: readonly Lamp[]) => {
+export const litIntervals = (lit: readonly LitInterval[], group: string, lamps: readonly Lamp[]) => {
   const found: [number, number][] = [];
   let isOn = false;
   for (const { lamps: all, fromMs, untilMs } of lit) {

@@ -1,12 +1,12 @@
 /** Tests how the driver enters and leaves operator overrides for flashing and dark lamps. */
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { bench, crossing, type Short, sharedCrossing } from './crossing.ts';
+import { setUpDriver, crossing, type CompactTimeline, sharedCrossing } from './crossing.ts';
 
-const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
+const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
 /** Removes all `flash` settings, as in countries where every vehicle signal flashes amber. */
-const undescribed = (intersection = crossing()): Intersection => ({
+const withoutFlashSettings = (intersection = crossing()): Intersection => ({
   ...intersection,
   groups: intersection.groups.map(({ flash: _, ...group }) =>
     group.id === 'left' ? { ...group, kind: 'pedestrian' } : group,
@@ -15,59 +15,59 @@ const undescribed = (intersection = crossing()): Intersection => ({
 
 describe('a flash override', () => {
   test('starts after the current green has completed its minimum, amber and red clearance', () => {
-    const { clock, send, order, story, judge } = bench({ intersection: undescribed() });
+    const { clock, send, order, history, checker } = setUpDriver({ intersection: withoutFlashSettings() });
     send({ north: green });
     clock.run(7_000);
     expect(order('amber', 100)).toBeUndefined();
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, green 6, amber 11, red 14, flashingAmber 16');
-    expect(story('east')).toBe('red 0, flashingAmber 16');
-    expect(story('left')).toBe('red 0, dark 16');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('north')).toBe('red 0, green 6, amber 11, red 14, flashingAmber 16');
+    expect(history('east')).toBe('red 0, flashingAmber 16');
+    expect(history('left')).toBe('red 0, dark 16');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('shows the `flash` setting of each group', () => {
-    const { clock, order, story } = bench();
+    const { clock, order, history } = setUpDriver();
     order('amber', 100);
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, flashingAmber 5');
-    expect(story('east')).toBe('red 0, flashingRed 5');
+    expect(history('north')).toBe('red 0, flashingAmber 5');
+    expect(history('east')).toBe('red 0, flashingRed 5');
   });
 
   test('ends with the next sequence, after a steady start-up red', () => {
-    const { clock, send, order, story, judge } = bench({ intersection: undescribed() });
+    const { clock, send, order, history, checker } = setUpDriver({ intersection: withoutFlashSettings() });
     order('amber', 100);
     clock.run(50_000);
     send({ north: ['green', 70, 'amber', 73, 'red', 75] });
     clock.run(60_000);
-    expect(story('north')).toBe('red 0, flashingAmber 5, red 50, green 55');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('north')).toBe('red 0, flashingAmber 5, red 50, green 55');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('lasts until its expiry time without the node, and is extended by the next command', () => {
-    const { clock, order, story } = bench({ intersection: undescribed() });
+    const { clock, order, history } = setUpDriver({ intersection: withoutFlashSettings() });
     order('dark', 60);
     clock.run(50_000);
     order('dark', 90);
     clock.run(200_000);
-    expect(story('north')).toBe('red 0, dark 5, flashingRed 90');
+    expect(history('north')).toBe('red 0, dark 5, flashingRed 90');
   });
 
   test('is superseded by a latch', () => {
-    const { driver, clock, order, story } = bench({ intersection: undescribed() });
+    const { driver, clock, order, history } = setUpDriver({ intersection: withoutFlashSettings() });
     order('amber', 100);
     clock.run(20_000);
     driver.fail('a bulb is stuck');
-    expect(story('north')).toBe('red 0, flashingAmber 5, flashingRed 20');
+    expect(history('north')).toBe('red 0, flashingAmber 5, flashingRed 20');
     expect(order('amber', 100)).toBe('latched to flashing: a bulb is stuck');
   });
 
   test('is discarded after a host suspension, because it may have expired', () => {
-    const { driver, clock, order, story } = bench({ intersection: undescribed() });
+    const { driver, clock, order, history } = setUpDriver({ intersection: withoutFlashSettings() });
     order('amber', 100);
     clock.run(20_000);
-    driver.suspended(600_000);
-    expect(story('north')).toBe('red 0, flashingAmber 5, flashingRed 20');
+    driver.handleSuspension(600_000);
+    expect(history('north')).toBe('red 0, flashingAmber 5, flashingRed 20');
   });
 
   test.each([
@@ -78,25 +78,25 @@ describe('a flash override', () => {
       'ends at 400000 ms, more than 300000 ms after the current time (2000 ms)',
     ],
   ])('%s is rejected', (_, untilS, refusal) => {
-    const { clock, order } = bench();
+    const { clock, order } = setUpDriver();
     clock.run(2_000);
     expect(order('amber', untilS)).toBe(refusal);
   });
 
   test('from one node does not end the green of another node', () => {
-    const { clock, send, order, story } = bench({ intersection: sharedCrossing() });
+    const { clock, send, order, history } = setUpDriver({ intersection: sharedCrossing() });
     send({ east: green }, ['east']);
     clock.run(7_000);
     expect(order('amber', 100, 'n1')).toBeUndefined();
     clock.run(30_000);
-    expect(story('east')).toBe('red 0, green 6, amber 16, red 19, flashingRed 21');
-    expect(story('north')).toBe('red 0, flashingAmber 21');
+    expect(history('east')).toBe('red 0, green 6, amber 16, red 19, flashingRed 21');
+    expect(history('north')).toBe('red 0, flashingAmber 21');
   });
 });
 
 test('without an override, flashing amber on conflicting groups is a violation', () => {
-  const { driver, judge } = bench({ intersection: undescribed() });
+  const { driver, checker } = setUpDriver({ intersection: withoutFlashSettings() });
   const lamps = { ...driver.lamps(), north: 'flashingAmber', east: 'flashingAmber' } as const;
-  judge.see({ t: 9_000, intersection: 'crossing', lamps });
-  expect(judge.verdict().unsafe).toHaveLength(1);
+  checker.see({ t: 9_000, intersection: 'crossing', lamps });
+  expect(checker.verdict().unsafe).toHaveLength(1);
 });

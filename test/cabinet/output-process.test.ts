@@ -95,7 +95,7 @@ test.each([
 );
 
 /** Returns the source of a custom lamp driver that uses the library. */
-const ownDriver = (folder: string) => `
+const customDriverSource = (folder: string) => `
   import { printLine, readDistrict, runLamps } from '${new URL('../../dist/index.js', import.meta.url)}';
   const district = readDistrict('${quickDistrictFile(folder)}');
   const lamps = await runLamps({
@@ -111,7 +111,7 @@ const ownDriver = (folder: string) => `
 test('a custom driver keeps running and loses no lines while its output is not read', async () => {
   const home = temporaryFolder();
   const pipe = new NamedPipe(join(home, 'pipe'));
-  const flags = ['--input-type=module', '-e', ownDriver(home)];
+  const flags = ['--input-type=module', '-e', customDriverSource(home)];
   const driver = spawn(process.execPath, flags, { stdio: ['ignore', pipe.fd, pipe.fd] });
   onTestFinished(() => void driver.kill('SIGKILL'));
   const exit = once(driver, 'exit');

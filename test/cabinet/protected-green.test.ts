@@ -5,13 +5,13 @@
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { bench, crossing, type Short, timelines } from './crossing.ts';
+import { setUpDriver, crossing, type CompactTimeline, timelines } from './crossing.ts';
 
 /**
  * North and the protected left turn are green from second 6 to 16. Then south turns green too, and
  * the turn yields to it.
  */
-const turn = (untilS: number): Record<string, Short> => ({
+const turn = (untilS: number): Record<string, CompactTimeline> => ({
   north: ['red', 6, 'green', untilS, 'amber', untilS + 3, 'red', untilS + 8],
   left: ['red', 6, 'green', 16, 'greenPermissive', untilS, 'amber', untilS + 3, 'red', untilS + 8],
   south: ['red', 16, 'green', untilS, 'amber', untilS + 3, 'red', untilS + 8],
@@ -19,33 +19,33 @@ const turn = (untilS: number): Record<string, Short> => ({
 
 describe('when a protected turn is to become permissive as oncoming traffic starts, the driver', () => {
   test('inserts amber and red, and holds oncoming traffic until the intersection is clear', () => {
-    const { clock, send, story, judge, latch, reports } = bench();
+    const { clock, send, history, checker, latch, reports } = setUpDriver();
     expect(send(turn(40))).toBeUndefined();
     clock.run(60_000);
-    expect(story('left')).toBe(
+    expect(history('left')).toBe(
       'red 0, green 6, amber 16, red 19, greenPermissive 21, amber 40, red 43, flashingRed 48',
     );
-    expect(story('south')).toBe('red 0, green 21, amber 40, red 43, flashingAmber 48');
-    expect(story('north')).toBe('red 0, green 6, amber 40, red 43, flashingAmber 48');
-    expect({ ...judge.verdict(), lines: 0 }).toEqual({ unsafe: [], unlisted: 0, lines: 0 });
+    expect(history('south')).toBe('red 0, green 21, amber 40, red 43, flashingAmber 48');
+    expect(history('north')).toBe('red 0, green 6, amber 40, red 43, flashingAmber 48');
+    expect({ ...checker.verdict(), lines: 0 }).toEqual({ unsafe: [], unlisted: 0, lines: 0 });
     expect([latch.read(), reports]).toEqual([undefined, []]);
   });
 
   test('delays a green that is barely longer than its minimum instead of skipping it', () => {
-    const { clock, send, story, judge } = bench();
+    const { clock, send, history, checker } = setUpDriver();
     expect(send(turn(21.2))).toBeUndefined();
     clock.run(60_000);
-    expect(story('south')).toBe('red 0, green 21, amber 26, red 29, flashingAmber 31');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('south')).toBe('red 0, green 21, amber 26, red 29, flashingAmber 31');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('accepts further sequences that assume that the turn was not interrupted', () => {
-    const { clock, send, story, judge } = bench();
+    const { clock, send, history, checker } = setUpDriver();
     send(turn(30));
     for (const second of [17, 18, 19, 20, 21, 22, 25]) {
       clock.run(second * 1000);
       const untilS = second + 15;
-      const end: Short = [untilS, 'amber', untilS + 3, 'red', untilS + 8];
+      const end: CompactTimeline = [untilS, 'amber', untilS + 3, 'red', untilS + 8];
       const refused = send({
         north: ['green', ...end],
         left: ['red', 16, 'greenPermissive', ...end],
@@ -54,30 +54,30 @@ describe('when a protected turn is to become permissive as oncoming traffic star
       expect({ second, refused }).toEqual({ second, refused: undefined });
     }
     clock.run(60_000);
-    expect(story('left')).toBe(
+    expect(history('left')).toBe(
       'red 0, green 6, amber 16, red 19, greenPermissive 21, amber 40, red 43, flashingRed 48',
     );
-    expect(story('south')).toContain('green 21, amber 40');
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(history('south')).toContain('green 21, amber 40');
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 
   test('inserts no amber if no movement starts that the turn must yield to', () => {
-    const { clock, send, story, judge } = bench();
-    const { north, left } = turn(40) as Record<'north' | 'left', Short>;
+    const { clock, send, history, checker } = setUpDriver();
+    const { north, left } = turn(40) as Record<'north' | 'left', CompactTimeline>;
     send({ north, left });
     clock.run(60_000);
-    expect(story('left')).toBe(
+    expect(history('left')).toBe(
       'red 0, green 6, greenPermissive 16, amber 40, red 43, flashingRed 48',
     );
-    expect(judge.verdict().unsafe).toEqual([]);
+    expect(checker.verdict().unsafe).toEqual([]);
   });
 });
 
 test('oncoming traffic waits for vehicles that entered during the protected turn', () => {
-  const { clock, driver, send, story, judge } = bench();
+  const { clock, driver, send, history, checker } = setUpDriver();
   send({ left: ['red', 6, 'green', 16, 'greenPermissive', 40, 'amber', 43, 'red', 48] });
   clock.run(17_000);
-  const south: Short = ['red', 18, 'green', 40, 'amber', 43, 'red', 48];
+  const south: CompactTimeline = ['red', 18, 'green', 40, 'amber', 43, 'red', 48];
   const sent: Timelines = timelines({
     left: ['greenPermissive', 40, 'amber', 43, 'red', 48],
     south,
@@ -85,8 +85,8 @@ test('oncoming traffic waits for vehicles that entered during the protected turn
   const command = { incarnation: 1, counter: 9, notAfterMs: 1e9, timelines: sent };
   expect(driver.accept(command)).toEqual({});
   clock.run(30_000);
-  expect(story('south')).toBe('red 0, green 21');
-  expect(judge.verdict().unsafe).toEqual([]);
+  expect(history('south')).toBe('red 0, green 21');
+  expect(checker.verdict().unsafe).toEqual([]);
 });
 
 /**
@@ -95,7 +95,7 @@ test('oncoming traffic waits for vehicles that entered during the protected turn
  */
 test('a node that is unaware of the inserted amber still serves every group over many cycles', () => {
   const intersection = crossing();
-  const { clock, driver, story, judge, latch } = bench({ intersection });
+  const { clock, driver, history, checker, latch } = setUpDriver({ intersection });
   const stages: Record<string, Lamp>[] = [
     { north: 'green', left: 'green' },
     { north: 'green', south: 'green', left: 'greenPermissive' },
@@ -126,11 +126,11 @@ test('a node that is unaware of the inserted amber still serves every group over
     fromMs = nextMs;
   }
   expect(latch.read()).toBeUndefined();
-  expect(judge.verdict().unsafe).toEqual([]);
+  expect(checker.verdict().unsafe).toEqual([]);
   expect(refusals.filter((one) => one !== undefined)).toEqual([]);
   for (const group of ['north', 'south', 'left', 'east']) {
-    expect(story(group)).not.toContain('flashing');
+    expect(history(group)).not.toContain('flashing');
     // If every stage is barely longer than its minimum, a green may occasionally be skipped.
-    expect(story(group).match(/green(Permissive)? /g)?.length).toBeGreaterThan(12);
+    expect(history(group).match(/green(Permissive)? /g)?.length).toBeGreaterThan(12);
   }
 });

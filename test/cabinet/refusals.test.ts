@@ -1,13 +1,13 @@
 /** Tests which sequences a lamp driver rejects. Each reason states the group, lamps and times. */
 import { describe, expect, test } from 'vitest';
-import { bench, type Short, timelines } from './crossing.ts';
+import { setUpDriver, type CompactTimeline, timelines } from './crossing.ts';
 
 /** A green from second 6 to 16, followed by amber and red clearance. */
-const green: Short = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
+const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
 describe('sequence validation', () => {
   const late = 'the command arrived too late: deadline 5000 ms, now 7000 ms';
-  const sequence = (shorts: Record<string, Short>, rest: object = {}) => ({
+  const sequence = (shorts: Record<string, CompactTimeline>, rest: object = {}) => ({
     incarnation: 1,
     counter: 9,
     notAfterMs: 100_000,
@@ -128,27 +128,27 @@ describe('sequence validation', () => {
       'south: timeline is missing, although n1 commands this signal group',
     ],
   ] as const)('%s is rejected', (_, shorts, rest, reason) => {
-    const { clock, driver, send, story } = bench();
+    const { clock, driver, send, history } = setUpDriver();
     expect(send({ east: ['red', 50] })).toBeUndefined();
     clock.run(7_000);
     expect(driver.accept(sequence(shorts, rest)).refused).toBe(reason);
     clock.run(40_000);
-    expect(story('north')).toBe('red 0');
+    expect(history('north')).toBe('red 0');
   });
 
   test('a sequence that cuts the current green short is rejected, and the green continues', () => {
-    const { clock, send, story } = bench();
+    const { clock, send, history } = setUpDriver();
     send({ north: green });
     clock.run(15_000);
     expect(send({ north: ['red', 30] })).toBe(
       'north: red from 15000 ms to 30000 ms cannot follow green from 6000 ms to 15000 ms',
     );
     clock.run(18_000);
-    expect(story('north')).toBe('red 0, green 6, amber 16');
+    expect(history('north')).toBe('red 0, green 6, amber 16');
   });
 
   test('after a node has left, its sequences are rejected and its last accepted sequence completes', () => {
-    const { clock, driver, send, story } = bench();
+    const { clock, driver, send, history } = setUpDriver();
     send({ north: green });
     clock.run(10_000);
     driver.leave('n1', 1);
@@ -156,7 +156,7 @@ describe('sequence validation', () => {
       'stale command from n1: 1.2 is not newer than the leave message of incarnation 1',
     );
     clock.run(30_000);
-    expect(story('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
+    expect(history('north')).toBe('red 0, green 6, amber 16, red 19, flashingAmber 21');
     expect(
       driver.accept(sequence({ north: ['red', 60] }, { incarnation: 2, counter: 0 })).refused,
     ).toBeUndefined();

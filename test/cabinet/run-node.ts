@@ -6,23 +6,23 @@ import { connectLamps } from '../../cabinet/client.ts';
 
 const [path = '', incarnation = '1'] = process.argv.slice(2);
 const now = () => performance.now();
-const say = (...words: readonly (string | number)[]) =>
-  process.stdout.write(`${words.join(' ')}\n`);
+const print = (...fields: readonly (string | number)[]) =>
+  process.stdout.write(`${fields.join(' ')}\n`);
 
 const client = connectLamps({
-  door: { path },
+  address: { path },
   node: 'n1',
   intersection: 'crossing',
   incarnation: Number(incarnation),
   now,
-  heard: {
-    entered: () => say('entered'),
-    compared: () => {},
-    answer: ({ counter, refused = 'accepted' }) => say(counter, refused),
-    showing: ({ lamps: { north = 'nothing' } }) => say('north', north),
-    refused: (reason) => say(reason),
-    input: () => {},
-    lost: (reason) => say('lost', reason),
+  handlers: {
+    onRegistered: () => print('entered'),
+    onClockSync: () => {},
+    onReply: ({ counter, refused = 'accepted' }) => print(counter, refused),
+    onLampChange: ({ lamps: { north = 'nothing' } }) => print('north', north),
+    onRejected: (reason) => print(reason),
+    onInput: () => {},
+    onConnectionLost: (reason) => print('lost', reason),
   },
 });
 

@@ -12,8 +12,8 @@ import {
   original,
   type Sabotage,
 } from '../simulation/model-checker/sabotaged-copy.ts';
-import { bench, type Short } from './crossing.ts';
-import { shortest, spells } from './lit-spells.ts';
+import { setUpDriver, type CompactTimeline } from './crossing.ts';
+import { shortest, litIntervals } from './lit-spells.ts';
 
 /**
  * Number of slow-or-fast choices that are tried in every combination. Later choices repeat them.
@@ -26,11 +26,11 @@ type Create = typeof Drivers.createDriver;
 /**
  * Runs one combination of choices and returns its first violation, or undefined if there is none.
  */
-const wrongWith = (create: Create, choices: number): string | undefined => {
+const findViolation = (create: Create, choices: number): string | undefined => {
   let made = 0;
   const isSlow = () => ((choices >> (made++ % CHOICES)) & 1) === 1;
   const switchMs = () => (isSlow() ? SLOW_MS : 0);
-  const { clock, send, lit, judge, latch } = bench({ create, switchMs });
+  const { clock, send, lit, checker, latch } = setUpDriver({ create, switchMs });
   const run = (untilMs: number) => {
     while ((clock.nextMs() ?? untilMs) < untilMs) {
       clock.run((clock.nextMs() ?? untilMs) - 0.1);
@@ -38,24 +38,24 @@ const wrongWith = (create: Create, choices: number): string | undefined => {
       clock.run(clock.now() + 0.1);
     }
   };
-  const end = (untilS: number): Short => [untilS, 'amber', untilS + 3, 'red', untilS + 8];
+  const end = (untilS: number): CompactTimeline => [untilS, 'amber', untilS + 3, 'red', untilS + 8];
   const refusals: (string | undefined)[] = [];
-  const say = (shorts: Record<string, Short>) => refusals.push(send(shorts));
-  say({
+  const submit = (shorts: Record<string, CompactTimeline>) => refusals.push(send(shorts));
+  submit({
     north: ['red', 6, 'green', ...end(25)],
     left: ['red', 6, 'green', 11.2, 'greenPermissive', ...end(25)],
   });
   run(12_000);
   // Oncoming traffic starts shortly after the turn becomes permissive.
-  say({
+  submit({
     north: ['green', ...end(25)],
     left: ['greenPermissive', ...end(25)],
     south: ['red', 12.5, 'green', ...end(25)],
   });
   run(31_000);
-  say({ east: ['red', 33.2, 'green', ...end(38.4)] });
+  submit({ east: ['red', 33.2, 'green', ...end(38.4)] });
   run(50_000);
-  const [unsafe] = judge.verdict().unsafe;
+  const [unsafe] = checker.verdict().unsafe;
   const reason = latch.read() ?? refusals.find(Boolean) ?? unsafe?.message;
   if (reason !== undefined) return reason;
   const least: [readonly Lamp[], number, string][] = [
@@ -63,9 +63,9 @@ const wrongWith = (create: Create, choices: number): string | undefined => {
     [['amber'], 3_000, 'amber'],
   ];
   for (const group of ['north', 'south', 'left', 'east']) {
-    for (const [lamps, leastMs, word] of least) {
-      const ms = shortest(spells(lit, group, lamps));
-      if (ms < leastMs - 1e-6) return `${group}: ${word} was lit for ${Math.round(ms)} ms`;
+    for (const [lamps, leastMs, label] of least) {
+      const ms = shortest(litIntervals(lit, group, lamps));
+      if (ms < leastMs - 1e-6) return `${group}: ${label} was lit for ${Math.round(ms)} ms`;
     }
   }
   return undefined;
@@ -74,8 +74,8 @@ const wrongWith = (create: Create, choices: number): string | undefined => {
 const search = async ({ load }: Pick<Copy, 'load'>): Promise<string | undefined> => {
   const { createDriver } = (await load('cabinet/driver.ts')) as typeof Drivers;
   for (let choices = 0; choices < 2 ** CHOICES; choices += 1) {
-    const wrong = wrongWith(createDriver, choices);
-    if (wrong !== undefined) return wrong;
+    const violation = findViolation(createDriver, choices);
+    if (violation !== undefined) return violation;
   }
   return undefined;
 };

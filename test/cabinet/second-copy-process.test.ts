@@ -9,11 +9,11 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
-import { hostClock, hostStamp } from '../../cabinet/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -30,27 +30,27 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const openAt = async (path: string) => {
-  const judge = createJudge([quickCrossing()]);
+  const checker = createSafetyChecker([quickCrossing()]);
   const north: (Lamp | undefined)[] = [];
   const cabinet = await openCabinet(
     { path },
     {
       intersections: [quickCrossing()],
       clock: hostClock,
-      stamp: hostStamp,
+      timestamp: hostTimestamp,
       latchOf: () => memoryLatch(),
       show: (intersection, { lamps, t, nowMs }) => {
-        judge.see({ intersection, lamps, t, nowMs });
+        checker.see({ intersection, lamps, t, nowMs });
         north.push(lamps['north']);
       },
       report: () => {},
     },
   );
   onTestFinished(async () => {
-    for (const driver of cabinet.drivers.values()) driver.end(() => {});
+    for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
-  return { judge, north };
+  return { checker, north };
 };
 
 const startNode = (path: string, incarnation: number) => {
@@ -62,8 +62,8 @@ const startNode = (path: string, incarnation: number) => {
   onTestFinished(() => {
     child.kill('SIGKILL');
   });
-  const says = (what: RegExp) => vi.waitFor(() => expect(out).toMatch(what), 10_000);
-  return { child, says, said: () => out };
+  const waitForOutput = (pattern: RegExp) => vi.waitFor(() => expect(out).toMatch(pattern), 10_000);
+  return { child, waitForOutput, output: () => out };
 };
 
 /** Connects as the newer incarnation and requests red for north right after its minimum green. */
@@ -71,14 +71,14 @@ const endNorth = (path: string) => {
   const answers: string[] = [];
   const now = () => performance.now();
   const client = connectLamps({
-    door: { path },
+    address: { path },
     node: 'n1',
     intersection: 'crossing',
     incarnation: 2,
     now,
-    heard: {
-      compared: () => {},
-      entered: () => {
+    handlers: {
+      onClockSync: () => {},
+      onRegistered: () => {
         const rest = [{ lamp: 'red' as const, untilMs: now() + 40_000 }];
         const north = [
           { lamp: 'green' as const, untilMs: now() + 700 },
@@ -88,11 +88,11 @@ const endNorth = (path: string) => {
         const timelines = { north, south: rest, left: rest, east: rest };
         client.send({ counter: 1, notAfterMs: now() + 1_000, timelines });
       },
-      answer: ({ refused = 'accepted' }) => answers.push(refused),
-      showing: () => {},
-      refused: () => {},
-      input: () => {},
-      lost: () => {},
+      onReply: ({ refused = 'accepted' }) => answers.push(refused),
+      onLampChange: () => {},
+      onRejected: () => {},
+      onInput: () => {},
+      onConnectionLost: () => {},
     },
   });
   onTestFinished(() => client.close());
@@ -101,19 +101,19 @@ const endNorth = (path: string) => {
 
 test('a resumed process cannot change the lamps once its successor has sent a command', async () => {
   const path = join(temporaryFolder(), 's');
-  const { judge, north } = await openAt(path);
+  const { checker, north } = await openAt(path);
   const former = startNode(path, 1);
-  await former.says(/north green/);
+  await former.waitForOutput(/north green/);
   former.child.kill('SIGSTOP');
   const answers = endNorth(path);
   await vi.waitFor(() => expect(answers).toEqual(['accepted']), 4_000);
   await vi.waitFor(() => expect(north.at(-1)).toBe('red'), 10_000);
   const changes = north.length;
   former.child.kill('SIGCONT');
-  await former.says(
+  await former.waitForOutput(
     /\n\d+ stale command from n1: 1\.\d+ is not newer than 2\.1\n(.*\n)*\d+ stale command from n1: 1\.\d+/,
   );
   expect(north).toHaveLength(changes);
   expect(north.slice(-3)).toEqual(['green', 'amber', 'red']);
-  expect(judge.verdict().unsafe).toEqual([]);
+  expect(checker.verdict().unsafe).toEqual([]);
 });

@@ -7,13 +7,13 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CabinetError, cabinetSocket, type Door } from '../../cabinet/address.ts';
-import type { Operators } from '../../cabinet/connected-client.ts';
-import { hostClock, hostStamp } from '../../cabinet/host-clock.ts';
+import { CabinetError, cabinetSocket, type SocketAddress } from '../../cabinet/address.ts';
+import type { OperatorAuthenticator } from '../../cabinet/connected-client.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type CabinetOptions, openCabinet, type Report } from '../../cabinet/server.ts';
 import {
-  clearWord,
+  formatClearChallenge,
   LAMP_LINE_BYTES_MAX,
   type LineFromDriver,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
@@ -22,44 +22,44 @@ import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { Keyring } from '../../transport/keyring.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';
 
-const openAt = async (door: Door, reports: Report[] = [], more: Partial<CabinetOptions> = {}) => {
-  const cabinet = await openCabinet(door, {
+const openAt = async (address: SocketAddress, reports: Report[] = [], more: Partial<CabinetOptions> = {}) => {
+  const cabinet = await openCabinet(address, {
     intersections: [quickSharedCrossing()],
     clock: hostClock,
-    stamp: hostStamp,
+    timestamp: hostTimestamp,
     latchOf: () => memoryLatch(),
     show: () => {},
     report: (report) => reports.push(report),
     ...more,
   });
   onTestFinished(async () => {
-    for (const driver of cabinet.drivers.values()) driver.end(() => {});
+    for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
   return cabinet;
 };
 
 /** Connects a raw client that can send arbitrary lines. */
-const caller = (door: Door) => {
-  const heard: LineFromDriver[] = [];
-  const socket: Socket = connect(door);
+const connectClient = (address: SocketAddress) => {
+  const received: LineFromDriver[] = [];
+  const socket: Socket = connect(address);
   let text = '';
   socket.on('error', () => {});
   socket.on('data', (bytes) => {
     text += bytes.toString();
     const lines = text.split('\n');
     text = lines.pop() ?? '';
-    heard.push(...lines.map((line) => JSON.parse(line) as LineFromDriver));
+    received.push(...lines.map((line) => JSON.parse(line) as LineFromDriver));
   });
   onTestFinished(() => {
     socket.destroy();
   });
   return {
     socket,
-    heard,
-    say: (value: object) => socket.write(`${JSON.stringify(value)}\n`),
-    hears: (expected: object) =>
-      vi.waitFor(() => expect(heard).toContainEqual(expect.objectContaining(expected)), 4_000),
+    received,
+    send: (value: object) => socket.write(`${JSON.stringify(value)}\n`),
+    waitForLine: (expected: object) =>
+      vi.waitFor(() => expect(received).toContainEqual(expect.objectContaining(expected)), 4_000),
   };
 };
 
@@ -77,82 +77,82 @@ const sequence = (groups: readonly string[], rest: object = {}) => ({
 });
 
 test('a node that registers receives the intersection digest, the time and the lamp states', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  const cabinet = await openAt(door);
-  const { heard, say, hears } = caller(door);
-  say(enter);
-  await hears({ type: 'lamps.entered', digest: digestOf(quickSharedCrossing()) });
-  await hears({ type: 'lamps.showing', lamps: cabinet.drivers.get('crossing')?.lamps() });
-  expect(cabinet.entered()).toBe(1);
+  const address = { path: join(temporaryFolder(), 's') };
+  const cabinet = await openAt(address);
+  const { received, send, waitForLine } = connectClient(address);
+  send(enter);
+  await waitForLine({ type: 'lamps.entered', digest: digestOf(quickSharedCrossing()) });
+  await waitForLine({ type: 'lamps.showing', lamps: cabinet.drivers.get('crossing')?.lamps() });
+  expect(cabinet.countRegisteredNodes()).toBe(1);
   const beforeMs = hostClock.now();
-  say({ type: 'lamps.time', id: 7 });
-  await hears({ type: 'lamps.time', id: 7 });
-  const answer = heard.find((line) => line.type === 'lamps.time');
+  send({ type: 'lamps.time', id: 7 });
+  await waitForLine({ type: 'lamps.time', id: 7 });
+  const answer = received.find((line) => line.type === 'lamps.time');
   expect(answer?.nowMs).toBeGreaterThanOrEqual(beforeMs);
   expect(answer?.nowMs).toBeLessThanOrEqual(hostClock.now());
 });
 
 test('every lamp change is reported', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const { say, hears } = caller(door);
-  say(enter);
-  await hears({ type: 'lamps.showing', lamps: expect.objectContaining({ east: 'red' }) });
-  await hears({ type: 'lamps.showing', lamps: expect.objectContaining({ east: 'flashingRed' }) });
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const { send, waitForLine } = connectClient(address);
+  send(enter);
+  await waitForLine({ type: 'lamps.showing', lamps: expect.objectContaining({ east: 'red' }) });
+  await waitForLine({ type: 'lamps.showing', lamps: expect.objectContaining({ east: 'flashingRed' }) });
 });
 
 test('a node can command only its own groups, after registering, and as the registered incarnation', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
+  const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
-  await openAt(door, reports);
-  const { say, hears } = caller(door);
-  say(sequence(['east']));
-  await hears({ type: 'lamps.answer', refused: 'not registered: send lamps.enter first' });
-  say({ ...enter, node: 'n9' });
-  await hears({ type: 'lamps.refused', reason: 'n9 does not serve crossing' });
-  say({ ...enter, intersection: 'elsewhere' });
-  await hears({
+  await openAt(address, reports);
+  const { send, waitForLine } = connectClient(address);
+  send(sequence(['east']));
+  await waitForLine({ type: 'lamps.answer', refused: 'not registered: send lamps.enter first' });
+  send({ ...enter, node: 'n9' });
+  await waitForLine({ type: 'lamps.refused', reason: 'n9 does not serve crossing' });
+  send({ ...enter, intersection: 'elsewhere' });
+  await waitForLine({
     type: 'lamps.refused',
     reason: 'this driver does not serve intersection elsewhere',
   });
-  say(enter);
-  say(sequence(['north', 'south', 'left'], { counter: 2 }));
-  await hears({ counter: 2, refused: 'north is not commanded by n2' });
-  say(sequence(['east'], { counter: 3, incarnation: 4 }));
-  await hears({ counter: 3, refused: 'the connection is registered as incarnation 3' });
-  say(sequence(['east'], { counter: 4 }));
-  await hears({ type: 'lamps.answer', intersection: 'crossing', incarnation: 3, counter: 4 });
-  say({ type: 'lamps.leave', intersection: 'crossing', incarnation: 3 });
-  say(enter);
-  say(sequence(['east'], { counter: 5 }));
-  await hears({
+  send(enter);
+  send(sequence(['north', 'south', 'left'], { counter: 2 }));
+  await waitForLine({ counter: 2, refused: 'north is not commanded by n2' });
+  send(sequence(['east'], { counter: 3, incarnation: 4 }));
+  await waitForLine({ counter: 3, refused: 'the connection is registered as incarnation 3' });
+  send(sequence(['east'], { counter: 4 }));
+  await waitForLine({ type: 'lamps.answer', intersection: 'crossing', incarnation: 3, counter: 4 });
+  send({ type: 'lamps.leave', intersection: 'crossing', incarnation: 3 });
+  send(enter);
+  send(sequence(['east'], { counter: 5 }));
+  await waitForLine({
     counter: 5,
     refused: 'stale command from n2: 3.5 is not newer than the leave message of incarnation 3',
   });
   expect(reports.map(({ kind }) => kind)).toContain('refused');
 });
 
-const latchedDoor = async (operators?: Operators) => {
-  const door = { path: join(temporaryFolder(), 's') };
+const setUpCabinet = async (operators?: OperatorAuthenticator) => {
+  const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
-  const cabinet = await openAt(door, reports, { operators });
+  const cabinet = await openAt(address, reports, { operators });
   const driver = cabinet.drivers.get('crossing');
-  return { door, cabinet, driver, reports, lamps: () => driver?.lamps() };
+  return { address, cabinet, driver, reports, lamps: () => driver?.lamps() };
 };
 
 test('an operator can clear a latch and receives its cause; clearing is idempotent', async () => {
-  const { door, driver, lamps, reports } = await latchedDoor();
-  const { say, heard, hears } = caller(door);
+  const { address, driver, lamps, reports } = await setUpCabinet();
+  const { send, received, waitForLine } = connectClient(address);
   const clear = { type: 'lamps.clear', intersection: 'crossing' };
   driver?.fail('a relay');
-  say(clear);
-  await hears({ type: 'lamps.cleared', intersection: 'crossing', reason: 'a relay' });
+  send(clear);
+  await waitForLine({ type: 'lamps.cleared', intersection: 'crossing', reason: 'a relay' });
   expect(lamps()).toMatchObject({ north: 'red', east: 'red' });
-  say(clear);
-  await vi.waitFor(() => expect(heard).toHaveLength(2));
-  expect(heard[1]).toEqual({ type: 'lamps.cleared', intersection: 'crossing' });
-  say({ ...clear, intersection: 'elsewhere' });
-  await hears({
+  send(clear);
+  await vi.waitFor(() => expect(received).toHaveLength(2));
+  expect(received[1]).toEqual({ type: 'lamps.cleared', intersection: 'crossing' });
+  send({ ...clear, intersection: 'elsewhere' });
+  await waitForLine({
     type: 'lamps.refused',
     reason: 'this driver does not serve intersection elsewhere',
   });
@@ -160,12 +160,12 @@ test('an operator can clear a latch and receives its cause; clearing is idempote
 });
 
 test('a node cannot clear a latch', async () => {
-  const { door, driver, lamps } = await latchedDoor();
-  const { say, hears } = caller(door);
+  const { address, driver, lamps } = await setUpCabinet();
+  const { send, waitForLine } = connectClient(address);
   driver?.fail('a relay');
-  say(enter);
-  say({ type: 'lamps.clear', intersection: 'crossing' });
-  await hears({ type: 'lamps.cleared', refused: 'only an operator can clear a latch, not a node' });
+  send(enter);
+  send({ type: 'lamps.clear', intersection: 'crossing' });
+  await waitForLine({ type: 'lamps.cleared', refused: 'only an operator can clear a latch, not a node' });
   expect(lamps()).toMatchObject({ east: 'flashingRed' });
 });
 
@@ -174,174 +174,174 @@ test('if an operator key is configured, clearing a latch requires it and signatu
   const district = [{ secret: new Uint8Array(32), isSealing: true }];
   const ofNodes = new Keyring('town', { district, operatorPublic: publicKey });
   const both = { district, operatorPublic: publicKey, operatorPrivate: privateKey };
-  const { door, driver, lamps } = await latchedDoor(ofNodes);
+  const { address, driver, lamps } = await setUpCabinet(ofNodes);
   driver?.fail('a relay');
-  const { say, heard, hears } = caller(door);
+  const { send, received, waitForLine } = connectClient(address);
   const clear = { type: 'lamps.clear', intersection: 'crossing' };
   const refused = 'clearing a latch requires the operator key';
   const nonce = async () => {
-    const before = heard.length;
-    say(clear);
-    await vi.waitFor(() => expect(heard).toHaveLength(before + 1));
-    return String((heard[before] as { nonce?: string }).nonce);
+    const before = received.length;
+    send(clear);
+    await vi.waitFor(() => expect(received).toHaveLength(before + 1));
+    return String((received[before] as { nonce?: string }).nonce);
   };
-  const isRefused = async (proof: string) => {
-    const before = heard.length;
-    say({ ...clear, proof });
-    await vi.waitFor(() => expect(heard).toHaveLength(before + 1));
-    expect(heard[before]).toMatchObject({ type: 'lamps.cleared', refused });
+  const expectRejected = async (proof: string) => {
+    const before = received.length;
+    send({ ...clear, proof });
+    await vi.waitFor(() => expect(received).toHaveLength(before + 1));
+    expect(received[before]).toMatchObject({ type: 'lamps.cleared', refused });
     expect(lamps()).toMatchObject({ east: 'flashingRed' });
   };
   const operator = new Keyring('town', both);
-  const word = clearWord('crossing', await nonce());
-  await isRefused('');
+  const challenge = formatClearChallenge('crossing', await nonce());
+  await expectRejected('');
   // Each nonce is valid for one attempt.
-  await isRefused(operator.signed(word));
-  await isRefused(operator.signed(clearWord('crossing', 'a'.repeat(22))));
-  await isRefused(operator.signed(clearWord('elsewhere', await nonce())));
-  await isRefused(new Keyring('village', both).signed(clearWord('crossing', await nonce())));
+  await expectRejected(operator.signText(challenge));
+  await expectRejected(operator.signText(formatClearChallenge('crossing', 'a'.repeat(22))));
+  await expectRejected(operator.signText(formatClearChallenge('elsewhere', await nonce())));
+  await expectRejected(new Keyring('village', both).signText(formatClearChallenge('crossing', await nonce())));
   expect(await nonce()).not.toBe(await nonce());
-  const proof = operator.signed(clearWord('crossing', await nonce()));
-  say({ ...clear, proof });
-  await hears({ type: 'lamps.cleared', intersection: 'crossing', reason: 'a relay' });
+  const proof = operator.signText(formatClearChallenge('crossing', await nonce()));
+  send({ ...clear, proof });
+  await waitForLine({ type: 'lamps.cleared', intersection: 'crossing', reason: 'a relay' });
   driver?.fail('a relay again');
-  await isRefused(proof);
+  await expectRejected(proof);
 });
 
 test('a host suspension disconnects all clients and discards their pending lines; they can register again', async () => {
-  const { door, cabinet, reports } = await latchedDoor();
-  const before = caller(door);
-  before.say(enter);
-  await vi.waitFor(() => expect(cabinet.entered()).toBe(1));
+  const { address, cabinet, reports } = await setUpCabinet();
+  const before = connectClient(address);
+  before.send(enter);
+  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
   // The line stays in the socket buffer, because the driver has not read it yet.
-  before.say(sequence(['east']));
-  cabinet.suspended(60_000);
+  before.send(sequence(['east']));
+  cabinet.handleSuspension(60_000);
   await vi.waitFor(() => expect(before.socket.closed).toBe(true));
-  expect(before.heard.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
+  expect(before.received.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
   expect(reports.map(({ message }) => message)).toEqual([
     'the host was suspended for 60000 ms; discarded all sequences',
   ]);
-  const after = caller(door);
-  after.say(enter);
-  after.say(sequence(['east']));
-  await after.hears({ type: 'lamps.answer', counter: 1 });
-  expect(after.heard.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('refused');
+  const after = connectClient(address);
+  after.send(enter);
+  after.send(sequence(['east']));
+  await after.waitForLine({ type: 'lamps.answer', counter: 1 });
+  expect(after.received.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('refused');
 });
 
 test('the line being processed is discarded if reading the clock reveals a host suspension', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
+  const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   let isAsleep = false;
   const now = () => {
     if (isAsleep) {
       isAsleep = false;
-      cabinet.suspended(60_000);
+      cabinet.handleSuspension(60_000);
     }
     return hostClock.now();
   };
-  const cabinet = await openAt(door, reports, { clock: { ...hostClock, now } });
-  const { say, socket, heard } = caller(door);
-  say(enter);
-  await vi.waitFor(() => expect(cabinet.entered()).toBe(1));
+  const cabinet = await openAt(address, reports, { clock: { ...hostClock, now } });
+  const { send, socket, received } = connectClient(address);
+  send(enter);
+  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
   isAsleep = true;
-  say(sequence(['east']));
+  send(sequence(['east']));
   await vi.waitFor(() => expect(socket.closed).toBe(true));
-  expect(heard.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
+  expect(received.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
   // If the sequence had been accepted, its counter could not be reused.
-  const again = caller(door);
-  again.say(enter);
-  again.say(sequence(['east']));
-  await again.hears({ type: 'lamps.answer', counter: 1 });
-  expect(again.heard.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('refused');
+  const reconnected = connectClient(address);
+  reconnected.send(enter);
+  reconnected.send(sequence(['east']));
+  await reconnected.waitForLine({ type: 'lamps.answer', counter: 1 });
+  expect(reconnected.received.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('refused');
   expect(reports).toHaveLength(1);
 });
 
 test('a newer incarnation fences off the older one on any connection, but accepted sequences stay valid', async () => {
-  const { door, reports } = await latchedDoor();
-  const [former, later] = [caller(door), caller(door)];
-  former.say(enter);
-  former.say(sequence(['east'], { counter: 8 }));
-  await former.hears({ type: 'lamps.answer', incarnation: 3, counter: 8 });
-  later.say({ ...enter, incarnation: 4 });
-  await later.hears({ type: 'lamps.entered' });
+  const { address, reports } = await setUpCabinet();
+  const [former, later] = [connectClient(address), connectClient(address)];
+  former.send(enter);
+  former.send(sequence(['east'], { counter: 8 }));
+  await former.waitForLine({ type: 'lamps.answer', incarnation: 3, counter: 8 });
+  later.send({ ...enter, incarnation: 4 });
+  await later.waitForLine({ type: 'lamps.entered' });
   // The older incarnation's commands remain valid until the newer one sends its first command.
-  former.say(sequence(['east'], { counter: 9 }));
-  await former.hears({ type: 'lamps.answer', incarnation: 3, counter: 9 });
-  later.say(sequence(['east'], { incarnation: 4, counter: 1 }));
-  await later.hears({ type: 'lamps.answer', incarnation: 4, counter: 1 });
-  former.say(sequence(['east'], { counter: 10 }));
-  await former.hears({ counter: 10, refused: 'stale command from n2: 3.10 is not newer than 4.1' });
+  former.send(sequence(['east'], { counter: 9 }));
+  await former.waitForLine({ type: 'lamps.answer', incarnation: 3, counter: 9 });
+  later.send(sequence(['east'], { incarnation: 4, counter: 1 }));
+  await later.waitForLine({ type: 'lamps.answer', incarnation: 4, counter: 1 });
+  former.send(sequence(['east'], { counter: 10 }));
+  await former.waitForLine({ counter: 10, refused: 'stale command from n2: 3.10 is not newer than 4.1' });
   former.socket.destroy();
-  const again = caller(door);
-  again.say(enter);
-  again.say(sequence(['east'], { counter: 11 }));
-  await again.hears({ counter: 11, refused: 'stale command from n2: 3.11 is not newer than 4.1' });
+  const reconnected = connectClient(address);
+  reconnected.send(enter);
+  reconnected.send(sequence(['east'], { counter: 11 }));
+  await reconnected.waitForLine({ counter: 11, refused: 'stale command from n2: 3.11 is not newer than 4.1' });
   expect(reports.map(({ kind }) => kind)).toEqual(['refused', 'refused']);
 });
 
 test('a node receives the last accepted command for its id when it registers or is rejected', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const [former, later] = [caller(door), caller(door)];
-  former.say(enter);
-  await former.hears({ type: 'lamps.entered' });
-  expect(former.heard.find(({ type }) => type === 'lamps.entered')).not.toHaveProperty('last');
-  former.say(sequence(['east'], { counter: 8 }));
-  await former.hears({ type: 'lamps.answer', counter: 8 });
-  expect(former.heard.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('last');
-  later.say({ ...enter, incarnation: 2 });
-  await later.hears({ type: 'lamps.entered', last: { incarnation: 3, counter: 8 } });
-  later.say(sequence(['east'], { incarnation: 2, counter: 1 }));
-  await later.hears({ type: 'lamps.answer', counter: 1, last: { incarnation: 3, counter: 8 } });
-  former.say({ type: 'lamps.leave', intersection: 'crossing', incarnation: 3 });
-  later.say(enter);
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const [former, later] = [connectClient(address), connectClient(address)];
+  former.send(enter);
+  await former.waitForLine({ type: 'lamps.entered' });
+  expect(former.received.find(({ type }) => type === 'lamps.entered')).not.toHaveProperty('last');
+  former.send(sequence(['east'], { counter: 8 }));
+  await former.waitForLine({ type: 'lamps.answer', counter: 8 });
+  expect(former.received.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('last');
+  later.send({ ...enter, incarnation: 2 });
+  await later.waitForLine({ type: 'lamps.entered', last: { incarnation: 3, counter: 8 } });
+  later.send(sequence(['east'], { incarnation: 2, counter: 1 }));
+  await later.waitForLine({ type: 'lamps.answer', counter: 1, last: { incarnation: 3, counter: 8 } });
+  former.send({ type: 'lamps.leave', intersection: 'crossing', incarnation: 3 });
+  later.send(enter);
   const left = { incarnation: 3, counter: Number.MAX_SAFE_INTEGER };
-  await later.hears({ type: 'lamps.entered', last: left });
+  await later.waitForLine({ type: 'lamps.entered', last: left });
 });
 
 test('malformed lines are rejected and counted, and too many close the connection', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const { socket, say, hears } = caller(door);
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const { socket, send, waitForLine } = connectClient(address);
   socket.write('green!\n{"type":"lamps.time"}\n[]\n\n');
-  say({ ...sequence(['east']), timelines: { east: [{ lamp: 'pink', untilMs: 1 }] } });
-  await hears({ type: 'lamps.refused', reason: 'malformed line (4 on this connection)' });
-  say({ type: 'lamps.time', id: 1 });
-  await hears({ type: 'lamps.time', id: 1 });
+  send({ ...sequence(['east']), timelines: { east: [{ lamp: 'pink', untilMs: 1 }] } });
+  await waitForLine({ type: 'lamps.refused', reason: 'malformed line (4 on this connection)' });
+  send({ type: 'lamps.time', id: 1 });
+  await waitForLine({ type: 'lamps.time', id: 1 });
   socket.write('x\n'.repeat(200));
   await vi.waitFor(() => expect(socket.closed).toBe(true));
 });
 
 test('an oversized line closes its connection without affecting other clients', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const [endless, other] = [caller(door), caller(door)];
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const [endless, other] = [connectClient(address), connectClient(address)];
   endless.socket.write('x'.repeat(LAMP_LINE_BYTES_MAX + 10));
   await vi.waitFor(() => expect(endless.socket.closed).toBe(true));
-  other.say({ type: 'lamps.time', id: 1 });
-  await other.hears({ type: 'lamps.time', id: 1 });
+  other.send({ type: 'lamps.time', id: 1 });
+  await other.waitForLine({ type: 'lamps.time', id: 1 });
 });
 
 test('a client that does not read is disconnected and does not delay other clients', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  const cabinet = await openAt(door);
-  const [stalled, other] = [caller(door), caller(door)];
-  stalled.say(enter);
-  other.say({ ...enter, node: 'n1' });
-  await vi.waitFor(() => expect(cabinet.entered()).toBe(2));
+  const address = { path: join(temporaryFolder(), 's') };
+  const cabinet = await openAt(address);
+  const [stalled, other] = [connectClient(address), connectClient(address)];
+  stalled.send(enter);
+  other.send({ ...enter, node: 'n1' });
+  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(2));
   stalled.socket.pause();
-  for (let id = 0; id < 40_000; id += 1) stalled.say({ type: 'lamps.time', id });
-  await vi.waitFor(() => expect(cabinet.entered()).toBe(1), 4_000);
-  other.say({ type: 'lamps.time', id: 1 });
-  await other.hears({ type: 'lamps.time', id: 1 });
+  for (let id = 0; id < 40_000; id += 1) stalled.send({ type: 'lamps.time', id });
+  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1), 4_000);
+  other.send({ type: 'lamps.time', id: 1 });
+  await other.waitForLine({ type: 'lamps.time', id: 1 });
 });
 
 test('a second driver on the same socket is rejected', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  await expect(openAt(door)).rejects.toThrow(
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  await expect(openAt(address)).rejects.toThrow(
     new CabinetError(
-      `another lamp driver serves crossing (process ${process.pid}, ${door.path}). ` +
+      `another lamp driver serves crossing (process ${process.pid}, ${address.path}). ` +
         'Stop one of the two; the driver of a killed node exits automatically within about a minute, ' +
         `or stop it now with: kill ${process.pid}`,
     ),
@@ -349,55 +349,55 @@ test('a second driver on the same socket is rejected', async () => {
 });
 
 test('the stale socket of a dead driver is replaced', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  const dead = createServer().listen(door.path);
+  const address = { path: join(temporaryFolder(), 's') };
+  const dead = createServer().listen(address.path);
   await vi.waitFor(() => expect(dead.listening).toBe(true));
   // Moving the socket file aside while the server closes leaves a stale file, as a kill would.
-  renameSync(door.path, `${door.path}.kept`);
+  renameSync(address.path, `${address.path}.kept`);
   await new Promise((resolve) => dead.close(resolve));
-  renameSync(`${door.path}.kept`, door.path);
-  await openAt(door);
-  const { say, hears } = caller(door);
-  say({ type: 'lamps.time', id: 1 });
-  await hears({ type: 'lamps.time', id: 1 });
+  renameSync(`${address.path}.kept`, address.path);
+  await openAt(address);
+  const { send, waitForLine } = connectClient(address);
+  send({ type: 'lamps.time', id: 1 });
+  await waitForLine({ type: 'lamps.time', id: 1 });
 });
 
 test('a socket that is deleted with its directory is recreated, and nodes stay connected', async () => {
   const folder = join(temporaryFolder(), 'sockets');
   mkdirSync(folder);
-  const door = { path: join(folder, 's') };
+  const address = { path: join(folder, 's') };
   const reports: Report[] = [];
-  const cabinet = await openAt(door, reports);
-  const node = caller(door);
-  node.say(enter);
-  await node.hears({ type: 'lamps.entered' });
+  const cabinet = await openAt(address, reports);
+  const node = connectClient(address);
+  node.send(enter);
+  await node.waitForLine({ type: 'lamps.entered' });
   rmSync(folder, { recursive: true });
-  await vi.waitFor(() => expect(existsSync(door.path)).toBe(true), 20_000);
-  const late = caller(door);
-  late.say({ ...enter, node: 'n1' });
-  await late.hears({ type: 'lamps.entered' });
-  node.say({ type: 'lamps.time', id: 1 });
-  await node.hears({ type: 'lamps.time', id: 1 });
-  expect(cabinet.entered()).toBe(2);
+  await vi.waitFor(() => expect(existsSync(address.path)).toBe(true), 20_000);
+  const late = connectClient(address);
+  late.send({ ...enter, node: 'n1' });
+  await late.waitForLine({ type: 'lamps.entered' });
+  node.send({ type: 'lamps.time', id: 1 });
+  await node.waitForLine({ type: 'lamps.time', id: 1 });
+  expect(cabinet.countRegisteredNodes()).toBe(2);
   expect(reports.map(({ message }) => message)).toEqual([
-    `the socket ${door.path} was deleted and has been recreated; exclude its directory from cleanup`,
+    `the socket ${address.path} was deleted and has been recreated; exclude its directory from cleanup`,
   ]);
 });
 
 test('a driver does not touch a socket that another driver has created at the path of its deleted one', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
+  const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
-  const first = await openAt(door, reports);
-  rmSync(door.path);
-  await openAt(door);
+  const first = await openAt(address, reports);
+  rmSync(address.path);
+  await openAt(address);
   await vi.waitFor(() => expect(reports).toHaveLength(1), 20_000);
   expect(reports[0]?.message).toContain(
     'the socket no longer accepts connections: another lamp driver serves crossing',
   );
   await first.close();
-  const { say, hears } = caller(door);
-  say({ type: 'lamps.time', id: 1 });
-  await hears({ type: 'lamps.time', id: 1 });
+  const { send, waitForLine } = connectClient(address);
+  send({ type: 'lamps.time', id: 1 });
+  await waitForLine({ type: 'lamps.time', id: 1 });
 });
 
 test('over TCP, the driver listens only on loopback addresses', async () => {
@@ -418,56 +418,56 @@ test('socket paths differ by discovery address and intersection, and fit the len
 const input = { type: 'lamps.input', intersection: 'crossing', input: 'preempt', group: 'north' };
 
 test('an active input is reported to connected nodes, and to nodes that register before it ends', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const [node, operator, late] = [caller(door), caller(door), caller(door)];
-  node.say(enter);
-  await node.hears({ type: 'lamps.entered' });
-  operator.say({ ...input, active: true });
-  await node.hears({ ...input, active: true });
-  await operator.hears({ type: 'lamps.showing' });
-  late.say(enter);
-  await late.hears({ ...input, active: true });
-  operator.say({ ...input, active: false });
-  await late.hears({ ...input, active: false });
-  const last = caller(door);
-  last.say(enter);
-  last.say({ type: 'lamps.time', id: 1 });
-  await last.hears({ type: 'lamps.time' });
-  expect(last.heard.map(({ type }) => type)).not.toContain('lamps.input');
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const [node, operator, late] = [connectClient(address), connectClient(address), connectClient(address)];
+  node.send(enter);
+  await node.waitForLine({ type: 'lamps.entered' });
+  operator.send({ ...input, active: true });
+  await node.waitForLine({ ...input, active: true });
+  await operator.waitForLine({ type: 'lamps.showing' });
+  late.send(enter);
+  await late.waitForLine({ ...input, active: true });
+  operator.send({ ...input, active: false });
+  await late.waitForLine({ ...input, active: false });
+  const last = connectClient(address);
+  last.send(enter);
+  last.send({ type: 'lamps.time', id: 1 });
+  await last.waitForLine({ type: 'lamps.time' });
+  expect(last.received.map(({ type }) => type)).not.toContain('lamps.input');
 });
 
 test('a watching client receives lamp states and changes, and no input is sent to nodes', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const [node, watcher] = [caller(door), caller(door)];
-  node.say(enter);
-  await node.hears({ type: 'lamps.entered' });
-  watcher.say({ type: 'lamps.watch', intersection: 'crossing' });
-  await watcher.hears({ type: 'lamps.showing', intersection: 'crossing' });
-  const seen = watcher.heard.length;
-  node.say(sequence(['east']));
-  await vi.waitFor(() => expect(watcher.heard.length).toBeGreaterThan(seen), 4_000);
-  expect(node.heard.map(({ type }) => type)).not.toContain('lamps.input');
-  watcher.say({ type: 'lamps.watch', intersection: 'elsewhere' });
-  await watcher.hears({ type: 'lamps.refused' });
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const [node, watcher] = [connectClient(address), connectClient(address)];
+  node.send(enter);
+  await node.waitForLine({ type: 'lamps.entered' });
+  watcher.send({ type: 'lamps.watch', intersection: 'crossing' });
+  await watcher.waitForLine({ type: 'lamps.showing', intersection: 'crossing' });
+  const seen = watcher.received.length;
+  node.send(sequence(['east']));
+  await vi.waitFor(() => expect(watcher.received.length).toBeGreaterThan(seen), 4_000);
+  expect(node.received.map(({ type }) => type)).not.toContain('lamps.input');
+  watcher.send({ type: 'lamps.watch', intersection: 'elsewhere' });
+  await watcher.waitForLine({ type: 'lamps.refused' });
 });
 
 test('an input with a duration expires automatically', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const { say, hears } = caller(door);
-  say(enter);
-  say({ ...input, active: true, forMs: 100 });
-  await hears({ ...input, active: true });
-  await hears({ ...input, active: false });
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const { send, waitForLine } = connectClient(address);
+  send(enter);
+  send({ ...input, active: true, forMs: 100 });
+  await waitForLine({ ...input, active: true });
+  await waitForLine({ ...input, active: false });
 });
 
 test('an input for an unknown group is rejected with a list of the groups', async () => {
-  const door = { path: join(temporaryFolder(), 's') };
-  await openAt(door);
-  const { say, hears } = caller(door);
-  say({ ...input, group: 'up', active: true });
+  const address = { path: join(temporaryFolder(), 's') };
+  await openAt(address);
+  const { send, waitForLine } = connectClient(address);
+  send({ ...input, group: 'up', active: true });
   const reason = 'unknown signal group up at crossing; valid groups: north, south, left, east';
-  await hears({ type: 'lamps.refused', reason });
+  await waitForLine({ type: 'lamps.refused', reason });
 });

@@ -4,16 +4,16 @@
  * switching a bulb.
  */
 import { describe, expect, test } from 'vitest';
-import { type Green, sequenceOf } from '../../machines/intersection-model/stage-sequence.ts';
+import { type Green, buildSequence } from '../../machines/intersection-model/stage-sequence.ts';
 import type { Stage } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { bench, crossing, sharedCrossing } from './crossing.ts';
-import { shortest, spells } from './lit-spells.ts';
+import { setUpDriver, crossing, sharedCrossing } from './crossing.ts';
+import { shortest, litIntervals } from './lit-spells.ts';
 
 /** Runs two alternating stages whose greens last one second longer than their minimum of 5 s. */
 const run = (switchMs: () => number) => {
   const intersection = crossing();
-  const { clock, driver, lit, judge, latch } = bench({ intersection, switchMs });
+  const { clock, driver, lit, checker, latch } = setUpDriver({ intersection, switchMs });
   const [main, side] = intersection.stages as [Stage, Stage];
   const greenAt = (k: number, fromMs: number): Green => ({
     stage: k % 2 === 0 ? main : side,
@@ -23,13 +23,13 @@ const run = (switchMs: () => number) => {
   let now: Green | null = null;
   for (let k = 0; k < 40; k += 1) {
     const next = greenAt(k, now ? now.untilMs + 5_000 : 6_000);
-    const command = { incarnation: 1, counter: k, ...sequenceOf(intersection, { now, next }) };
+    const command = { incarnation: 1, counter: k, ...buildSequence(intersection, { current: now, next }) };
     expect(driver.accept(command)).toEqual({});
     now = next;
     clock.run(next.untilMs - 1_000);
   }
   expect(latch.read()).toBeUndefined();
-  expect(judge.verdict().unsafe).toEqual([]);
+  expect(checker.verdict().unsafe).toEqual([]);
   return lit;
 };
 
@@ -46,10 +46,10 @@ describe('with hardware that switches', () => {
   ])('%s, greens, ambers and red clearances last their full duration', (_, switchMs) => {
     const lit = run(switchMs);
     for (const group of ['north', 'east']) {
-      const greens = spells(lit, group, ['green']);
+      const greens = litIntervals(lit, group, ['green']);
       expect(greens.length).toBeGreaterThan(15);
       expect(shortest(greens)).toBeGreaterThanOrEqual(5_000);
-      expect(shortest(spells(lit, group, ['amber']))).toBeGreaterThanOrEqual(3_000);
+      expect(shortest(litIntervals(lit, group, ['amber']))).toBeGreaterThanOrEqual(3_000);
     }
     const isAllRed = lit.filter(({ lamps }) => Object.values(lamps).every((one) => one === 'red'));
     expect(
@@ -59,7 +59,7 @@ describe('with hardware that switches', () => {
 });
 
 test('at a shared intersection, a green that was lit late still ends with its right of way', () => {
-  const { clock, driver, lit } = bench({ intersection: sharedCrossing(), switchMs: () => 170 });
+  const { clock, driver, lit } = setUpDriver({ intersection: sharedCrossing(), switchMs: () => 170 });
   const east = [
     { lamp: 'red' as const, untilMs: 6_000 },
     { lamp: 'green' as const, untilMs: 11_000 },
@@ -68,14 +68,14 @@ test('at a shared intersection, a green that was lit late still ends with its ri
   ];
   driver.accept({ incarnation: 1, counter: 1, notAfterMs: 1e12, timelines: { east } });
   clock.run(20_000);
-  expect(spells(lit, 'east', ['green'])).toEqual([[6_170, 11_000]]);
+  expect(litIntervals(lit, 'east', ['green'])).toEqual([[6_170, 11_000]]);
 });
 
 /**
  * Creates a clock that counts calls of `now` during lamp changes. On a real host, `now` may detect
  * a suspension and change the lamps, while `read` has no side effects.
  */
-const lookingClock = () => {
+const createCountingClock = () => {
   const clock = Object.assign(new VirtualClock(), { isChanging: false, checks: 0 });
   const read = clock.now;
   clock.now = () => {
@@ -89,9 +89,9 @@ test.each([
   ['', undefined],
   [', even if a bulb fails meanwhile', 3],
 ])('the driver does not check for a suspension during a lamp change%s', (_, failsAt) => {
-  const clock = lookingClock();
+  const clock = createCountingClock();
   let changes = 0;
-  const { driver, send, latch } = bench({
+  const { driver, send, latch } = setUpDriver({
     clock,
     switchMs: () => {
       changes += 1;

@@ -13,18 +13,18 @@ const host = ({ grainMs = 10, aheadMs = 5_000 } = {}) => {
   let sleptMs = aheadMs;
   /** Delay between the two clock readings of a check. */
   let heldMs = 0;
-  const told: number[] = [];
+  const reported: number[] = [];
   const uptimeMs = () => {
     if (heldMs > 0) clock.stall(heldMs);
     const upMs = Math.floor((clock.now() + sleptMs) / grainMs) * grainMs;
     if (heldMs > 0) clock.stall(heldMs);
     return upMs;
   };
-  const { look, stop } = watchSuspension(clock, uptimeMs, (byMs) => told.push(byMs));
+  const { look: check, stop } = watchSuspension(clock, uptimeMs, (byMs) => reported.push(byMs));
   return {
     clock,
-    told,
-    look,
+    reported,
+    check,
     stop,
     sleep: (ms: number) => {
       sleptMs += ms;
@@ -39,50 +39,50 @@ describe('a suspension', () => {
   test.each([150, 1_000, 3_600_000])(
     'of %i ms is reported once, with approximately the right duration',
     (ms) => {
-      const { clock, told, sleep } = host();
+      const { clock, reported, sleep } = host();
       clock.run(12_345);
       sleep(ms);
       clock.run(12_345 + 101);
-      expect(told).toHaveLength(1);
-      expect(Math.abs((told[0] ?? 0) - ms)).toBeLessThanOrEqual(20);
+      expect(reported).toHaveLength(1);
+      expect(Math.abs((reported[0] ?? 0) - ms)).toBeLessThanOrEqual(20);
       clock.run(60_000);
-      expect(told).toHaveLength(1);
+      expect(reported).toHaveLength(1);
     },
   );
 
   test('is reported at the next check, before any timer fires', () => {
-    const { clock, told, sleep, look } = host();
+    const { clock, reported, sleep, check } = host();
     clock.run(1_000);
     sleep(5_000);
-    look();
-    expect(told).toHaveLength(1);
+    check();
+    expect(reported).toHaveLength(1);
   });
 
   test('is reported with an uptime resolution of one second, if it lasts longer than that', () => {
-    const { clock, told, sleep } = host({ grainMs: 1_000 });
+    const { clock, reported, sleep } = host({ grainMs: 1_000 });
     clock.run(30_000);
     sleep(2_500);
     clock.run(40_000);
-    expect(told).toHaveLength(1);
+    expect(reported).toHaveLength(1);
   });
 
   test('that happens twice is reported twice', () => {
-    const { clock, told, sleep } = host();
+    const { clock, reported, sleep } = host();
     clock.run(1_000);
     sleep(400);
     clock.run(2_000);
     sleep(400);
     clock.run(3_000);
-    expect(told).toHaveLength(2);
+    expect(reported).toHaveLength(2);
   });
 
   test('is reported with a negative duration if the monotonic clock jumps ahead', () => {
-    const { clock, told, sleep } = host();
+    const { clock, reported, sleep } = host();
     clock.run(1_000);
     sleep(-700);
     clock.run(2_000);
-    expect(told).toHaveLength(1);
-    expect(told[0]).toBeLessThan(-JUMP_MS_MIN);
+    expect(reported).toHaveLength(1);
+    expect(reported[0]).toBeLessThan(-JUMP_MS_MIN);
   });
 });
 
@@ -90,38 +90,38 @@ describe('no suspension is reported', () => {
   test.each([10, 1_000])(
     'during an hour of normal operation, with an uptime resolution of %i ms',
     (grainMs) => {
-      const { clock, told } = host({ grainMs, aheadMs: 1_234 });
+      const { clock, reported } = host({ grainMs, aheadMs: 1_234 });
       clock.run(3_600_000);
-      expect(told).toEqual([]);
+      expect(reported).toEqual([]);
     },
   );
 
   test('if the process is paused between two readings or for a long time', () => {
-    const { clock, told, hold } = host();
+    const { clock, reported, hold } = host();
     clock.run(1_000);
     hold(2_000);
     clock.run(10_000);
     hold(0);
     clock.stall(20_000);
     clock.run(60_000);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
   });
 
   test('after the monitor is stopped', () => {
-    const { clock, told, sleep, stop } = host();
+    const { clock, reported, sleep, stop } = host();
     stop();
     sleep(9_000);
     clock.run(10_000);
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     expect(clock.nextMs()).toBeUndefined();
   });
 
   test('for the real clocks of this host', () => {
-    const told: number[] = [];
-    const { look, stop } = watchSuspension(hostClock, hostUptimeMs, (byMs) => told.push(byMs));
-    for (let times = 0; times < 1_000; times += 1) look();
+    const reported: number[] = [];
+    const { look: check, stop } = watchSuspension(hostClock, hostUptimeMs, (byMs) => reported.push(byMs));
+    for (let times = 0; times < 1_000; times += 1) check();
     stop();
-    expect(told).toEqual([]);
+    expect(reported).toEqual([]);
     expect(hostUptimeMs()).toBeGreaterThan(0);
   });
 });

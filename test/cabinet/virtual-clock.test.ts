@@ -21,11 +21,11 @@ test('timers fire at their due times, and simultaneous timers in the order in wh
 test('timers set by other timers fire in the same run, each at its due time', () => {
   const clock = new VirtualClock();
   const fired: number[] = [];
-  const again = () => {
+  const tick = () => {
     fired.push(clock.now());
-    if (fired.length < 3) clock.setTimeout(again, 100);
+    if (fired.length < 3) clock.setTimeout(tick, 100);
   };
-  clock.setTimeout(again, 100);
+  clock.setTimeout(tick, 100);
   clock.run(300);
   expect(fired).toEqual([100, 200, 300]);
 });

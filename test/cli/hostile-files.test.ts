@@ -18,8 +18,8 @@ import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
-import { emptyView } from '../../visualizer/model/district-view.ts';
-import { readJournal } from '../../visualizer/sources/file-source.ts';
+import { createEmptyView } from '../../visualizer/model/district-view.ts';
+import { parseJournal } from '../../visualizer/sources/file-source.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -135,9 +135,9 @@ test('a journal that uses __proto__ as a name does not pollute prototypes', () =
     { ...common, kind: 'fact', event: { type: 'membership.joined', peer: name } },
   ];
   const properties = Object.getOwnPropertyNames(Object.prototype);
-  const picture = emptyView('', { intersections: [], links: [] });
+  const picture = createEmptyView('', { intersections: [], links: [] });
   const text = lines.map((line) => JSON.stringify(line)).join('\n');
-  const { lines: read = [] } = readJournal(text, 'journal');
+  const { lines: read = [] } = parseJournal(text, 'journal');
   expect(read).toHaveLength(lines.length);
   for (const line of read) applyLine(picture, line);
   expect(Object.getOwnPropertyNames(Object.prototype)).toEqual(properties);

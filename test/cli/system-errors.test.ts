@@ -18,9 +18,9 @@ import { afterAll, expect, test } from 'vitest';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import {
   assertWritableFile,
-  folderTrouble,
+  checkWritableFolder,
   makeFolder,
-  placeFailure,
+  formatSystemError,
 } from '../../runtime/files/system-errors.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-errors-'));
@@ -51,10 +51,10 @@ test.each([
   ["{'name': 1}", '1:2', 'strings must be in double quotes, not single quotes'],
   ['{"a":\u00a01}', '1:6', 'non-ASCII whitespace character; replace it with a normal space'],
   ['{"a": 1,5}', '1:9', 'numbers must use a decimal point, not a comma'],
-])('%j is reported with its location and a single reason', (text, place, reason) => {
+])('%j is reported with its location and a single reason', (text, location, reason) => {
   const file = join(folder, 'town.json');
   writeFileSync(file, text);
-  const message = `${file}:${place} is not valid JSON: ${reason}`;
+  const message = `${file}:${location} is not valid JSON: ${reason}`;
   expect(thrownBy(() => readDistrict(file))).toMatchObject({ message });
 });
 
@@ -62,7 +62,7 @@ test('a directory that cannot be created is reported with its path and the cause
   const file = join(folder, 'file');
   writeFileSync(file, '');
   const error = thrownBy(() => makeFolder(join(file, 'within')));
-  expect(placeFailure(error)).toBe(
+  expect(formatSystemError(error)).toBe(
     `${join(file, 'within')} cannot be written: a component of the path is not a directory`,
   );
 });
@@ -76,7 +76,7 @@ test('a directory is created with its parents, and an existing directory is not 
 test.runIf(process.platform === 'linux')(
   'creating a directory under /proc fails instead of looping',
   () => {
-    expect(placeFailure(thrownBy(() => makeFolder('/proc/nope/store')))).toBe(
+    expect(formatSystemError(thrownBy(() => makeFolder('/proc/nope/store')))).toBe(
       '/proc/nope cannot be written: no such directory',
     );
   },
@@ -84,10 +84,10 @@ test.runIf(process.platform === 'linux')(
 
 test('a directory for crash reports or latches is created in advance, or the error is returned', () => {
   const reports = join(folder, 'state', 'crashes');
-  expect(folderTrouble(reports, 0o700)).toBeUndefined();
+  expect(checkWritableFolder(reports, 0o700)).toBeUndefined();
   expect(statSync(reports).mode & 0o777).toBe(0o700);
   writeFileSync(join(reports, 'file'), '');
-  expect(folderTrouble(join(reports, 'file', 'latch'))).toMatch(
+  expect(checkWritableFolder(join(reports, 'file', 'latch'))).toMatch(
     /latch cannot be written: a component of the path is not a directory$/,
   );
 });
@@ -99,7 +99,7 @@ test('checking that a file is writable neither creates nor modifies it', () => {
   writeFileSync(file, 'former result');
   assertWritableFile(file);
   expect(readFileSync(file, 'utf8')).toBe('former result');
-  expect(placeFailure(thrownBy(() => assertWritableFile(folder)))).toBe(
+  expect(formatSystemError(thrownBy(() => assertWritableFile(folder)))).toBe(
     `${folder} cannot be written: it is a directory`,
   );
 });
@@ -111,9 +111,9 @@ test('a port that is in use is reported with its number', async () => {
   const second = createServer().listen(port, '127.0.0.1');
   const error = await new Promise((resolve) => second.once('error', resolve));
   first.close();
-  expect(placeFailure(error)).toBe(`port ${port} is already in use; choose another port`);
+  expect(formatSystemError(error)).toBe(`port ${port} is already in use; choose another port`);
 });
 
 test('a programming error is not reported as an operator error', () => {
-  expect(placeFailure(new TypeError('x is undefined'))).toBeUndefined();
+  expect(formatSystemError(new TypeError('x is undefined'))).toBeUndefined();
 });

@@ -29,16 +29,16 @@ const optionsOf = (command: Command): Set<string> =>
     ...command.commands.flatMap((inner) => [...optionsOf(inner)]),
   ]);
 
-const isOurs = (script: string): boolean =>
+const isCliScript = (script: string): boolean =>
   scripts[script]?.startsWith('node dist/bin/greenwave.js') ?? false;
 
-const called = pages.flatMap((page) =>
+const invocations = pages.flatMap((page) =>
   codeIn(page).flatMap((code) => {
     const [, name, rest = ''] =
       /^(?:\$ )?(?:npx )?greenwave ([a-z][a-z-]*)( .*)?$/.exec(code) ??
       /^npm run ([a-z][a-z-]*)(?: --( .*))?$/.exec(code) ??
       [];
-    const isCommand = name !== undefined && (!code.startsWith('npm') || isOurs(name));
+    const isCommand = name !== undefined && (!code.startsWith('npm') || isCliScript(name));
     return isCommand ? [{ page, code, name, rest }] : [];
   }),
 );
@@ -51,8 +51,8 @@ test('every command has an npm script and is listed in docs/commands.md', () => 
 });
 
 test('every command and option used in the documentation exists', () => {
-  expect(called.length).toBeGreaterThan(50);
-  const wrong = called.filter(({ name, rest }) => {
+  expect(invocations.length).toBeGreaterThan(50);
+  const wrong = invocations.filter(({ name, rest }) => {
     const command = commands.find((one) => one.name() === name || one.aliases().includes(name));
     if (!command) return true;
     const known = optionsOf(command);

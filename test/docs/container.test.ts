@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { stopMsMaxOf } from '../../cabinet/conflict-table.ts';
+import { computeMaxShutdownMs } from '../../cabinet/conflict-table.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
@@ -29,5 +29,5 @@ test.each(services)('the $name service has a valid command line', ({ name, args 
 test('the stop grace period lets the lamp driver end its greens before it is killed', () => {
   const { intersections } = readDistrict(join(ROOT, 'districts/arterial.json'));
   const [lamps] = services;
-  expect(lamps?.graceMs).toBeGreaterThan(2 * Math.max(...intersections.map(stopMsMaxOf)));
+  expect(lamps?.graceMs).toBeGreaterThan(2 * Math.max(...intersections.map(computeMaxShutdownMs)));
 });

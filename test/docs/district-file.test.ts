@@ -5,22 +5,22 @@ import { blocksOf } from './blocks.ts';
 
 const [first = '{}', ...additions] = blocksOf('docs/district-file.md', 'json');
 
-interface Named {
+interface Identified {
   readonly id: string;
 }
-const isNamed = (value: unknown): value is Named =>
+const hasId = (value: unknown): value is Identified =>
   typeof value === 'object' && value !== null && 'id' in value;
 
 /**
  * Deep-merges an example into the base example. Objects are merged by key, and arrays of objects by
  * `id`.
  */
-const added = (before: unknown, more: unknown): unknown => {
-  if (Array.isArray(before) && Array.isArray(more) && more.every(isNamed)) {
-    const known = before as readonly Named[];
+const deepMerge = (before: unknown, more: unknown): unknown => {
+  if (Array.isArray(before) && Array.isArray(more) && more.every(hasId)) {
+    const known = before as readonly Identified[];
     const changed = known.map((one) => {
       const change = more.find(({ id }) => id === one.id);
-      return change ? added(one, change) : one;
+      return change ? deepMerge(one, change) : one;
     });
     return [...changed, ...more.filter(({ id }) => !known.some((one) => one.id === id))];
   }
@@ -28,7 +28,7 @@ const added = (before: unknown, more: unknown): unknown => {
   const { node, ...rest } = (before ?? {}) as Readonly<Record<string, unknown>>;
   // If the example sets `nodes`, that field replaces `node`.
   const base = 'nodes' in more || node === undefined ? rest : { node, ...rest };
-  const keys = Object.entries(more).map(([key, value]) => [key, added(base[key], value)]);
+  const keys = Object.entries(more).map(([key, value]) => [key, deepMerge(base[key], value)]);
   return { ...base, ...Object.fromEntries(keys) };
 };
 
@@ -39,6 +39,6 @@ test('the first example is a complete district file', () => {
 test.each(additions)(
   'the first example stays valid when this fragment is merged into it: %s',
   (text) => {
-    expect(checkDistrict(added(JSON.parse(first), JSON.parse(text)))).toHaveProperty('district');
+    expect(checkDistrict(deepMerge(JSON.parse(first), JSON.parse(text)))).toHaveProperty('district');
   },
 );

@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasSumo } from '../../integrations/sumo/program.ts';
 import { makeSquare } from '../integrations/sumo/square-network.ts';
-import { isInstalled, tellSumoLeftOut } from '../simulation/traffic/small-town.ts';
+import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 
@@ -26,7 +26,7 @@ const examples = blocksOf(PAGE, 'ts').map((code, k) => ({
   needsSumo: code.includes('driveScenario'),
 }));
 
-tellSumoLeftOut(`running the driveScenario example of ${PAGE} (it is still type-checked)`);
+warnIfSumoMissing(`running the driveScenario example of ${PAGE} (it is still type-checked)`);
 const scenario = isInstalled && hasSumo('netgenerate', process.env) ? makeSquare() : undefined;
 
 let directory: string;

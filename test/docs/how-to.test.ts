@@ -10,11 +10,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { createCity } from '../../simulation/district/city.ts';
+import { createSimulation } from '../../simulation/district/city.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 
-const districtIn = (value: unknown): District => {
+const parseDistrict = (value: unknown): District => {
   const checked = checkDistrict(value);
   expect(checked).toHaveProperty('district');
   return (checked as { district: District }).district;
@@ -25,13 +25,13 @@ test('a seventh intersection joins the cluster of six without violating an invar
   onTestFinished(() => rmSync(folder, { recursive: true }));
   cpSync(join(ROOT, 'districts'), join(folder, 'districts'), { recursive: true });
   const [seventh] = blocksOf('docs/add-an-intersection.md', 'json');
-  expect(districtIn(JSON.parse(seventh ?? '')).intersections).toHaveLength(1);
+  expect(parseDistrict(JSON.parse(seventh ?? '')).intersections).toHaveLength(1);
   writeFileSync(join(folder, 'seventh.json'), seventh ?? '');
   const merge = blocksOf('docs/add-an-intersection.md', 'sh').find((text) =>
     text.startsWith('node '),
   );
   execFileSync('sh', ['-c', merge ?? ''], { cwd: folder });
-  const district = districtIn(JSON.parse(readFileSync(join(folder, 'seven.json'), 'utf8')));
+  const district = parseDistrict(JSON.parse(readFileSync(join(folder, 'seven.json'), 'utf8')));
   expect(district.intersections.map(({ node }) => node)).toEqual([
     'n1',
     'n2',
@@ -42,7 +42,7 @@ test('a seventh intersection joins the cluster of six without violating an invar
     'n7',
   ]);
   const lit = new Set<string>();
-  const city = createCity({
+  const city = createSimulation({
     seed: 7,
     district,
     shown: ({ intersection, lamps }) => {

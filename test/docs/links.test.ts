@@ -37,12 +37,12 @@ const anchorsIn = (file: string): string[] =>
 test.each(pages)('every relative link in %s resolves', (page) => {
   const text = readFileSync(join(ROOT, page), 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
   const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
-  const lost = links.filter((link) => {
+  const broken = links.filter((link) => {
     if (/^[a-z]+:/.test(link)) return false;
     const [path = '', anchor] = link.split('#');
     const file = path === '' ? join(ROOT, page) : join(ROOT, dirname(page), path);
     if (!existsSync(file) || !PACKED.test(relative(ROOT, file))) return true;
     return anchor !== undefined && file.endsWith('.md') && !anchorsIn(file).includes(anchor);
   });
-  expect(lost).toEqual([]);
+  expect(broken).toEqual([]);
 });

@@ -10,12 +10,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
-import { SEALED_TEXT, sealFaultText } from '../../protocol/cluster/message-authentication.ts';
+import { UNEXPECTED_MAC_TEXT, AUTHENTICATION_FAULT_TEXTS } from '../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
-import { INSECURE } from '../../runtime/keys/keyring.ts';
+import { INSECURE_WARNING } from '../../runtime/keys/keyring.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT, readFolder, type Source } from '../source-text.ts';
-import { argumentsAt, textsIn } from './sayings.ts';
+import { argumentsAt, stringLiteralsIn } from './sayings.ts';
 
 const operationsPage = readFileSync(join(ROOT, 'docs/operations.md'), 'utf8');
 const alarmsPage = readFileSync(join(ROOT, 'docs/alarms.md'), 'utf8');
@@ -85,7 +85,7 @@ const extractMessages = ({ path, code }: Source): string[] => {
   const reasons = [...code.matchAll(REASON_START)]
     .filter(([match]) => match !== 'return' || FILES_RETURNING_REASONS.test(path))
     .map(({ index, 0: { length } }) => code.slice(index + length).split(/[;,{]\n/)[0] ?? '');
-  const texts = [...callArguments, ...reasons].flatMap(textsIn);
+  const texts = [...callArguments, ...reasons].flatMap(stringLiteralsIn);
   // A string without a space is a key or a name, not a message.
   return [...new Set(texts.filter((text) => /\S \S/.test(text)))];
 };
@@ -110,7 +110,7 @@ describe('error and warning messages', () => {
   });
 
   test('docs/alarms.md quotes the warning about running without keys', () => {
-    expect(unwrappedAlarmsPage).toContain(INSECURE);
+    expect(unwrappedAlarmsPage).toContain(INSECURE_WARNING);
   });
 });
 
@@ -120,7 +120,7 @@ describe('rejected network messages', () => {
       code: readFileSync(join(ROOT, path), 'utf8'),
     };
     const [, union = ''] = new RegExp(`type ${namePattern} =([^;]+);`).exec(code) ?? [];
-    return textsIn(union);
+    return stringLiteralsIn(union);
   };
   const codes = [
     ...readUnionMembers('actors/wire/rejection-log.ts', 'RejectionReason'),
@@ -136,7 +136,7 @@ describe('rejected network messages', () => {
     expect(section).toContain(`\`${code}\``);
   });
 
-  test.each([...Object.values(sealFaultText), SEALED_TEXT])(
+  test.each([...Object.values(AUTHENTICATION_FAULT_TEXTS), UNEXPECTED_MAC_TEXT])(
     'docs/alarms.md quotes the authentication error "%s"',
     (text) => {
       expect(section).toContain(`\`${text}\``);

@@ -12,19 +12,19 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import type { RequirementId } from '../../simulation/conformance/requirements.ts';
-import { type Findings, tryNode } from '../../simulation/conformance/trial.ts';
+import { type ConformanceReport, runConformanceTest } from '../../simulation/conformance/trial.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';
-import { Bench, discoveryPort } from './processes.ts';
+import { Sandbox, discoveryPort } from './processes.ts';
 
 const HOST = '127.0.0.1';
 const python = fileURLToPath(new URL('../interop/node.py', import.meta.url));
-const bench = new Bench();
-const key = bench.path('town.key');
+const sandbox = new Sandbox();
+const key = sandbox.path('town.key');
 const children: ChildProcess[] = [];
 
 /** Relaxed timing, so that scheduling delays on a busy host do not cause leader changes. */
-const calm = {
+const relaxedTiming = {
   acceptablePauseMs: 2_000,
   leaderSilenceMs: 4_000,
   heartbeatTimeoutMs: 8_000,
@@ -47,14 +47,14 @@ const freePort = () =>
  * Creates a single-node district with its own TCP ports, because all test districts share one
  * network and must not receive each other's messages.
  */
-const districtOf = async (name: string) => {
+const createTestDistrict = async (name: string) => {
   const [tcpPort, port] = [await freePort(), await freePort()];
   const plain = crossroads(1, discoveryPort(0), name);
   const contract: Contract = {
-    timing: { ...lan(), ...calm },
+    timing: { ...lan(), ...relaxedTiming },
     discovery: { ...discoveryDefault, ...plain.discovery, tcpPort },
   };
-  const file = bench.file(`${name}.json`, { ...plain, ...contract });
+  const file = sandbox.file(`${name}.json`, { ...plain, ...contract });
   return { name, contract, file, port, target: { host: HOST, port: tcpPort } };
 };
 
@@ -65,11 +65,11 @@ const startPython = (program: string, file: string): ChildProcess => {
 };
 
 beforeAll(async () => {
-  expect(await bench.start('key', key, '--no-operator').ended()).toBe(0);
+  expect(await sandbox.start('key', key, '--no-operator').ended()).toBe(0);
 });
 afterAll(async () => {
   for (const child of children) child.kill('SIGKILL');
-  await bench.clear();
+  await sandbox.clear();
 });
 
 describe('greenwave conform', () => {
@@ -81,38 +81,38 @@ describe('greenwave conform', () => {
     name: string,
     start: (file: string) => { kill(): void },
     ...more: readonly string[]
-  ): Promise<Findings> => {
-    const { file, port, target } = await districtOf(name);
+  ): Promise<ConformanceReport> => {
+    const { file, port, target } = await createTestDistrict(name);
     const address = `${target.host}:${target.port}`;
     const options = ['--json', '--leave', '--steps', '30', '--port', `${port}`, ...more];
-    const command = bench.start('conform', address, file, ...options);
+    const command = sandbox.start('conform', address, file, ...options);
     await command.until('the command to be ready', () =>
       command.stderr.includes('waiting for a node at'),
     );
     const node = start(file);
-    const isToStop = () =>
+    const shouldStopNode = () =>
       command.stderr.includes('stop the node now') || command.code !== undefined;
-    await command.until('the prompt to stop the node', isToStop, WAIT_MS);
+    await command.until('the prompt to stop the node', shouldStopNode, WAIT_MS);
     node.kill();
     const code = await command.ended(WAIT_MS);
-    const findings = JSON.parse(command.stdout) as Findings;
+    const findings = JSON.parse(command.stdout) as ConformanceReport;
     const { verdicts, pauseMs } = findings;
     const wrong = verdicts.filter(({ verdict }) => verdict !== 'passed');
     expect(wrong, JSON.stringify({ name, pauseMs })).toEqual([]);
     expect(code).toBe(0);
     return findings;
   };
-  const ours = (...more: readonly string[]) => {
+  const greenwaveNode = (...more: readonly string[]) => {
     return (file: string) => {
-      const node = bench.start('node', file, 'n1', '--json', ...more);
+      const node = sandbox.start('node', file, 'n1', '--json', ...more);
       return { kill: () => node.signal('SIGTERM') };
     };
   };
 
   test('passes the Greenwave node, with and without keys, and the Python node', async () => {
     const found = await Promise.all([
-      conform('plain', ours()),
-      conform('keyed', ours('--key-file', key), '--key-file', key),
+      conform('plain', greenwaveNode()),
+      conform('keyed', greenwaveNode('--key-file', key), '--key-file', key),
       conform('snake', (file) => {
         const child = startPython(python, file);
         return { kill: () => child.kill('SIGTERM') };
@@ -122,27 +122,27 @@ describe('greenwave conform', () => {
   }, 150_000);
 
   test('reports which nodes were detected if none has the target address, and exits with code 2', async () => {
-    const { file, port, target } = await districtOf('nobody');
+    const { file, port, target } = await createTestDistrict('nobody');
     const options = ['--wait', '1', '--port', `${port}`];
-    const command = bench.start('conform', `${HOST}:${target.port}`, file, ...options);
+    const command = sandbox.start('conform', `${HOST}:${target.port}`, file, ...options);
     expect(await command.ended()).toBe(2);
     expect(command.stderr).toMatch(
       /no node announced this address within 1 s; no other node was detected/,
     );
-    const wrong = bench.start('conform', 'localhost', file);
+    const wrong = sandbox.start('conform', 'localhost', file);
     expect(await wrong.ended()).toBe(2);
     expect(wrong.stderr).toMatch(/It must be an IPv4 address and a TCP port/);
   });
 });
 
-interface Planted {
+interface InjectedBug {
   readonly bug: string;
   readonly line: string;
   readonly replacement: string;
   readonly found: RequirementId;
 }
 
-const planted: readonly Planted[] = [
+const injectedBugs: readonly InjectedBug[] = [
   {
     bug: 'votes twice in one term',
     line: "if said['term'] == self.term and self.voted_for is None and self.is_up_to_date(said):",
@@ -195,25 +195,25 @@ const planted: readonly Planted[] = [
 
 test('detects each bug that is injected into the Python node', async () => {
   const source = readFileSync(python, 'utf8');
-  const tried = await Promise.all(
-    planted.map(async ({ line, replacement, bug }, k) => {
+  const results = await Promise.all(
+    injectedBugs.map(async ({ line, replacement, bug }, k) => {
       expect(
         source.split(line),
         `node.py must contain this line exactly once: ${line}`,
       ).toHaveLength(2);
-      const program = bench.file(
+      const program = sandbox.file(
         `planted-${k}.py`,
         source.replace(line, () => replacement),
       );
-      const { name, contract, file, port, target } = await districtOf(`planted-${k}`);
+      const { name, contract, file, port, target } = await createTestDistrict(`planted-${k}`);
       const transport = () => udpTcp({ discovery: contract.discovery, tcpPort: port });
-      const trial = tryNode({
+      const trial = runConformanceTest({
         transports: [transport(), transport()],
         clock: realClock,
         wall: Date.now,
         district: { name, contract },
         target,
-        chance: { seed: 1, steps: 0 },
+        randomMessages: { seed: 1, steps: 0 },
         waitMs: 20_000,
       });
       startPython(program, file);
@@ -222,8 +222,8 @@ test('detects each bug that is injected into the Python node', async () => {
       return { bug, failed };
     }),
   );
-  for (const [k, { found, bug }] of planted.entries()) {
-    expect(tried[k]?.bug).toBe(bug);
-    expect(tried[k]?.failed, bug).toContain(found);
+  for (const [k, { found, bug }] of injectedBugs.entries()) {
+    expect(results[k]?.bug).toBe(bug);
+    expect(results[k]?.failed, bug).toContain(found);
   }
 }, 150_000);

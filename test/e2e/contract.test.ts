@@ -4,70 +4,70 @@
  * outdated file learns the active configuration.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
-import { inView, type Running, startDistrict } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { waitForPeers, type RunningDistrict, startDistrict } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
 const { beatMs, retryMs } = lan();
-const bench = new Bench();
-let run: Running;
+const sandbox = new Sandbox();
+let run: RunningDistrict;
 beforeAll(async () => {
-  run = await startDistrict(bench, crossroads(3, discoveryPort(13), 'contracted'));
+  run = await startDistrict(sandbox, crossroads(3, discoveryPort(13), 'contracted'));
 }, 60_000);
-afterAll(() => bench.clear());
+afterAll(() => sandbox.clear());
 
 const greenwave = async (...args: readonly string[]) => {
-  const process = bench.start('contract', ...args);
+  const process = sandbox.start('contract', ...args);
   const code = await process.ended(80_000);
   const { stderr, stdout } = process;
-  return { code, stderr, stdout, said: () => JSON.parse(stdout) };
+  return { code, stderr, stdout, json: () => JSON.parse(stdout) };
 };
 
 const statusOf = async () => {
-  const process = bench.start('status', run.file, '--for', '2', '--json');
+  const process = sandbox.start('status', run.file, '--for', '2', '--json');
   await process.ended();
   const { groups } = JSON.parse(process.stdout);
   return groups[0] as { contract: Record<string, string[]>; nextContract: object };
 };
 
-const file = (timing: object, name = 'timing.json') => bench.file(name, { timing });
+const file = (timing: object, name = 'timing.json') => sandbox.file(name, { timing });
 const refusalsOf = ({ lines }: Process) => lines.filter(({ kind }) => kind === 'refused');
 
 describe('greenwave contract', () => {
   test('rejects invalid changes, lists every problem, and proposes nothing', async () => {
     const raised = file({ rightHorizonMs: 60_000, leaseMs: 9_000, retryMs: 9_000 });
-    const sound = await greenwave(raised, run.file);
-    expect(sound.code).toBe(2);
-    expect(sound.stderr).toContain('nothing was proposed');
-    expect(sound.stderr).toMatch(/timing\.json:1:\d+ timing\.rightHorizonMs: cannot be raised/);
-    expect(sound.stderr).toMatch(/timing\.leaseMs: must not exceed leaderSilenceMs/);
+    const unsafeChange = await greenwave(raised, run.file);
+    expect(unsafeChange.code).toBe(2);
+    expect(unsafeChange.stderr).toContain('nothing was proposed');
+    expect(unsafeChange.stderr).toMatch(/timing\.json:1:\d+ timing\.rightHorizonMs: cannot be raised/);
+    expect(unsafeChange.stderr).toMatch(/timing\.leaseMs: must not exceed leaderSilenceMs/);
     const moved = { ...run.district, discovery: { port: discoveryPort(12) } };
-    const other = await greenwave(bench.file('moved.json', moved), run.file);
+    const other = await greenwave(sandbox.file('moved.json', moved), run.file);
     expect(other.code).toBe(2);
     expect(other.stderr).toContain('discovery cannot be changed while a district is running');
     const shape = await greenwave(file({ beatMs: 'fast', beat: 3 }, 'shape.json'), run.file);
     expect(shape.code).toBe(2);
     expect(shape.stderr).toContain('2 problems; nothing was proposed');
-    const taken = await greenwave(run.file, '--withdraw');
-    expect(taken).toMatchObject({ code: 2 });
-    expect(taken.stderr).toContain('no contract change is pending');
+    const withdrawal = await greenwave(run.file, '--withdraw');
+    expect(withdrawal).toMatchObject({ code: 2 });
+    expect(withdrawal.stderr).toContain('no contract change is pending');
   }, 90_000);
 
   test('reconfigures all nodes, and prints when each node was ready and when it applied the change', async () => {
     const before = await statusOf();
     expect(Object.values(before.contract)).toEqual([['n1', 'n2', 'n3']]);
-    const { code, said, stderr } = await greenwave(
+    const { code, json, stderr } = await greenwave(
       file({ beatMs: beatMs - 40 }),
       run.file,
       '--json',
     );
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(said()).toMatchObject({ outcome: 'changed', absent: [] });
-    expect(said().changes).toMatchObject([{ text: `beatMs ${beatMs} → ${beatMs - 40}` }]);
-    expect(said().nodes).toHaveLength(3);
-    for (const { readyMs, inEffectMs } of said().nodes) {
+    expect(json()).toMatchObject({ outcome: 'changed', absent: [] });
+    expect(json().changes).toMatchObject([{ text: `beatMs ${beatMs} → ${beatMs - 40}` }]);
+    expect(json().nodes).toHaveLength(3);
+    for (const { readyMs, inEffectMs } of json().nodes) {
       expect(readyMs).toBeGreaterThan(0);
       expect(inEffectMs).toBeGreaterThan(readyMs);
       expect(inEffectMs).toBeLessThan(20_000);
@@ -80,36 +80,36 @@ describe('greenwave contract', () => {
       expect(refusalsOf(node)).toEqual([]);
       expect(node.findFact('membership.left')).toBeUndefined();
     }
-    const again = await greenwave(file({ beatMs: beatMs - 40 }), run.file);
-    expect(again).toMatchObject({ code: 0 });
-    expect(again.stdout).toContain('already uses this configuration');
+    const repeated = await greenwave(file({ beatMs: beatMs - 40 }), run.file);
+    expect(repeated).toMatchObject({ code: 0 });
+    expect(repeated.stdout).toContain('already uses this configuration');
   }, 90_000);
 
   test('lists absent nodes, which learn the active configuration on restart, with or without their store', async () => {
     const { leader = '' } = (await run.nodes.get('n1')?.fact('election.elected')) ?? {};
-    const away = leader === 'n3' ? 'n2' : 'n3';
-    run.nodes.get(away)?.signal('SIGKILL');
-    await run.nodes.get(away)?.ended();
-    await inView(run.nodes.get('n1') as Process, 1);
+    const absentNode = leader === 'n3' ? 'n2' : 'n3';
+    run.nodes.get(absentNode)?.signal('SIGKILL');
+    await run.nodes.get(absentNode)?.ended();
+    await waitForPeers(run.nodes.get('n1') as Process, 1);
     // The operator can pass a complete district file, which is compared with the active
     // configuration.
-    const whole = bench.file('new.json', { ...run.district, timing: { retryMs: retryMs - 50 } });
-    const { code, said } = await greenwave(whole, '--json');
-    expect(said()).toMatchObject({ outcome: 'changed', absent: [away] });
+    const whole = sandbox.file('new.json', { ...run.district, timing: { retryMs: retryMs - 50 } });
+    const { code, json } = await greenwave(whole, '--json');
+    expect(json()).toMatchObject({ outcome: 'changed', absent: [absentNode] });
     expect(code).toBe(0);
-    const withStore = () => run.start(away);
-    const withFileAlone = () => bench.start('node', run.file, away, '--json');
-    for (const begin of [withStore, withFileAlone]) {
-      const node = begin();
+    const withStore = () => run.start(absentNode);
+    const withFileAlone = () => sandbox.start('node', run.file, absentNode, '--json');
+    for (const startNode of [withStore, withFileAlone]) {
+      const node = startNode();
       const change = `retryMs ${retryMs} → ${retryMs - 50}`;
       await node.fact('contract.changed', ({ changes }) => changes.includes(change));
-      await inView(node, 2);
+      await waitForPeers(node, 2);
       expect(refusalsOf(node)).toEqual([]);
       node.signal('SIGKILL');
       await node.ended();
     }
-    const judge = createJudge(run.district.intersections);
-    for (const line of run.lamps.lines) if (line.kind === 'lamps') judge.see(line);
-    expect(judge.verdict().unsafe).toEqual([]);
+    const checker = createSafetyChecker(run.district.intersections);
+    for (const line of run.lamps.lines) if (line.kind === 'lamps') checker.see(line);
+    expect(checker.verdict().unsafe).toEqual([]);
   }, 120_000);
 });

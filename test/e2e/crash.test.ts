@@ -5,17 +5,17 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { crossroads } from './crossroads.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
-interface Failing {
+interface FailureOptions {
   readonly how: 'throw' | 'reject';
   /** Delay between the process printing the text `at` and the failure. */
   readonly afterMs: number;
@@ -25,11 +25,11 @@ interface Failing {
 }
 
 /** Returns the URL of a preload module that injects the given failure. */
-const thrower = ({ how, afterMs, at, in: word }: Failing): string =>
-  `${new URL(`./uncaught-error.mjs?how=${how}&afterMs=${afterMs}&at=${at}&in=${word}`, import.meta.url)}`;
+const failureModuleUrl = ({ how, afterMs, at, in: argument }: FailureOptions): string =>
+  `${new URL(`./uncaught-error.mjs?how=${how}&afterMs=${afterMs}&at=${at}&in=${argument}`, import.meta.url)}`;
 
 const reports = () => {
-  const folder = bench.path('crashes');
+  const folder = sandbox.path('crashes');
   return readdirSync(folder).map((name) => {
     const path = join(folder, name);
     const text = readFileSync(path, 'utf8');
@@ -43,27 +43,27 @@ const isGreen = (run: Process) =>
   Object.values(lampLines(run).at(-1)?.lamps ?? {}).includes('green');
 
 /** Sets up a single intersection with its own key and its own data directories. */
-const crossing = async (place: number) => {
-  const district = crossroads(1, discoveryPort(place), `crash-${place}`);
-  const file = bench.file('district.json', district);
-  const [key, crashes] = [bench.path('town.key'), ['--crashes', bench.path('crashes')]];
-  expect(await bench.start('key', key).ended()).toBe(0);
-  const node = (failing?: Failing) =>
-    bench.launch(
-      ['node', file, 'n1', '--json', '--key-file', key, '--data', bench.path('n1'), ...crashes],
-      failing && { flags: ['--import', thrower(failing)] },
+const setUpIntersection = async (portIndex: number) => {
+  const district = crossroads(1, discoveryPort(portIndex), `crash-${portIndex}`);
+  const file = sandbox.file('district.json', district);
+  const [key, crashes] = [sandbox.path('town.key'), ['--crashes', sandbox.path('crashes')]];
+  expect(await sandbox.start('key', key).ended()).toBe(0);
+  const node = (failure?: FailureOptions) =>
+    sandbox.launch(
+      ['node', file, 'n1', '--json', '--key-file', key, '--data', sandbox.path('n1'), ...crashes],
+      failure && { flags: ['--import', failureModuleUrl(failure)] },
     );
-  const bulbs = ['--driver', `files:${bench.path('bulbs')}`, '--latch', bench.path('latches')];
-  const lamps = (failing?: Failing) =>
-    bench.launch(
+  const bulbs = ['--driver', `files:${sandbox.path('bulbs')}`, '--latch', sandbox.path('latches')];
+  const lamps = (failure?: FailureOptions) =>
+    sandbox.launch(
       ['lamps', file, '--json', ...bulbs, ...crashes],
-      failing && { flags: ['--import', thrower(failing)] },
+      failure && { flags: ['--import', failureModuleUrl(failure)] },
     );
   return { district, file, key, node, lamps };
 };
 
 test('a node that crashes leaves its lamps in a safe state, writes a crash report, and exits with code 4', async () => {
-  const { district, key, node, lamps } = await crossing(6);
+  const { district, key, node, lamps } = await setUpIntersection(6);
   const driver = lamps();
   await driver.until('lamps', () => lampLines(driver).length > 0);
   const failed = node({ how: 'throw', afterMs: 5_000, at: 'phases.changed', in: 'n1' });
@@ -83,11 +83,11 @@ test('a node that crashes leaves its lamps in a safe state, writes a crash repor
   // Once the commanded greens expire, no node controls the lamps, so they start flashing.
   const isFlashing = () => lampLines(driver).at(-1)?.lamps['NS']?.startsWith('flashing');
   await driver.until('flashing', isFlashing);
-  const judge = createJudge(district.intersections);
-  for (const line of lampLines(driver)) judge.see(line);
-  expect(judge.verdict().unsafe).toEqual([]);
-  const again = node({ how: 'reject', afterMs: 500, at: 'kind', in: 'n1' });
-  expect(await again.ended()).toBe(4);
+  const checker = createSafetyChecker(district.intersections);
+  for (const line of lampLines(driver)) checker.see(line);
+  expect(checker.verdict().unsafe).toEqual([]);
+  const restarted = node({ how: 'reject', afterMs: 500, at: 'kind', in: 'n1' });
+  expect(await restarted.ended()).toBe(4);
   expect(
     reports()
       .map(({ how }) => how)
@@ -95,36 +95,36 @@ test('a node that crashes leaves its lamps in a safe state, writes a crash repor
   ).toEqual(['uncaughtException', 'unhandledRejection']);
 }, 90_000);
 
-const bulbsOf = (group: string) =>
+const litBulbsOf = (group: string) =>
   ['red', 'amber', 'green'].filter((bulb) => {
-    const path = join(bench.path('bulbs'), 'x1', group, bulb, 'value');
+    const path = join(sandbox.path('bulbs'), 'x1', group, bulb, 'value');
     return readFileSync(path, 'utf8').trim() === '1';
   });
 
 test('a lamp driver that crashes leaves its lamps red, and stays latched until an operator clears it', async () => {
-  const { file, node, lamps } = await crossing(7);
+  const { file, node, lamps } = await setUpIntersection(7);
   const driver = lamps({ how: 'throw', afterMs: 500, at: ':%22green', in: 'lamps' });
   await driver.until('lamps', () => lampLines(driver).length > 0);
   node();
   await driver.until('green', () => isGreen(driver));
   expect(await driver.ended()).toBe(4);
-  for (const group of ['NS', 'EW']) expect(bulbsOf(group)).toEqual(['red']);
+  for (const group of ['NS', 'EW']) expect(litBulbsOf(group)).toEqual(['red']);
   const [report] = reports();
   expect(report).toMatchObject({ name: 'lamps', how: 'uncaughtException' });
   expect(driver.stderr).toContain(`the crash report is in ${report.path}`);
   const next = lamps();
-  const said = (text: string) =>
+  const hasLogged = (text: string) =>
     next.lines.some((line) => line.kind === 'error' && line.message.includes(text));
-  await next.until('still latched', () => said('the process crashed: thrown for a test'));
-  expect(await bench.start('clear', 'x1', file, '--latch', bench.path('latches')).ended()).toBe(0);
+  await next.until('still latched', () => hasLogged('the process crashed: thrown for a test'));
+  expect(await sandbox.start('clear', 'x1', file, '--latch', sandbox.path('latches')).ended()).toBe(0);
   await next.until('green', () => isGreen(next), 60_000);
 }, 120_000);
 
 test('greenwave up restarts a crashed node with exponential backoff, but never restarts a killed node', async () => {
-  const file = bench.file('district.json', crossroads(2, discoveryPort(8), 'crash-up'));
-  const failing: Failing = { how: 'throw', afterMs: 1_000, at: 'kind', in: 'n2' };
-  const up = bench.launch(['up', file, '--json', '--crashes', bench.path('crashes')], {
-    env: { NODE_OPTIONS: `--import=${thrower(failing)}` },
+  const file = sandbox.file('district.json', crossroads(2, discoveryPort(8), 'crash-up'));
+  const failure: FailureOptions = { how: 'throw', afterMs: 1_000, at: 'kind', in: 'n2' };
+  const up = sandbox.launch(['up', file, '--json', '--crashes', sandbox.path('crashes')], {
+    env: { NODE_OPTIONS: `--import=${failureModuleUrl(failure)}` },
   });
   const processLines = (node: string) =>
     up.lines.flatMap((line) => (line.kind === 'process' && line.node === node ? [line] : []));
@@ -140,8 +140,8 @@ test('greenwave up restarts a crashed node with exponential backoff, but never r
     expect(s).toBeLessThanOrEqual(0.5 * 2 ** k + 0.05);
   }
   expect(reports().length).toBeGreaterThanOrEqual(3);
-  const [begun] = processLines('n1');
-  process.kill(begun?.pid ?? 0, 'SIGKILL');
+  const [started] = processLines('n1');
+  process.kill(started?.pid ?? 0, 'SIGKILL');
   await up.until(
     'n1 to exit',
     () => processLines('n1').at(-1)?.how === 'was terminated by SIGKILL',

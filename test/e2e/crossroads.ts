@@ -13,10 +13,10 @@ const group = (id: string) => ({
   redClearanceS: 0.5,
 });
 
-export const crossroad = (place: number): Intersection => ({
-  id: `x${place}`,
-  node: `n${place}`,
-  position: [place * 300, 0],
+export const crossroad = (index: number): Intersection => ({
+  id: `x${index}`,
+  node: `n${index}`,
+  position: [index * 300, 0],
   groups: [group('NS'), group('EW')],
   conflicts: [['NS', 'EW']],
   yields: [],
@@ -38,11 +38,11 @@ export const crossroad = (place: number): Intersection => ({
 
 /** Creates a district with `count` intersections in a row that uses `port` for discovery. */
 export const crossroads = (count: number, port: number, name = 'crossroads'): DistrictFile => {
-  const places = Array.from({ length: count }, (_, k) => k + 1);
+  const indices = Array.from({ length: count }, (_, k) => k + 1);
   return {
     name,
-    intersections: places.map(crossroad),
-    links: places.slice(1).flatMap((k) => [
+    intersections: indices.map(crossroad),
+    links: indices.slice(1).flatMap((k) => [
       { from: `x${k - 1}`, to: `x${k}`, lengthM: 300, speedMps: 14 },
       { from: `x${k}`, to: `x${k - 1}`, lengthM: 300, speedMps: 14 },
     ]),

@@ -9,7 +9,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { crossroads } from './crossroads.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
 const KILOBYTES = 256;
 
@@ -19,12 +19,12 @@ const mountAt = (path: string) =>
   });
 const unmount = (path: string) => execFileSync('umount', ['-l', path], { stdio: 'ignore' });
 
-let bench: Bench;
+let sandbox: Sandbox;
 let disk: string;
 let isMounted = false;
 beforeEach(() => {
-  bench = new Bench();
-  disk = bench.path('disk');
+  sandbox = new Sandbox();
+  disk = sandbox.path('disk');
   mkdirSync(disk);
   try {
     mountAt(disk);
@@ -35,7 +35,7 @@ beforeEach(() => {
 });
 afterEach(async () => {
   if (isMounted) unmount(disk);
-  await bench.clear();
+  await sandbox.clear();
 });
 
 /** Fills the file system. */
@@ -48,11 +48,11 @@ const fill = () => {
 };
 
 const start = (port: number): Process => {
-  const file = bench.file('crossroads.json', crossroads(1, port));
-  return bench.start('node', file, 'n1', '--json', '--data', join(disk, 'n1'));
+  const file = sandbox.file('crossroads.json', crossroads(1, port));
+  return sandbox.start('node', file, 'n1', '--json', '--data', join(disk, 'n1'));
 };
 
-const saying = (node: Process, text: RegExp) =>
+const waitForError = (node: Process, text: RegExp) =>
   node.until(`an error matching ${text}`, () =>
     node.lines.find((line) => line.kind === 'error' && text.test(line.message)),
   );
@@ -68,7 +68,7 @@ test('a node reports a disk that is full at startup, and still controls its lamp
   if (!isMounted) test.skip('no permission to mount a file system');
   fill();
   const node = start(discoveryPort(14));
-  await saying(node, /cannot be used as a store: the disk is full.*runs its lamps/);
+  await waitForError(node, /cannot be used as a store: the disk is full.*runs its lamps/);
   await greenAfter(node, 0);
   expect(node.code).toBeUndefined();
 }, 60_000);
@@ -82,57 +82,57 @@ test('when the disk fills up, the node reports it once, stops voting, and contin
   const from = node.lines.length;
   // Add nodes to trigger commits. Every commit is persisted, so a write soon fails on the full
   // disk.
-  const more = bench.file('more.json', crossroads(5, discoveryPort(15)));
-  for (const id of ['n2', 'n3', 'n4', 'n5']) bench.start('node', more, id, '--json');
-  await saying(
+  const more = sandbox.file('more.json', crossroads(5, discoveryPort(15)));
+  for (const id of ['n2', 'n3', 'n4', 'n5']) sandbox.start('node', more, id, '--json');
+  await waitForError(
     node,
     /the store cannot be written, so this node has stopped voting: the disk is full/,
   );
   await greenAfter(node, from);
-  const told = node.lines.filter(
+  const diskErrors = node.lines.filter(
     (line) => line.kind === 'error' && /disk is full/.test(line.message),
   );
-  expect(told).toHaveLength(1);
+  expect(diskErrors).toHaveLength(1);
   expect(node.code).toBeUndefined();
 }, 60_000);
 
 test('a journal on a full disk resumes with complete lines once space is available', async (test) => {
   if (!isMounted) test.skip('no permission to mount a file system');
-  const file = bench.file('crossroads.json', crossroads(1, discoveryPort(0)));
-  const [journal, socket] = [join(disk, 'lamps.jsonl'), bench.path('s')];
-  const driver = bench.launch(['lamps', file, 'x1', '--socket', socket, '--json'], {
+  const file = sandbox.file('crossroads.json', crossroads(1, discoveryPort(0)));
+  const [journal, socket] = [join(disk, 'lamps.jsonl'), sandbox.path('s')];
+  const driver = sandbox.launch(['lamps', file, 'x1', '--socket', socket, '--json'], {
     via: ['sh', '-c', `exec "$@" >> ${journal}`, 'sh'],
   });
-  let words = 0;
+  let sentCount = 0;
   /** Sends an invalid message, for which the driver writes one journal line. */
-  const say = () =>
+  const sendInvalidMessage = () =>
     vi.waitFor(
       () =>
         new Promise<void>((resolve, reject) => {
           const client = connect({ path: socket });
           client.on('error', reject);
           client.once('data', () => {
-            words += 1;
+            sentCount += 1;
             client.end(resolve);
           });
           client.write('hello\n');
         }),
       20_000,
     );
-  await say();
+  await sendInvalidMessage();
   fill();
   const sizes = new Set<number>();
   // Keep writing until the last allocated page of the journal file is also full.
-  while (!sizes.has(statSync(journal).size) || words < 60) {
+  while (!sizes.has(statSync(journal).size) || sentCount < 60) {
     sizes.add(statSync(journal).size);
-    await say();
+    await sendInvalidMessage();
   }
   rmSync(join(disk, 'filler'));
-  await say();
+  await sendInvalidMessage();
   await vi.waitFor(() => {
     const lines = readFileSync(journal, 'utf8').trimEnd().split('\n');
     const kinds = lines.map((line) => JSON.parse(line).kind);
-    expect(kinds.filter((kind) => kind === 'refused')).toHaveLength(words);
+    expect(kinds.filter((kind) => kind === 'refused')).toHaveLength(sentCount);
   }, 20_000);
   expect(driver.code).toBeUndefined();
 }, 60_000);

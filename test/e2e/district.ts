@@ -2,9 +2,9 @@
 
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import type { Bench, Process } from './processes.ts';
+import type { Sandbox, Process } from './processes.ts';
 
-export interface Running {
+export interface RunningDistrict {
   readonly district: DistrictFile;
   readonly file: string;
   readonly lamps: Process;
@@ -19,23 +19,23 @@ export interface Running {
  * intersections.
  */
 export const startDistrict = async (
-  bench: Bench,
+  sandbox: Sandbox,
   district: DistrictFile,
   /** Returns additional command-line arguments for a node. */
-  more: (node: string) => readonly string[] = () => [],
-): Promise<Running> => {
-  const file = bench.file(`${district.name}.json`, district);
-  const lamps = bench.start('lamps', file, '--json');
+  extraArgs: (node: string) => readonly string[] = () => [],
+): Promise<RunningDistrict> => {
+  const file = sandbox.file(`${district.name}.json`, district);
+  const lamps = sandbox.start('lamps', file, '--json');
   await lamps.until('lamps', () => lamps.lines.length > 0);
   const start = (node: string) => {
-    const data = bench.path(`${district.name}-${node}`);
-    return bench.start('node', file, node, '--json', '--data', data, ...more(node));
+    const data = sandbox.path(`${district.name}-${node}`);
+    return sandbox.start('node', file, node, '--json', '--data', data, ...extraArgs(node));
   };
   const ids = district.intersections.map(({ node }) => node ?? '');
   const nodes = new Map(ids.map((id) => [id, start(id)]));
   const all = [...nodes.values()];
   for (const node of all) {
-    await inView(node, ids.length - 1);
+    await waitForPeers(node, ids.length - 1);
     await node.fact(
       'replica.committed',
       ({ command }) =>
@@ -54,7 +54,7 @@ export const startDistrict = async (
 };
 
 /** Waits until the node's membership view contains `count` peers. */
-export const inView = (node: Process, count: number) =>
+export const waitForPeers = (node: Process, count: number) =>
   node.until(`${count} peers in the view`, () => viewOf(node).size === count);
 
 export const viewOf = ({ lines }: Process): Set<string> => {

@@ -8,18 +8,18 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { blocksOf } from '../docs/blocks.ts';
 import { ROOT } from '../source-text.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-const bench = new Bench();
+const sandbox = new Sandbox();
 let up: Process;
 let district: string;
 
 /** Returns the `npx greenwave` commands in a document, without the program name and comments. */
 const commandsOf = (page: string): string[] =>
   blocksOf(page, 'sh').flatMap((block) =>
-    [...block.matchAll(/^npx greenwave (.*?)(?: *#.*)?$/gm)].map(([, words = '']) => words),
+    [...block.matchAll(/^npx greenwave (.*?)(?: *#.*)?$/gm)].map(([, commandLine = '']) => commandLine),
   );
-const nameOf = (words: string): string => words.split(' ')[0] ?? '';
+const nameOf = (commandLine: string): string => commandLine.split(' ')[0] ?? '';
 /**
  * The distinct commands, with `preempt` after `priority`, because `priority` has no effect during a
  * preemption.
@@ -27,29 +27,29 @@ const nameOf = (words: string): string => words.split(' ')[0] ?? '';
 const commands = [...new Set(['README.md', 'docs/traffic-control.md'].flatMap(commandsOf))].sort(
   (one, other) => nameOf(other).localeCompare(nameOf(one)),
 );
-const simulations = commands.filter((words) => words.startsWith('simulate'));
+const simulations = commands.filter((commandLine) => commandLine.startsWith('simulate'));
 
 beforeAll(async () => {
   const shipped = JSON.parse(readFileSync(join(ROOT, 'districts/arterial.json'), 'utf8'));
   // Use a discovery port that is unique within this test run.
   const discovery = { port: discoveryPort(10) };
-  district = bench.file('arterial.json', { ...shipped, discovery });
-  up = bench.start('up', district, '--no-page', '--no-traffic', '--json');
+  district = sandbox.file('arterial.json', { ...shipped, discovery });
+  up = sandbox.start('up', district, '--no-page', '--no-traffic', '--json');
   const isPlan = (command: { kind: string }) => command.kind === 'plan.adopt';
   const plan = () => up.findFact('replica.committed', ({ command }) => isPlan(command));
   await up.until('a plan', plan, 120_000);
 }, 130_000);
-afterAll(() => bench.clear(), 60_000);
+afterAll(() => sandbox.clear(), 60_000);
 
 test('the documents contain each expected command', () => {
   const names = new Set(commands.map(nameOf));
   expect([...names].sort()).toEqual(['preempt', 'priority', 'simulate', 'status']);
 });
 
-test.each(commands.filter((words) => !simulations.includes(words)))(
+test.each(commands.filter((commandLine) => !simulations.includes(commandLine)))(
   'greenwave %s succeeds on a running district',
-  async (words) => {
-    const process = bench.start(...words.split(' '), district);
+  async (commandLine) => {
+    const process = sandbox.start(...commandLine.split(' '), district);
     expect(await process.ended(150_000), process.stderr).toBe(0);
   },
   180_000,
@@ -57,8 +57,8 @@ test.each(commands.filter((words) => !simulations.includes(words)))(
 
 test.each(simulations)(
   'greenwave %s finds no violations',
-  async (words) => {
-    const process = bench.start(...words.split(' '));
+  async (commandLine) => {
+    const process = sandbox.start(...commandLine.split(' '));
     expect(await process.ended(150_000), process.stderr).toBe(0);
     expect(process.stdout).toContain('no violations');
   },

@@ -1,15 +1,15 @@
 /** Kills, stops and restarts processes of a running district. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { crossroads } from './crossroads.ts';
-import { inView, isPlan, opensTerm, type Running, startDistrict } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { waitForPeers, isPlan, opensTerm, type RunningDistrict, startDistrict } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 const greens = ({ lines }: Process, intersection: string, sinceT: number) =>
   lines.filter(
@@ -20,14 +20,14 @@ const greens = ({ lines }: Process, intersection: string, sinceT: number) =>
       Object.values(line.lamps).includes('green'),
   ).length;
 
-const verdictOf = ({ district, lamps }: Running) => {
-  const judge = createJudge(district.intersections);
-  for (const line of lamps.lines) if (line.kind === 'lamps') judge.see(line);
-  return judge.verdict().unsafe;
+const findViolations = ({ district, lamps }: RunningDistrict) => {
+  const checker = createSafetyChecker(district.intersections);
+  for (const line of lamps.lines) if (line.kind === 'lamps') checker.see(line);
+  return checker.verdict().unsafe;
 };
 
 test('when the leader is killed, a new leader is elected, the plan is unchanged, and the other intersections keep cycling', async () => {
-  const run = await startDistrict(bench, crossroads(5, discoveryPort(1)));
+  const run = await startDistrict(sandbox, crossroads(5, discoveryPort(1)));
   const { nodes, lamps, leader } = run;
   const killed = nodes.get(leader) as Process;
   const others = [...nodes].filter(([id]) => id !== leader);
@@ -39,7 +39,7 @@ test('when the leader is killed, a new leader is elected, the plan is unchanged,
     const elected = await node.fact('election.elected', (event) => event.leader !== leader, mark);
     expect(elected.term).toBeGreaterThan(1);
     await node.fact('replica.committed', opensTerm, mark);
-    await inView(node, 3);
+    await waitForPeers(node, 3);
   }
   const intersection = `x${leader.slice(1)}`;
   await lamps.until('flashing at the killed node’s intersection', () =>
@@ -58,11 +58,11 @@ test('when the leader is killed, a new leader is elected, the plan is unchanged,
   for (const [id, node] of others) {
     expect(node.findFact('replica.committed', isPlan, marks.get(id))).toBeUndefined();
   }
-  expect(verdictOf(run)).toEqual([]);
+  expect(findViolations(run)).toEqual([]);
 }, 90_000);
 
 test('when a minority of voters is killed simultaneously, the plan is unchanged and the restarted nodes catch up', async () => {
-  const run = await startDistrict(bench, crossroads(5, discoveryPort(2)));
+  const run = await startDistrict(sandbox, crossroads(5, discoveryPort(2)));
   const { nodes, start, leader, lamps } = run;
   const victims = [leader, [...nodes.keys()].find((id) => id !== leader) ?? ''];
   const others = [...nodes].filter(([id]) => !victims.includes(id));
@@ -76,7 +76,7 @@ test('when a minority of voters is killed simultaneously, the plan is unchanged 
   const t = Date.now();
   const returned = victims.map((victim) => ({ victim, restarted: start(victim) }));
   for (const { victim, restarted } of returned) {
-    await inView(restarted, 4);
+    await waitForPeers(restarted, 4);
     await restarted.until(
       `commit ${commit}`,
       () =>
@@ -87,14 +87,14 @@ test('when a minority of voters is killed simultaneously, the plan is unchanged 
     await lamps.until(`greens at ${other}`, () => greens(lamps, other, t) >= 1);
   }
   for (const [id, node] of others) {
-    await inView(node, 4);
+    await waitForPeers(node, 4);
     expect(node.findFact('replica.committed', isPlan, marks.get(id))).toBeUndefined();
   }
-  expect(verdictOf(run)).toEqual([]);
+  expect(findViolations(run)).toEqual([]);
 }, 90_000);
 
 test('a node that shuts down is removed from every membership view immediately', async () => {
-  const run = await startDistrict(bench, crossroads(3, discoveryPort(3)));
+  const run = await startDistrict(sandbox, crossroads(3, discoveryPort(3)));
   const { nodes, leader } = run;
   const stopped = [...nodes.keys()].find((id) => id !== leader) ?? '';
   const others = [...nodes].filter(([id]) => id !== stopped);
@@ -109,11 +109,11 @@ test('a node that shuts down is removed from every membership view immediately',
       ({ command }) => command.kind === 'district.dismiss' && command.node === stopped,
     );
   }
-  expect(verdictOf(run)).toEqual([]);
+  expect(findViolations(run)).toEqual([]);
 }, 60_000);
 
 test('a leader that shuts down transfers its leadership', async () => {
-  const { nodes, leader } = await startDistrict(bench, crossroads(3, discoveryPort(4)));
+  const { nodes, leader } = await startDistrict(sandbox, crossroads(3, discoveryPort(4)));
   const process = nodes.get(leader) as Process;
   process.signal('SIGTERM');
   expect(await process.ended()).toBe(0);

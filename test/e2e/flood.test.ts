@@ -8,15 +8,15 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
-import { type Running, startDistrict } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { type RunningDistrict, startDistrict } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-const bench = new Bench();
-afterAll(() => bench.clear());
+const sandbox = new Sandbox();
+afterAll(() => sandbox.clear());
 
 /**
  * Packets or connections per second. The connection rate is the most that the flooder can reach on
@@ -29,23 +29,23 @@ const TICK_MS = 10;
 
 const flooder = fileURLToPath(new URL('./flooder.mjs', import.meta.url));
 
-interface Told {
+interface FloodResult {
   readonly sent: number;
   readonly recorded: number;
   readonly seconds: number;
 }
 
-const flooded = async (port: number, rate: number, doors: readonly string[]): Promise<Told> => {
+const runFlooder = async (port: number, rate: number, tcpPorts: readonly string[]): Promise<FloodResult> => {
   const args = [flooder, port, discoveryDefault.address, rate, SECONDS].map(String);
-  const stranger = spawn(process.execPath, [...args, ...doors], {
+  const child = spawn(process.execPath, [...args, ...tcpPorts], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  let said = '';
-  stranger.stdout?.on('data', (data) => {
-    said += String(data);
+  let output = '';
+  child.stdout?.on('data', (data) => {
+    output += String(data);
   });
-  await once(stranger, 'close');
-  return JSON.parse(said);
+  await once(child, 'close');
+  return JSON.parse(output);
 };
 
 /** Returns the CPU time that a process has used, in milliseconds. */
@@ -60,7 +60,7 @@ const cpuMsOf = (pid: number): number => {
  */
 const ambersOf = ({ lines }: Process, since: number) => {
   const began = new Map<string, number>();
-  const lasted: number[] = [];
+  const durations: number[] = [];
   for (const line of lines.slice(since)) {
     if (line.kind !== 'lamps' || line.nowMs === undefined) continue;
     for (const [group, lamp] of Object.entries(line.lamps)) {
@@ -68,12 +68,12 @@ const ambersOf = ({ lines }: Process, since: number) => {
       const from = began.get(name);
       if (lamp === 'amber' && from === undefined) began.set(name, line.nowMs);
       if (lamp !== 'amber' && from !== undefined) {
-        lasted.push(line.nowMs - from);
+        durations.push(line.nowMs - from);
         began.delete(name);
       }
     }
   }
-  return lasted;
+  return durations;
 };
 
 const isChange = ({ type }: Fact): boolean =>
@@ -82,20 +82,20 @@ const isChange = ({ type }: Fact): boolean =>
 describe.skipIf(process.platform !== 'linux').each([
   ['with keys', 4],
   ['without keys', 5],
-] as const)('nodes %s', (which, place) => {
-  const port = discoveryPort(place);
-  let run: Running;
-  let doors: string[];
+] as const)('nodes %s', (which, portIndex) => {
+  const port = discoveryPort(portIndex);
+  let run: RunningDistrict;
+  let tcpPorts: string[];
   beforeAll(async () => {
-    const key = bench.path(`${place}.key`);
-    expect(await bench.start('key', key).ended()).toBe(0);
+    const key = sandbox.path(`${portIndex}.key`);
+    expect(await sandbox.start('key', key).ended()).toBe(0);
     const keys = which === 'with keys' ? ['--key-file', key] : [];
-    run = await startDistrict(bench, crossroads(3, port, `flooded-${place}`), () => keys);
-    const status = bench.start('status', run.file, '--json', ...keys);
+    run = await startDistrict(sandbox, crossroads(3, port, `flooded-${portIndex}`), () => keys);
+    const status = sandbox.start('status', run.file, '--json', ...keys);
     expect(await status.ended()).toBe(0);
     const { nodes } = JSON.parse(status.stdout) as { nodes: { address: string }[] };
-    doors = nodes.map(({ address }) => address.split(':')[1] ?? '');
-    expect(doors).toHaveLength(3);
+    tcpPorts = nodes.map(({ address }) => address.split(':')[1] ?? '');
+    expect(tcpPorts).toHaveLength(3);
   }, 60_000);
 
   // Retry once, because a host pause of half a second makes a node unresponsive even without a
@@ -103,24 +103,24 @@ describe.skipIf(process.platform !== 'linux').each([
   test.each(['datagrams', 'connections'] as const)(
     'suspect no peer, hold no election, and change all lamps on time while flooded with %s',
     { retry: 1, timeout: 120_000 },
-    async (way) => {
+    async (floodType) => {
       const nodes = [...run.nodes.values()];
       const marks = nodes.map(({ lines }) => lines.length);
       const lampsSince = run.lamps.lines.length;
       const before = nodes.map(({ pid }) => cpuMsOf(pid));
       const startedMs = performance.now();
-      const told = await flooded(port, RATES[way], way === 'datagrams' ? [] : doors);
+      const result = await runFlooder(port, RATES[floodType], floodType === 'datagrams' ? [] : tcpPorts);
       const passedMs = performance.now() - startedMs;
       const shares = nodes.map(
         ({ pid }, k) => ((cpuMsOf(pid) - (before[k] ?? 0)) / passedMs) * 100,
       );
-      const rate = Math.round(told.sent / told.seconds);
+      const rate = Math.round(result.sent / result.seconds);
       process.stdout.write(
-        `${rate} ${way} per second for ${SECONDS} s, ${told.recorded} messages recorded; nodes ${which} ` +
+        `${rate} ${floodType} per second for ${SECONDS} s, ${result.recorded} messages recorded; nodes ${which} ` +
           `used ${shares.map((share) => `${share.toFixed(0)} %`).join(', ')} of one CPU core\n`,
       );
-      expect(told.recorded).toBeGreaterThan(10);
-      expect(rate).toBeGreaterThan(RATES[way] / 2);
+      expect(result.recorded).toBeGreaterThan(10);
+      expect(rate).toBeGreaterThan(RATES[floodType] / 2);
       for (const [k, { lines }] of nodes.entries()) {
         const since = lines.slice(marks[k]);
         const facts = since.flatMap((line) => (line.kind === 'fact' ? [line.event] : []));
@@ -135,15 +135,15 @@ describe.skipIf(process.platform !== 'linux').each([
       const lateMs = ambersOf(run.lamps, lampsSince)
         .map((ms) => Math.abs(ms - 1000))
         .sort((a, b) => a - b);
-      const mostMs = lateMs.at(-1) ?? Number.NaN;
+      const maxLateMs = lateMs.at(-1) ?? Number.NaN;
       process.stdout.write(
-        `lamps: ${lateMs.length} ambers, lateness p50 ${lateMs[lateMs.length >> 1]?.toFixed(1)} ms, max ${mostMs.toFixed(1)} ms\n`,
+        `lamps: ${lateMs.length} ambers, lateness p50 ${lateMs[lateMs.length >> 1]?.toFixed(1)} ms, max ${maxLateMs.toFixed(1)} ms\n`,
       );
       expect(lateMs.length).toBeGreaterThan(2);
-      expect(mostMs).toBeLessThan(100);
-      const judge = createJudge(run.district.intersections);
-      for (const line of run.lamps.lines) if (line.kind === 'lamps') judge.see(line);
-      expect(judge.verdict().unsafe).toEqual([]);
+      expect(maxLateMs).toBeLessThan(100);
+      const checker = createSafetyChecker(run.district.intersections);
+      for (const line of run.lamps.lines) if (line.kind === 'lamps') checker.see(line);
+      expect(checker.verdict().unsafe).toEqual([]);
     },
   );
 });

@@ -20,7 +20,7 @@ interface Beats {
   readonly peers: readonly string[];
 }
 
-const figuresOf = ({ lines, by, peers }: Beats) =>
+const computeIntervalStats = ({ lines, by, peers }: Beats) =>
   peers.map((peer) => {
     const times = beatsOf(lines, by, peer);
     const gaps = times
@@ -35,7 +35,7 @@ const figuresOf = ({ lines, by, peers }: Beats) =>
  * control group `others` in the same period. A busy host delays both groups equally.
  */
 export const expectBeats = (beats: Beats, others: Beats): void => {
-  const [figures, usual] = [figuresOf(beats), figuresOf(others)];
+  const [figures, usual] = [computeIntervalStats(beats), computeIntervalStats(others)];
   console.table([...figures, ...usual.map((one) => ({ ...one, peer: `${one.peer} (other)` }))]);
   const { beatMs, heartbeatTimeoutMs } = lan();
   const usualMs = Math.max(beatMs, ...usual.map(({ medianMs }) => medianMs));

@@ -10,15 +10,15 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { hostClock } from '../../cabinet/host-clock.ts';
-import { hearLines } from '../../cabinet/lines.ts';
+import { readSocketLines } from '../../cabinet/lines.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import {
   type LineFromNode,
-  lineOf,
-  readLineFromDriver,
+  serialiseLampLine,
+  parseLineFromDriver,
   type Timeline,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { spreadOf } from '../../tools/bench/statistics.ts';
+import { summariseSamples } from '../../tools/bench/statistics.ts';
 import { NamedPipe } from '../cabinet/named-pipe.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { SOON, send, startLamps } from '../cabinet/start-lamps.ts';
@@ -37,7 +37,7 @@ const CYCLE_MS = 1_200;
 const CYCLES = 20;
 const COMMAND_MS = 5_000;
 /** Number of invalid lines sent with each command. The driver must log an error for each line. */
-const WRONG_LINES = 100;
+const INVALID_LINES = 100;
 /**
  * Allowed difference in lateness between two unobstructed drivers on a busy host, which is larger
  * for higher percentiles. A driver that blocks on its output is late by seconds.
@@ -68,18 +68,18 @@ const smallDisk = () => {
   return { path, fill, free: () => rmSync(filler) };
 };
 
-interface Seen {
+interface ObservedLamp {
   readonly lamp: Lamp | undefined;
   readonly nowMs: number;
 }
 
 /** Connects to a lamp driver as a node. */
-const enter = async (path: string) => {
-  const seen: Seen[] = [];
+const connectAsNode = async (path: string) => {
+  const seen: ObservedLamp[] = [];
   const socket = connect({ path });
-  const write = (line: LineFromNode) => socket.write(lineOf(line));
-  hearLines(socket, (text) => {
-    const line = readLineFromDriver(text);
+  const write = (line: LineFromNode) => socket.write(serialiseLampLine(line));
+  readSocketLines(socket, (text) => {
+    const line = parseLineFromDriver(text);
     if (line?.type === 'lamps.showing') seen.push({ lamp: line.lamps['north'], nowMs: line.nowMs });
   });
   const common = { intersection: 'crossing', incarnation: 1 };
@@ -109,7 +109,7 @@ const cyclesFrom = (fromMs: number): Timeline => {
 };
 
 /** Returns the lateness of each lamp change that was scheduled between `fromMs` and `untilMs`. */
-const latenessOf = (seen: readonly Seen[], fromMs: number, untilMs: number): number[] => {
+const latenessOf = (seen: readonly ObservedLamp[], fromMs: number, untilMs: number): number[] => {
   const late: number[] = [];
   for (let startMs = fromMs; startMs < untilMs; startMs += CYCLE_MS) {
     for (const [lamp, afterMs] of CYCLE) {
@@ -128,7 +128,7 @@ const start = async (folder: string) => {
   const driver = startLamps({ stdio: ['ignore', pipe.fd, openSync(log, 'a')], json: false });
   await send(driver.socket, 1);
   pipe.share();
-  return { ...driver, pipe, log, node: await enter(driver.socket) };
+  return { ...driver, pipe, log, node: await connectAsNode(driver.socket) };
 };
 
 test(
@@ -155,7 +155,7 @@ test(
       const passedMs = Math.max(0, hostClock.now() - firstMs);
       const timeline = cyclesFrom(firstMs + Math.floor(passedMs / CYCLE_MS) * CYCLE_MS);
       for (const { node } of [held, free]) node.command(timeline);
-      await Promise.all([held, free].map(({ socket }) => send(socket, WRONG_LINES)));
+      await Promise.all([held, free].map(({ socket }) => send(socket, INVALID_LINES)));
       if (passedMs < count * TURN_MS) continue;
       turn?.release();
       turn = turns[count % turns.length];
@@ -164,7 +164,7 @@ test(
     }
 
     const [late, usual] = [held, free].map(({ node }) =>
-      spreadOf(latenessOf(node.seen, firstMs, endMs - COMMAND_MS)),
+      summariseSamples(latenessOf(node.seen, firstMs, endMs - COMMAND_MS)),
     );
     process.stdout.write(`lateness in ms: ${JSON.stringify({ held: late, free: usual })}\n`);
     for (const [figure, slackMs] of SLACK_MS) {
@@ -172,9 +172,9 @@ test(
     }
 
     turn?.release();
-    const complaintsIn = (log: string) => readFileSync(log, 'utf8').split('\n').length;
-    await vi.waitFor(() => expect(complaintsIn(held.log)).toBe(complaintsIn(free.log)), SOON);
-    expect(complaintsIn(held.log)).toBeGreaterThan(WRONG_LINES);
+    const countErrorLines = (log: string) => readFileSync(log, 'utf8').split('\n').length;
+    await vi.waitFor(() => expect(countErrorLines(held.log)).toBe(countErrorLines(free.log)), SOON);
+    expect(countErrorLines(held.log)).toBeGreaterThan(INVALID_LINES);
     held.driver.kill('SIGTERM');
     expect(await held.exit).toBe(0);
     expect(readdirSync(held.latch)).toEqual([]);

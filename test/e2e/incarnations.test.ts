@@ -6,16 +6,16 @@ import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from './crossroads.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
 const wallClock = fileURLToPath(new URL('../network/wall-clock.mjs', import.meta.url));
 const BACK_MS = 600_000;
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 const greenAt = (lamps: Process, from: number) =>
   lamps.until('a green lamp', () =>
@@ -32,25 +32,25 @@ const fencedOff = (lamps: Process) =>
   lamps.lines.filter((line) => line.kind === 'refused' && /is not newer than/.test(line.reason));
 
 /** Starts a lamp driver for one intersection. The driver keeps running when its nodes exit. */
-const opened = async (place: number) => {
-  const file = bench.file('crossroads.json', crossroads(1, discoveryPort(place)));
-  const socket = bench.path('lamps.sock');
-  const lamps = bench.start('lamps', file, 'x1', '--socket', socket, '--json');
+const startIntersection = async (portIndex: number) => {
+  const file = sandbox.file('crossroads.json', crossroads(1, discoveryPort(portIndex)));
+  const socket = sandbox.path('lamps.sock');
+  const lamps = sandbox.start('lamps', file, 'x1', '--socket', socket, '--json');
   await lamps.until('the initial lamp state', () => lamps.lines.length > 0);
   const node = (data: string, flags: readonly string[] = []) =>
-    bench.launch(['node', file, 'n1', '--json', '--lamps', socket, '--data', bench.path(data)], {
+    sandbox.launch(['node', file, 'n1', '--json', '--lamps', socket, '--data', sandbox.path(data)], {
       flags,
     });
   return { lamps, node };
 };
 
 test('a node that lost its store and had its clock set back restarts with a higher incarnation and resumes service', async () => {
-  const { lamps, node } = await opened(9);
+  const { lamps, node } = await startIntersection(9);
   const former = node('data');
   await greenAt(lamps, 0);
   former.signal('SIGKILL');
   await former.ended();
-  rmSync(bench.path('data'), { recursive: true });
+  rmSync(sandbox.path('data'), { recursive: true });
   const mark = lamps.lines.length;
   const next = node('data', ['--import', `file://${wallClock}?aheadMs=${-BACK_MS}`]);
   const { by } = await next.fact('membership.outlived');
@@ -62,8 +62,8 @@ test('a node that lost its store and had its clock set back restarts with a high
 });
 
 test('a duplicate of a running node exits without sending lamp commands', async () => {
-  const { lamps, node } = await opened(10);
-  const living = node('data');
+  const { lamps, node } = await startIntersection(10);
+  const original = node('data');
   await greenAt(lamps, 0);
   const copy = node('copy');
   expect(await copy.ended()).toBe(3);
@@ -72,5 +72,5 @@ test('a duplicate of a running node exits without sending lamp commands', async 
   // running node off from its lamps.
   await greenAt(lamps, lamps.lines.length);
   expect(fencedOff(lamps)).toEqual([]);
-  expect(living.code).toBeUndefined();
+  expect(original.code).toBeUndefined();
 });

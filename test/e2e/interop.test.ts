@@ -8,34 +8,34 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
-import { inView, opensTerm, startDistrict, viewOf } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { waitForPeers, opensTerm, startDistrict, viewOf } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
 const python = fileURLToPath(new URL('../interop/node.py', import.meta.url));
 const STAY_MS = Number(process.env['INTEROP_STAY_S'] ?? 8) * 1000;
 
-interface Told {
+interface PythonEvent {
   readonly what: string;
   readonly index?: number;
   readonly term?: number;
 }
 
-let bench: Bench;
+let sandbox: Sandbox;
 let child: ChildProcess | undefined;
-let told: Told[] = [];
+let pythonEvents: PythonEvent[] = [];
 beforeEach(() => {
-  bench = new Bench();
-  told = [];
+  sandbox = new Sandbox();
+  pythonEvents = [];
 });
 afterEach(() => {
   child?.kill('SIGKILL');
-  bench.clear();
+  sandbox.clear();
 });
 
 test('a Python node joins, votes, acknowledges log entries, and leaves', async () => {
   const plain = crossroads(2, discoveryPort(9), 'interop');
   const discovery = { ...discoveryDefault, ...plain.discovery };
-  const { nodes, file, leader } = await startDistrict(bench, {
+  const { nodes, file, leader } = await startDistrict(sandbox, {
     ...plain,
     timing: lan(),
     discovery,
@@ -43,14 +43,14 @@ test('a Python node joins, votes, acknowledges log entries, and leaves', async (
   child = spawn('python3', [python, file, 'py'], { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = new Promise((resolve) => child?.on('exit', resolve));
   createInterface({ input: child.stdout as NodeJS.ReadableStream }).on('line', (line) =>
-    told.push(JSON.parse(line) as Told),
+    pythonEvents.push(JSON.parse(line) as PythonEvent),
   );
-  const says = (what: string) => told.filter((one) => one.what === what);
-  for (const node of nodes.values()) await inView(node, 2);
+  const eventsOf = (what: string) => pythonEvents.filter((one) => one.what === what);
+  for (const node of nodes.values()) await waitForPeers(node, 2);
   const killed = nodes.get(leader) as Process;
   const [other] = [...nodes.values()].filter((node) => node !== killed) as [Process];
   await other.fact('replica.configured', ({ voters }) => voters.some(({ node }) => node === 'py'));
-  await other.until('three voters', () => says('acknowledges').length > 0);
+  await other.until('three voters', () => eventsOf('acknowledges').length > 0);
   await new Promise((resolve) => setTimeout(resolve, STAY_MS));
   expect(viewOf(killed)).toContain('py');
   expect(viewOf(other)).toContain('py');
@@ -63,17 +63,17 @@ test('a Python node joins, votes, acknowledges log entries, and leaves', async (
   killed.signal('SIGKILL');
   const elected = await other.fact('election.elected', () => true, mark);
   await other.fact('replica.committed', opensTerm, mark);
-  expect(says('votes')).toContainEqual({
+  expect(eventsOf('votes')).toContainEqual({
     what: 'votes',
     candidate: elected.leader,
     term: elected.term,
   });
-  expect(Math.max(...says('acknowledges').map(({ index = 0 }) => index))).toBeGreaterThan(0);
+  expect(Math.max(...eventsOf('acknowledges').map(({ index = 0 }) => index))).toBeGreaterThan(0);
 
   const before = other.lines.length;
   child.kill('SIGTERM');
   expect(await ended).toBe(0);
   const left = await other.fact('membership.left', ({ peer }) => peer === 'py', before);
   expect(left.how).toBe('goodbye');
-  expect(told.at(-1)).toEqual({ what: 'left' });
+  expect(pythonEvents.at(-1)).toEqual({ what: 'left' });
 });

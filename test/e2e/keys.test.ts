@@ -11,18 +11,18 @@ import { WebSocket } from 'ws';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import type { KeyFile } from '../../runtime/keys/key-file.ts';
 import { crossroads } from './crossroads.ts';
-import { type Running, startDistrict } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { type RunningDistrict, startDistrict } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-const bench = new Bench();
+const sandbox = new Sandbox();
 const port = discoveryPort(3);
-const keys = { node: bench.path('town.key'), operator: bench.path('town.operator.key') };
-const otherKey = bench.path('other.key');
-let run: Running;
+const keys = { node: sandbox.path('town.key'), operator: sandbox.path('town.operator.key') };
+const otherKey = sandbox.path('other.key');
+let run: RunningDistrict;
 let socket: Socket;
 
 const greenwave = async (...args: readonly string[]) => {
-  const process = bench.start(...args);
+  const process = sandbox.start(...args);
   const code = await process.ended(80_000);
   return { code, stderr: process.stderr, stdout: process.stdout };
 };
@@ -30,7 +30,7 @@ const greenwave = async (...args: readonly string[]) => {
 beforeAll(async () => {
   expect((await greenwave('key', keys.node)).code).toBe(0);
   expect((await greenwave('key', otherKey, '--no-operator')).code).toBe(0);
-  run = await startDistrict(bench, crossroads(3, port, 'keyed'), () => ['--key-file', keys.node]);
+  run = await startDistrict(sandbox, crossroads(3, port, 'keyed'), () => ['--key-file', keys.node]);
   socket = createSocket({ type: 'udp4', reuseAddr: true });
   await new Promise<void>((resolve) =>
     socket.bind({ port, address: discoveryDefault.address }, resolve),
@@ -40,13 +40,13 @@ beforeAll(async () => {
 }, 60_000);
 afterAll(async () => {
   socket.close();
-  await bench.clear();
+  await sandbox.clear();
 });
 
 const nodes = () => [...run.nodes.values()];
 const refusalsIn = ({ lines }: Process, since: number) =>
   lines.slice(since).flatMap((line) => (line.kind === 'refused' ? [line.reason] : []));
-const marked = () => nodes().map((node) => ({ node, since: node.lines.length }));
+const markJournals = () => nodes().map((node) => ({ node, since: node.lines.length }));
 
 /**
  * Returns the cluster events that a node has logged, such as joins, departures, elections and
@@ -72,23 +72,23 @@ describe('an unauthorised peer', () => {
   ])(
     '%s is ignored, cannot join, and is logged in a single line',
     async (_, options, reason, remedy) => {
-      const marks = marked();
-      const file = bench.file('stranger.json', {
+      const marks = markJournals();
+      const file = sandbox.file('stranger.json', {
         ...crossroads(4, port, 'keyed'),
         discovery: { port, tcpPort: port + 500 },
       });
-      const stranger = bench.start('node', file, 'n4', '--json', ...options);
+      const unauthorisedNode = sandbox.start('node', file, 'n4', '--json', ...options);
       for (const { node, since } of marks) {
         await node.until('a rejection', () =>
           refusalsIn(node, since).some((one) => reason.test(one)),
         );
       }
-      await stranger.until(
+      await unauthorisedNode.until(
         'a rejection by the unauthorised node',
-        () => refusalsIn(stranger, 0).length > 0,
+        () => refusalsIn(unauthorisedNode, 0).length > 0,
       );
-      stranger.signal('SIGTERM');
-      await stranger.ended();
+      unauthorisedNode.signal('SIGTERM');
+      await unauthorisedNode.ended();
       for (const { node, since } of marks) expect(changesIn(node, since)).toEqual([]);
       const status = await greenwave('status', run.file, '--for', '1', ...options);
       expect(status.code).toBe(1);
@@ -99,21 +99,21 @@ describe('an unauthorised peer', () => {
 
   test('that replays the messages of a dead node has all of them rejected, and is logged in a single line', async () => {
     const recorded: Buffer[] = [];
-    const hear = (bytes: Buffer) => {
+    const record = (bytes: Buffer) => {
       if (bytes.includes('"sender_id":"n3"')) recorded.push(bytes);
     };
-    socket.on('message', hear);
+    socket.on('message', record);
     const [one] = nodes() as [Process];
     const last = run.nodes.get('n3') as Process;
     await one.until('enough recorded messages', () => recorded.length > 20);
-    socket.off('message', hear);
+    socket.off('message', record);
     last.signal('SIGKILL');
     const others = nodes().filter((node) => node !== last);
     for (const node of others) await node.fact('membership.left', ({ peer }) => peer === 'n3');
     // Restart n2, so that one node has no record of the original messages.
-    const again = run.nodes.get('n2') as Process;
-    again.signal('SIGTERM');
-    await again.ended();
+    const previousN2 = run.nodes.get('n2') as Process;
+    previousN2.signal('SIGTERM');
+    await previousN2.ended();
     const restarted = run.start('n2');
     await restarted.fact('membership.joined', ({ peer }) => peer === 'n1');
     await one.fact(
@@ -121,13 +121,13 @@ describe('an unauthorised peer', () => {
       ({ peer, peerIncarnation }) => peer === 'n2' && peerIncarnation > 0,
     );
     const marks = [one, restarted].map((node) => ({ node, since: node.lines.length }));
-    const isTold = () =>
+    const isReported = () =>
       marks.every(({ node, since }) =>
         refusalsIn(node, since).some((one) =>
           /more duplicate messages|has not responded to freshness challenges/.test(one),
         ),
       );
-    for (let round = 0; round < 30 && !(round >= 5 && isTold()); round += 1) {
+    for (let round = 0; round < 30 && !(round >= 5 && isReported()); round += 1) {
       for (const bytes of recorded) socket.send(bytes, port, discoveryDefault.address);
       const beats = one.lines.length;
       await one.until(
@@ -135,13 +135,13 @@ describe('an unauthorised peer', () => {
         () => one.lines.slice(beats).filter((line) => line.kind === 'said').length > 3,
       );
     }
-    expect(isTold()).toBe(true);
+    expect(isReported()).toBe(true);
     for (const { node, since } of marks) {
       expect(changesIn(node, since).filter((text) => text.includes('"n3"'))).toEqual([]);
-      const heard = node.lines
+      const received = node.lines
         .slice(since)
         .filter((line) => line.kind === 'heard' && line.peer === 'n3');
-      expect(heard).toEqual([]);
+      expect(received).toEqual([]);
     }
     const back = run.start('n3');
     await back.fact('membership.joined', ({ peer }) => peer === 'n1');
@@ -187,12 +187,12 @@ test('a non-loopback interface requires a key or --insecure', async () => {
 });
 
 /** Copies of the key files from before the rotation. */
-const before = [bench.path('before.key'), bench.path('before.operator.key')] as const;
+const before = [sandbox.path('before.key'), sandbox.path('before.operator.key')] as const;
 
 test('keys are rotated while the nodes are running, and no node leaves the cluster', async () => {
   copyFileSync(keys.node, before[0]);
   copyFileSync(keys.operator, before[1]);
-  const marks = marked();
+  const marks = markJournals();
   for (const step of [1, 2, 3]) {
     expect((await greenwave('key', 'rotate', keys.node, keys.operator)).code).toBe(0);
     for (const { node, since } of marks) {
@@ -204,16 +204,16 @@ test('keys are rotated while the nodes are running, and no node leaves the clust
   }
   for (const { node, since } of marks) {
     expect(changesIn(node, since)).toEqual([]);
-    const heard = node.lines.length;
+    const received = node.lines.length;
     await node.until(
       'heartbeats authenticated with the new key',
-      () => node.lines.slice(heard).filter((line) => line.kind === 'heard').length > 5,
+      () => node.lines.slice(received).filter((line) => line.kind === 'heard').length > 5,
     );
   }
 }, 60_000);
 
 /** Returns a secret in each encoding in which it could leak. */
-const spellings = (secret: string): Buffer[] => {
+const encodingsOf = (secret: string): Buffer[] => {
   const bytes = Buffer.from(secret, 'base64url');
   const base64 = bytes.toString('base64').replace(/=+$/, '');
   const hex = bytes.toString('hex');
@@ -227,10 +227,10 @@ const filesIn = (folder: string): string[] =>
     .map((entry) => join(entry.parentPath, entry.name));
 
 test('a key appears only in its key file, and not in any journal, error, store, process list, environment or web UI response', async () => {
-  const watch = bench.start('watch', run.file, '--key-file', keys.node, '--page-port', '0');
+  const watch = sandbox.start('watch', run.file, '--key-file', keys.node, '--page-port', '0');
   const page = /http:\/\/127\.0\.0\.1:\d+/;
-  const said = () => page.exec(watch.stdout + watch.stderr) ?? undefined;
-  const [origin] = await watch.until('the web UI URL', said);
+  const findUrl = () => page.exec(watch.stdout + watch.stderr) ?? undefined;
+  const [origin] = await watch.until('the web UI URL', findUrl);
   const streamed: string[] = [];
   const stream = new WebSocket(`${origin.replace('http', 'ws')}/stream`);
   stream.on('message', (data) => streamed.push(String(data)));
@@ -238,32 +238,32 @@ test('a key appears only in its key file, and not in any journal, error, store, 
   stream.close();
   const status = await greenwave('status', run.file, '--json', '--key-file', keys.operator);
   expect(status.code).toBe(0);
-  const places = new Map<string, Buffer>([
+  const locations = new Map<string, Buffer>([
     ['the web UI', Buffer.from(await (await fetch(origin)).arrayBuffer())],
     ['the web UI stream', Buffer.from(streamed.join('\n'))],
   ]);
-  for (const process of bench.processes) {
+  for (const process of sandbox.processes) {
     const { pid, stdout, stderr } = process;
-    places.set(`output of ${pid}`, Buffer.from(stdout + stderr));
+    locations.set(`output of ${pid}`, Buffer.from(stdout + stderr));
     if (process.code !== undefined) continue;
     for (const file of ['cmdline', 'environ']) {
-      places.set(`${file} of ${pid}`, readFileSync(`/proc/${pid}/${file}`));
+      locations.set(`${file} of ${pid}`, readFileSync(`/proc/${pid}/${file}`));
     }
   }
-  for (const file of filesIn(bench.folder)) {
-    if (!file.endsWith('.key')) places.set(file, readFileSync(file));
+  for (const file of filesIn(sandbox.folder)) {
+    if (!file.endsWith('.key')) locations.set(file, readFileSync(file));
   }
   const secrets = [...before, keys.node, keys.operator, otherKey].flatMap((file) => {
     const { district, operator } = JSON.parse(readFileSync(file, 'utf8')) as KeyFile;
     return [...district.map(({ secret }) => secret), operator?.private ?? []].flat();
   });
   expect(new Set(secrets).size).toBe(4);
-  const found = [...places].filter(([, content]) =>
-    secrets.flatMap(spellings).some((spelling) => content.includes(spelling)),
+  const found = [...locations].filter(([, content]) =>
+    secrets.flatMap(encodingsOf).some((encoding) => content.includes(encoding)),
   );
-  expect(found.map(([place]) => place)).toEqual([]);
+  expect(found.map(([location]) => location)).toEqual([]);
   // Confirm that the search detects a planted secret.
   const [secret = ''] = secrets;
   const planted = Buffer.concat([Buffer.from('x'), Buffer.from(secret, 'base64url')]);
-  expect(spellings(secret).some((spelling) => planted.includes(spelling))).toBe(true);
+  expect(encodingsOf(secret).some((encoding) => planted.includes(encoding))).toBe(true);
 }, 60_000);

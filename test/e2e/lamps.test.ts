@@ -7,15 +7,15 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
-const bulb = (name: string) => join(bench.path('bulbs'), 'crossing', name, 'value');
+const bulb = (name: string) => join(sandbox.path('bulbs'), 'crossing', name, 'value');
 /**
  * Overwrites the value without truncating the file, like a GPIO pin. A truncated file could be read
  * while it is empty.
@@ -29,20 +29,20 @@ const start = () => {
     intersections: [quickCrossing()],
     discovery: { port: discoveryPort(12) },
   };
-  const file = bench.file('district.json', district);
-  const latch = ['--latch', bench.path('latches')];
+  const file = sandbox.file('district.json', district);
+  const latch = ['--latch', sandbox.path('latches')];
   const drive = () =>
-    bench.start('lamps', file, '--driver', `files:${bench.path('bulbs')}`, ...latch, '--json');
-  const clear = (...rest: string[]) => bench.start('clear', 'crossing', file, ...latch, ...rest);
+    sandbox.start('lamps', file, '--driver', `files:${sandbox.path('bulbs')}`, ...latch, '--json');
+  const clear = (...rest: string[]) => sandbox.start('clear', 'crossing', file, ...latch, ...rest);
   return { file, drive, clear };
 };
 
-const shows = (driver: Process, lamp: string) =>
+const waitForLamp = (driver: Process, lamp: string) =>
   driver.until(`north shows ${lamp}`, () => {
     const line = driver.lines.findLast(({ kind }) => kind === 'lamps');
     return line?.kind === 'lamps' && line.lamps['north'] === lamp;
   });
-const told = (driver: Process, text: string) =>
+const waitForError = (driver: Process, text: string) =>
   driver.until(text, () =>
     driver.lines.some((line) => line.kind === 'error' && line.message.includes(text)),
   );
@@ -52,13 +52,13 @@ const REASON = 'north green is lit but switched off';
 test('a latch cannot be cleared while the fault is present, but can be cleared after the repair', async () => {
   const { drive, clear } = start();
   const driver = drive();
-  await shows(driver, 'flashingAmber');
+  await waitForLamp(driver, 'flashingAmber');
   const early = clear();
   expect(await early.ended()).toBe(0);
   expect(early.stdout).toBe('crossing is not latched: nothing to clear.\n');
   set('north/green', true);
-  await told(driver, `latched to flashing: ${REASON}`);
-  await shows(driver, 'flashingRed');
+  await waitForError(driver, `latched to flashing: ${REASON}`);
+  await waitForLamp(driver, 'flashingRed');
   const refused = clear('--json');
   expect(await refused.ended()).toBe(1);
   expect(JSON.parse(refused.stdout)).toEqual({
@@ -71,15 +71,15 @@ test('a latch cannot be cleared while the fault is present, but can be cleared a
   set('north/green', false);
   // Retry, because a fault is considered present for one full flash period after it was last seen.
   const cleared = await vi.waitFor(async () => {
-    const asked = clear();
-    expect(await asked.ended()).toBe(0);
-    return asked.stdout;
+    const attempt = clear();
+    expect(await attempt.ended()).toBe(0);
+    return attempt.stdout;
   }, 20_000);
   expect(cleared).toBe(
     `crossing was latched to flashing: ${REASON}\nCleared: the intersection shows steady red, then resumes normal control.\n`,
   );
-  await told(driver, `an operator cleared the latch: ${REASON}`);
-  await shows(driver, 'flashingAmber');
+  await waitForError(driver, `an operator cleared the latch: ${REASON}`);
+  await waitForLamp(driver, 'flashingAmber');
   driver.signal('SIGTERM');
   expect(await driver.ended()).toBe(0);
   expect(readFileSync(bulb('north/red'), 'utf8')).toBe('1\n');
@@ -88,18 +88,18 @@ test('a latch cannot be cleared while the fault is present, but can be cleared a
 test('a latch persists after the driver exits and can be cleared without a driver, and a missing latch is reported', async () => {
   const { drive, clear } = start();
   const first = drive();
-  await shows(first, 'flashingAmber');
+  await waitForLamp(first, 'flashingAmber');
   set('north/green', true);
-  await told(first, `latched to flashing: ${REASON}`);
+  await waitForError(first, `latched to flashing: ${REASON}`);
   first.signal('SIGKILL');
   await first.ended();
   set('north/green', false);
   const second = drive();
-  await told(
+  await waitForError(
     second,
     `still latched to flashing: ${REASON}; after the repair, run: greenwave clear`,
   );
-  await shows(second, 'flashingRed');
+  await waitForLamp(second, 'flashingRed');
   second.signal('SIGKILL');
   await second.ended();
   const cleared = clear('--json');
@@ -110,24 +110,24 @@ test('a latch persists after the driver exits and can be cleared without a drive
     reason: REASON,
     isCleared: true,
   });
-  const again = clear();
-  expect(await again.ended()).toBe(2);
-  expect(again.stderr).toMatch(
+  const repeated = clear();
+  expect(await repeated.ended()).toBe(2);
+  expect(repeated.stderr).toMatch(
     /^greenwave: no lamp driver for crossing is listening at .*, and the latch file .*crossing\.latch does not exist; use the same --socket or --latch as the driver\n$/,
   );
 });
 
 test('an unknown intersection or driver type is rejected with a list of valid values', async () => {
   const { file } = start();
-  const nowhere = bench.start('clear', 'nowhere', file);
+  const nowhere = sandbox.start('clear', 'nowhere', file);
   expect(await nowhere.ended()).toBe(2);
   expect(nowhere.stderr).toBe(
     `greenwave: ${file} has no intersection nowhere; available intersections: crossing\n`,
   );
-  const kind = bench.start('lamps', file, '--driver', 'sumo');
+  const kind = sandbox.start('lamps', file, '--driver', 'sumo');
   expect(await kind.ended()).toBe(2);
   expect(kind.stderr).toContain('It must be terminal, memory or files:DIR.');
-  const help = bench.start('clear', '--help');
+  const help = sandbox.start('clear', '--help');
   expect(await help.ended()).toBe(0);
   expect(help.stdout).toContain('0  the latch was cleared, or the intersection was not latched');
 });
@@ -135,7 +135,7 @@ test('an unknown intersection or driver type is rejected with a list of valid va
 test('a driver refuses to start if bulb files are missing, and lists them', async () => {
   const { drive } = start();
   const first = drive();
-  await shows(first, 'flashingAmber');
+  await waitForLamp(first, 'flashingAmber');
   first.signal('SIGTERM');
   await first.ended();
   rmSync(bulb('east/red'));
@@ -146,7 +146,7 @@ test('a driver refuses to start if bulb files are missing, and lists them', asyn
 
 test('a node with --lamps own waits for its intersection’s driver instead of starting one', async () => {
   const { file, drive } = start();
-  const node = bench.start('node', file, 'n1', '--lamps', 'own', '--json');
+  const node = sandbox.start('node', file, 'n1', '--lamps', 'own', '--json');
   await node.fact('lamps.lost');
   // This driver would fail to start if the node had started its own driver on the same socket.
   const driver = drive();

@@ -8,7 +8,7 @@ import { type Observer, withObserver } from '../../runtime/operator/observer.ts'
 const PLAN_MS_MAX = 20_000;
 
 /** Waits for the district's plan, which the leader proposes shortly after its election. */
-const agreedPlan = async (observer: Observer): Promise<Plan> => {
+const waitForPlan = async (observer: Observer): Promise<Plan> => {
   const limit = performance.now() + PLAN_MS_MAX;
   while (performance.now() < limit) {
     const { plan } = observer.state();
@@ -26,10 +26,10 @@ export const commitManyPlans = (file: DistrictFile, count: number) => {
   const checked = checkDistrict(file);
   if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));
   return withObserver(checked.district, { interface: '127.0.0.1' }, async (observer) => {
-    const plan = await agreedPlan(observer);
+    const plan = await waitForPlan(observer);
     for (let k = 0; k < count; k += 20) {
-      const some = Array.from({ length: 20 }, (_, j) => ({ ...plan, id: `busy.${k + j}` }));
-      await Promise.all(some.map((one) => observer.commit({ kind: 'plan.adopt', plan: one })));
+      const batch = Array.from({ length: 20 }, (_, j) => ({ ...plan, id: `busy.${k + j}` }));
+      await Promise.all(batch.map((one) => observer.commit({ kind: 'plan.adopt', plan: one })));
     }
   });
 };

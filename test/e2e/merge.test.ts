@@ -5,31 +5,31 @@
  */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from './crossroads.ts';
-import { inView } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { waitForPeers } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
-const enrolled = (node: Process, from = 0) => node.fact('enrolment.enrolled', () => true, from);
+const waitForEnrolment = (node: Process, from = 0) => node.fact('enrolment.enrolled', () => true, from);
 const group = async (node: Process, is: RegExp, from = 0) =>
   (await node.fact('genesis.formed', (event) => is.test(event.group), from)).group;
 
 test('a node that bootstrapped its own cluster merges into the larger cluster without being reported as lost', async () => {
-  const together = bench.file('together.json', {
+  const together = sandbox.file('together.json', {
     ...crossroads(3, discoveryPort(12)),
     expect: 2,
   });
-  const apart = bench.file('apart.json', crossroads(3, discoveryPort(13)));
+  const apart = sandbox.file('apart.json', crossroads(3, discoveryPort(13)));
   const start = (file: string, id: string) =>
-    bench.start('node', file, id, '--json', '--data', bench.path(id));
+    sandbox.start('node', file, id, '--json', '--data', sandbox.path(id));
 
   const alone = start(apart, 'n3');
   const lone = await group(alone, /^1\.1\.n3\./);
-  await enrolled(alone);
+  await waitForEnrolment(alone);
   alone.signal('SIGTERM');
   expect(await alone.ended()).toBe(0);
 
@@ -44,28 +44,28 @@ test('a node that bootstrapped its own cluster merges into the larger cluster wi
   expect(chosen).toBe(theirs);
   const mark = n3.lines.findIndex((l) => l.kind === 'fact' && l.event.type === 'merge.yielded');
   expect(await group(n3, /^1\.2\.n[12]\./, mark)).toBe(theirs);
-  await enrolled(n3, mark);
-  for (const node of [n1, n2]) await inView(node, 2);
+  await waitForEnrolment(n3, mark);
+  for (const node of [n1, n2]) await waitForPeers(node, 2);
   expect(n3.code).toBeUndefined();
   expect(n3.stderr).toBe('');
 }, 90_000);
 
 test('other nodes join the cluster of a recovered store', async () => {
-  const file = bench.file('town.json', crossroads(3, discoveryPort(0)));
-  const start = (id: string) => bench.start('node', file, id, '--json', '--data', bench.path(id));
+  const file = sandbox.file('town.json', crossroads(3, discoveryPort(0)));
+  const start = (id: string) => sandbox.start('node', file, id, '--json', '--data', sandbox.path(id));
   const [n1, n2] = ['n1', 'n2'].map(start) as [Process, Process];
-  for (const node of [n1, n2]) await enrolled(node);
-  const busy = bench.start('recover', file, 'n2', '--data', bench.path('n2'));
+  for (const node of [n1, n2]) await waitForEnrolment(node);
+  const busy = sandbox.start('recover', file, 'n2', '--data', sandbox.path('n2'));
   expect(await busy.ended()).toBe(2);
   expect(busy.stderr).toMatch(/another process is using it/);
   for (const node of [n1, n2]) node.signal('SIGKILL');
   for (const node of [n1, n2]) await node.ended();
 
-  const recover = bench.start('recover', file, 'n2', '--data', bench.path('n2'), '--yes', '--json');
+  const recover = sandbox.start('recover', file, 'n2', '--data', sandbox.path('n2'), '--yes', '--json');
   expect(await recover.ended()).toBe(0);
-  const said = JSON.parse(recover.stdout) as { recovered: { group: string } };
-  const again = ['n2', 'n1'].map(start) as [Process, Process];
-  expect(await group(again[0], /^2\.1\.n2\./)).toBe(said.recovered.group);
-  expect(await group(again[1], /^2\.1\.n2\./)).toBe(said.recovered.group);
-  await enrolled(again[1]);
+  const result = JSON.parse(recover.stdout) as { recovered: { group: string } };
+  const restarted = ['n2', 'n1'].map(start) as [Process, Process];
+  expect(await group(restarted[0], /^2\.1\.n2\./)).toBe(result.recovered.group);
+  expect(await group(restarted[1], /^2\.1\.n2\./)).toBe(result.recovered.group);
+  await waitForEnrolment(restarted[1]);
 }, 90_000);

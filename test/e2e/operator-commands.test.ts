@@ -3,23 +3,23 @@
  * matches the lamps, and an invalid command is rejected with a list of valid values.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { crossroads } from './crossroads.ts';
-import { type Running, startDistrict } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { type RunningDistrict, startDistrict } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-const bench = new Bench();
-let run: Running;
+const sandbox = new Sandbox();
+let run: RunningDistrict;
 beforeAll(async () => {
-  run = await startDistrict(bench, crossroads(3, discoveryPort(14), 'operated'));
+  run = await startDistrict(sandbox, crossroads(3, discoveryPort(14), 'operated'));
 }, 60_000);
-afterAll(() => bench.clear());
+afterAll(() => sandbox.clear());
 
 const greenwave = async (...args: readonly string[]) => {
-  const process = bench.start(...args);
+  const process = sandbox.start(...args);
   const code = await process.ended(80_000);
   const { stderr } = process;
-  return { code, stderr, said: () => JSON.parse(process.stdout) };
+  return { code, stderr, json: () => JSON.parse(process.stdout) };
 };
 
 /**
@@ -39,18 +39,18 @@ const leaderOf = ({ lines }: Process): string =>
     '',
   );
 
-const safe = () => {
-  const judge = createJudge(run.district.intersections);
-  for (const line of run.lamps.lines) if (line.kind === 'lamps') judge.see(line);
-  expect(judge.verdict().unsafe).toEqual([]);
+const expectSafeLamps = () => {
+  const checker = createSafetyChecker(run.district.intersections);
+  for (const line of run.lamps.lines) if (line.kind === 'lamps') checker.see(line);
+  expect(checker.verdict().unsafe).toEqual([]);
 };
 
 describe('greenwave preempt', () => {
   test('commits the call, exits when the lamps are green, and holds the green until the call is cleared', async () => {
     for (const group of ['NS', 'EW']) {
-      const { code, said, stderr } = await greenwave('preempt', 'x2', group, run.file, '--json');
+      const { code, json, stderr } = await greenwave('preempt', 'x2', group, run.file, '--json');
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-      const [call] = said().calls;
+      const [call] = json().calls;
       expect(call).toMatchObject({ intersection: 'x2', group, afterS: 0, forS: 60 });
       // The limit covers two greens of 2 s and two transitions of 1.5 s.
       expect(call.greenMs).toBeLessThan(9_000);
@@ -59,16 +59,16 @@ describe('greenwave preempt', () => {
       for (let k = 0; k < 5_000; k += 250) expect(lampAt('x2', group, t + k)).toBe('green');
       const cleared = await greenwave('preempt', 'x2', group, run.file, '--clear', '--json');
       expect(cleared.code).toBe(0);
-      expect(cleared.said()).toMatchObject({ cleared: true, calls: [{ id: `x2/${group}` }] });
+      expect(cleared.json()).toMatchObject({ cleared: true, calls: [{ id: `x2/${group}` }] });
     }
-    safe();
+    expectSafeLamps();
   }, 120_000);
 
   test('along a route, starts each call ahead of the arrival by the worst-case transition time', async () => {
     const stops = 'x1:EW,x2:EW,x3:NS';
-    const { code, said } = await greenwave('preempt', '--route', stops, run.file, '--json');
+    const { code, json } = await greenwave('preempt', '--route', stops, run.file, '--json');
     expect(code).toBe(0);
-    const { calls } = said();
+    const { calls } = json();
     // Each link takes 300 m at 14 m/s. A call starts earlier by twice the sum of minimum green,
     // amber and red clearance.
     expect(calls.map((call: { arrivalS: number }) => Math.round(call.arrivalS))).toEqual([
@@ -80,24 +80,24 @@ describe('greenwave preempt', () => {
       expect(greenMs).toBeLessThan(Math.max(7_500, arrivalS * 1000));
     }
     await greenwave('preempt', '--route', stops, run.file, '--clear');
-    safe();
+    expectSafeLamps();
   }, 120_000);
 
   test('with --local, bypasses consensus and takes precedence over a district preemption', async () => {
     await greenwave('preempt', 'x3', 'EW', run.file, '--for', '600');
     const local = await greenwave('preempt', 'x3', 'NS', run.file, '--local', '--json');
     expect(local.code).toBe(0);
-    expect(local.said()).toMatchObject({ local: true, calls: [{ intersection: 'x3' }] });
-    expect(local.said().calls[0].greenMs).toBeLessThan(9_000);
+    expect(local.json()).toMatchObject({ local: true, calls: [{ intersection: 'x3' }] });
+    expect(local.json().calls[0].greenMs).toBeLessThan(9_000);
     expect(lampAt('x3', 'NS', Date.now())).toBe('green');
     await greenwave('preempt', 'x3', 'NS', run.file, '--local', '--clear');
     await run.lamps.until('EW to be green again', () => lampAt('x3', 'EW', Date.now()) === 'green');
     expect((await greenwave('preempt', 'x3', 'EW', run.file, '--clear')).code).toBe(0);
-    safe();
+    expectSafeLamps();
   }, 120_000);
 
   test('and other commands reject invalid arguments and list the valid values', async () => {
-    bench.file('empty.json', { id: 'empty', cycleS: 12, intersections: [] });
+    sandbox.file('empty.json', { id: 'empty', cycleS: 12, intersections: [] });
     const cases = [
       ['plan empty.json FILE', 'contains no intersections; the district has x1, x2, x3'],
       ['preempt x1 up FILE', 'unknown signal group up at x1; it has NS, EW'],
@@ -126,45 +126,45 @@ describe('greenwave preempt', () => {
 });
 
 test('greenwave priority reports when the vehicle gets its green', async () => {
-  const { code, said } = await greenwave('priority', 'x1', 'EW', run.file, '--json');
+  const { code, json } = await greenwave('priority', 'x1', 'EW', run.file, '--json');
   expect(code).toBe(0);
-  expect(said()).toMatchObject({ intersection: 'x1', group: 'EW' });
-  expect(said().greenMs).toBeLessThan(15_000);
-  safe();
+  expect(json()).toMatchObject({ intersection: 'x1', group: 'EW' });
+  expect(json().greenMs).toBeLessThan(15_000);
+  expectSafeLamps();
 }, 60_000);
 
 describe('greenwave order', () => {
-  const order = (...words: readonly string[]) => greenwave('order', ...words, run.file, '--json');
+  const order = (...args: readonly string[]) => greenwave('order', ...args, run.file, '--json');
 
   test('exits once the lamps flash or return to normal, and lists active overrides with their end times', async () => {
     const flashing = await order('x2', 'flash', '--for', '2h');
     expect({ code: flashing.code, stderr: flashing.stderr }).toEqual({ code: 0, stderr: '' });
-    const [given] = flashing.said().orders;
-    expect(given).toMatchObject({ intersection: 'x2', order: 'flash' });
-    expect(Math.abs(given.untilMs - Date.now() - 7_200_000)).toBeLessThan(60_000);
+    const [issued] = flashing.json().orders;
+    expect(issued).toMatchObject({ intersection: 'x2', order: 'flash' });
+    expect(Math.abs(issued.untilMs - Date.now() - 7_200_000)).toBeLessThan(60_000);
     expect(['flashingAmber', 'flashingRed']).toContain(lampAt('x2', 'NS', Date.now()));
-    const standing = { intersection: 'x2', order: 'flash', untilMs: given.untilMs };
-    expect((await order()).said()).toEqual({ orders: [standing] });
+    const activeOrder = { intersection: 'x2', order: 'flash', untilMs: issued.untilMs };
+    expect((await order()).json()).toEqual({ orders: [activeOrder] });
     const status = await greenwave('status', run.file, '--json');
-    expect(status.said().orders).toEqual([standing]);
+    expect(status.json().orders).toEqual([activeOrder]);
     const normal = await order('x2', 'normal');
     expect(normal.code).toBe(0);
     expect(lampAt('x2', 'NS', Date.now())).toMatch(/^(red|green|amber)$/);
-    expect((await order()).said()).toEqual({ orders: [] });
-    safe();
+    expect((await order()).json()).toEqual({ orders: [] });
+    expectSafeLamps();
   }, 120_000);
 
   test('advances to the next stage manually and holds it', async () => {
     const first = await order('x1', 'stage', '--next');
     const second = await order('x1', 'stage', '--next');
-    const stages = [first, second].map(({ said }) => said().orders[0].of);
+    const stages = [first, second].map(({ json }) => json().orders[0].of);
     expect([...stages].sort()).toEqual(['ew', 'ns']);
     const group = stages[1] === 'ns' ? 'NS' : 'EW';
     const t = Date.now();
     await run.lamps.until('ten seconds to pass', () => Date.now() > t + 10_000);
     for (let k = 0; k < 10_000; k += 250) expect(lampAt('x1', group, t + k)).toBe('green');
-    expect((await order('--all', 'normal')).said().orders).toHaveLength(1);
-    safe();
+    expect((await order('--all', 'normal')).json().orders).toHaveLength(1);
+    expectSafeLamps();
   }, 120_000);
 
   test('rejects invalid overrides with a remedy', async () => {
@@ -202,24 +202,24 @@ describe('greenwave plan', () => {
   });
 
   test('reports when each node received the plan and when its lamps followed it', async () => {
-    const file = bench.file('rush.json', plan('rush', 7));
-    const { code, said, stderr } = await greenwave('plan', file, run.file, '--json');
+    const file = sandbox.file('rush.json', plan('rush', 7));
+    const { code, json, stderr } = await greenwave('plan', file, run.file, '--json');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(said()).toMatchObject({ plan: 'rush' });
-    expect(said().nodes).toHaveLength(3);
-    for (const { takenMs, litMs } of said().nodes) {
+    expect(json()).toMatchObject({ plan: 'rush' });
+    expect(json().nodes).toHaveLength(3);
+    for (const { takenMs, litMs } of json().nodes) {
       expect(takenMs).toBeLessThan(2_000);
       expect(litMs).toBeGreaterThanOrEqual(takenMs);
       expect(litMs).toBeLessThan(24_000);
     }
-    const again = await greenwave('plan', file, run.file);
-    expect(again.stderr).toContain('id: rush is already active');
-    expect(again.code).toBe(2);
+    const repeated = await greenwave('plan', file, run.file);
+    expect(repeated.stderr).toContain('id: rush is already active');
+    expect(repeated.code).toBe(2);
   }, 90_000);
 
   test('rejects an invalid plan, lists every problem, and proposes nothing', async () => {
     const bad = plan('bad', 2);
-    const file = bench.file('bad.json', {
+    const file = sandbox.file('bad.json', {
       ...bad,
       intersections: [...bad.intersections, { ...bad.intersections[0], id: 'x9' }],
     });
@@ -231,7 +231,7 @@ describe('greenwave plan', () => {
   }, 30_000);
 
   test('rejects a file that does not match the plan schema, and lists every problem', async () => {
-    const file = bench.file('shape.json', { id: '', cycleS: 3, more: 1, intersections: [] });
+    const file = sandbox.file('shape.json', { id: '', cycleS: 3, more: 1, intersections: [] });
     const { code, stderr } = await greenwave('plan', file, run.file);
     expect(code).toBe(2);
     expect(stderr).toContain('3 problems; nothing was proposed');
@@ -240,7 +240,7 @@ describe('greenwave plan', () => {
   test('warns that a plan with hours is active at all times when an operator submits it', async () => {
     const hours = { from: '07:00', to: '09:30' };
     const district = { ...run.district, plans: [{ ...plan('early', 5), hours }] };
-    const { code, stderr } = await greenwave('plan', bench.file('hours.json', district));
+    const { code, stderr } = await greenwave('plan', sandbox.file('hours.json', district));
     expect(stderr).toBe(
       'greenwave: early is now active at all times, not only from 07:00 to 09:30\n',
     );
@@ -250,20 +250,20 @@ describe('greenwave plan', () => {
   test('modifies the active plan until it is released with --automatic', async () => {
     const split = await greenwave('plan', run.file, '--split', 'x1:ns=6.5', '--json');
     expect({ code: split.code, stderr: split.stderr }).toEqual({ code: 0, stderr: '' });
-    expect(split.said().plan).toMatch(/\+1$/);
+    expect(split.json().plan).toMatch(/\+1$/);
     const offset = await greenwave('plan', run.file, '--offset', 'x1=1,x3=4', '--json');
-    expect(offset.said().plan).toMatch(/\+2$/);
+    expect(offset.json().plan).toMatch(/\+2$/);
     const short = await greenwave('plan', run.file, '--split', 'x1:ns=11.5');
     expect(short.stderr).toContain('the changed plan has 1 problem; nothing was proposed');
     expect(short.stderr).toMatch(/ {2}x1 ew: [\d.]+ s is less than the sum of minimum green/);
     const automatic = await greenwave('plan', run.file, '--automatic', '--json');
     expect(automatic.code).toBe(0);
-    expect(automatic.said().released).toBe(offset.said().plan);
-    expect(automatic.said().plan).toMatch(/t\d+\.[1-9]\d*$/);
+    expect(automatic.json().released).toBe(offset.json().plan);
+    expect(automatic.json().plan).toMatch(/t\d+\.[1-9]\d*$/);
   }, 120_000);
 
   test('adopts a plan that stays active under the next leader', async () => {
-    const next = bench.file('night.json', plan('night', 6));
+    const next = sandbox.file('night.json', plan('night', 6));
     expect((await greenwave('plan', next, run.file)).code).toBe(0);
     // On a busy host, the leader may have changed since the district started.
     const leader = leaderOf(run.nodes.get('n1') as Process);
@@ -278,20 +278,20 @@ describe('greenwave plan', () => {
       marks.get(first),
     );
     const after = node.lines.length;
-    const is = ({ command }: { command: { kind: string } }) => command.kind === 'term.open';
-    await node.fact('replica.committed', is, marks.get(first));
+    const opensTerm = ({ command }: { command: { kind: string } }) => command.kind === 'term.open';
+    await node.fact('replica.committed', opensTerm, marks.get(first));
     expect(elected.term).toBeGreaterThan(1);
-    const told = await greenwave('plan', next, run.file);
-    expect(told.stderr).toContain('night is already active');
+    const resubmission = await greenwave('plan', next, run.file);
+    expect(resubmission.stderr).toContain('night is already active');
     expect(
       node.findFact('replica.committed', ({ command }) => command.kind === 'plan.adopt', after),
     ).toBeUndefined();
-    safe();
+    expectSafeLamps();
   }, 90_000);
 });
 
 test('a command reports an error if it finds no district', async () => {
-  const file = bench.file('nobody.json', crossroads(2, discoveryPort(15), 'nobody'));
+  const file = sandbox.file('nobody.json', crossroads(2, discoveryPort(15), 'nobody'));
   const { code, stderr } = await greenwave('preempt', 'x1', 'NS', file);
   expect(stderr).toContain('no leader of the district nobody was found');
   expect(code).toBe(2);

@@ -46,30 +46,30 @@ test('unread output is bounded and delays no timer, and the number of dropped li
   child = spawn(process.execPath, flags, { stdio: ['ignore', 'pipe', 'pipe'] });
   const { stdout, stderr } = child;
   if (!stdout || !stderr) throw new Error('the child process has no pipes');
-  const [told] = await once(createInterface({ input: stderr }), 'line');
-  const { lines, worstMs, mb } = JSON.parse(String(told));
+  const [report] = await once(createInterface({ input: stderr }), 'line');
+  const { lines, worstMs, mb } = JSON.parse(String(report));
   expect(lines).toBe(40_000);
   expect(mb).toBeLessThan(5);
   // The limit is generous: a blocked process would stall forever, whereas a busy host only causes
   // delays.
   expect(worstMs).toBeLessThan(2_000);
-  const heard: { t: number; message: string }[] = [];
+  const received: { t: number; message: string }[] = [];
   const reader = createInterface({ input: stdout });
-  reader.on('line', (text) => heard.push(JSON.parse(text)));
-  await expect.poll(() => heard.length, { timeout: 20_000 }).toBeGreaterThan(3_000);
+  reader.on('line', (text) => received.push(JSON.parse(text)));
+  await expect.poll(() => received.length, { timeout: 20_000 }).toBeGreaterThan(3_000);
   await expect
     .poll(
       () => {
         child?.kill('SIGUSR2');
-        return heard.at(-1)?.message;
+        return received.at(-1)?.message;
       },
       { timeout: 20_000 },
     )
     .toBe('last');
-  const missing = heard.find(({ message }) => message.includes('were dropped'));
+  const missing = received.find(({ message }) => message.includes('were dropped'));
   // The first lines triggered by SIGUSR2 may also have been dropped.
-  const printed = heard.at(-1)?.t ?? 0;
+  const printed = received.at(-1)?.t ?? 0;
   expect(missing?.message).toBe(
-    `${printed - (heard.length - 1)} lines of this journal were dropped: the reader was too slow`,
+    `${printed - (received.length - 1)} lines of this journal were dropped: the reader was too slow`,
   );
 }, 60_000);

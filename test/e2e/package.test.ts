@@ -42,10 +42,10 @@ beforeAll(() => {
     Packed,
   ];
   cpSync(join(ROOT, 'examples/project'), project, { recursive: true });
-  const mine = (name: string) => join(ROOT, 'node_modules', name);
-  const wanted = [...Object.keys(manifest.dependencies), 'typescript', '@types/node'].map(mine);
+  const localModule = (name: string) => join(ROOT, 'node_modules', name);
+  const dependencies = [...Object.keys(manifest.dependencies), 'typescript', '@types/node'].map(localModule);
   const install = ['install', '--offline', '--ignore-scripts', '--no-audit', '--no-fund'];
-  run('npm', [...install, `./${packed.filename}`, ...wanted]);
+  run('npm', [...install, `./${packed.filename}`, ...dependencies]);
   const [readme = ''] = blocksOf('README.md', 'ts');
   for (const { name, source } of [{ name: 'readme', source: readme }, ...libraryExamples]) {
     writeFileSync(join(project, `${name}.ts`), source);
@@ -121,14 +121,14 @@ test('the example project compiles against the package’s types, and its simula
 
 test('the CLI runs, and only exported files can be resolved', () => {
   expect(run('node_modules/.bin/greenwave', ['--help'])).toContain('Usage: greenwave');
-  const look = `
+  const script = `
     const files = ['districts/arterial.json', 'schema/district.json', 'package.json'];
     for (const file of files) console.log(import.meta.resolve('greenwave/' + file));
     await import('greenwave/dist/runtime/store/level-store.js').catch(({ code }) => console.log(code));`;
-  const said = run('node', ['--input-type=module', '--eval', look]).trim().split('\n');
-  expect(said).toHaveLength(4);
-  expect(said[1]).toMatch(/protocol\/schema\/district\.json$/);
-  expect(said[3]).toBe('ERR_PACKAGE_PATH_NOT_EXPORTED');
+  const printed = run('node', ['--input-type=module', '--eval', script]).trim().split('\n');
+  expect(printed).toHaveLength(4);
+  expect(printed[1]).toMatch(/protocol\/schema\/district\.json$/);
+  expect(printed[3]).toBe('ERR_PACKAGE_PATH_NOT_EXPORTED');
 });
 
 /**
@@ -140,19 +140,19 @@ const start = (program: string, home: string) => {
     cwd: home,
     env: { ...process.env, XDG_STATE_HOME: join(home, 'state') },
   });
-  let said = '';
+  let printed = '';
   child.stdout?.on('data', (bytes) => {
-    said += bytes;
+    printed += bytes;
   });
   child.stderr?.on('data', (bytes) => {
-    said += bytes;
+    printed += bytes;
   });
   onTestFinished(() => void child.kill('SIGKILL'));
   const ended = once(child, 'close').then(([code]) => code as number | null);
   return {
     ended,
-    said: () => said,
-    says: (text: string) => vi.waitFor(() => expect(said).toContain(text), 30_000),
+    output: () => printed,
+    waitForOutput: (text: string) => vi.waitFor(() => expect(printed).toContain(text), 30_000),
     stop: () => {
       child.kill('SIGTERM');
       return ended;
@@ -165,32 +165,32 @@ const example: DistrictFile = JSON.parse(
 );
 
 /** Creates a directory that contains the example district with a unique discovery port. */
-const home = (name: string, place: number): string => {
+const home = (name: string, portIndex: number): string => {
   const folder = join(project, name);
   mkdirSync(folder);
-  const district = { ...example, discovery: { port: discoveryPort(place) } };
+  const district = { ...example, discovery: { port: discoveryPort(portIndex) } };
   writeFileSync(join(folder, 'district.json'), JSON.stringify(district));
   return folder;
 };
 
 /** Parses the lamp states that the example driver printed. */
-const lampsIn = (said: string): Record<string, Lamp>[] =>
-  [...said.matchAll(/^x1: (.* (?:red|green|amber|flashing).*)$/gm)].map(([, heads = '']) =>
+const parseLamps = (printed: string): Record<string, Lamp>[] =>
+  [...printed.matchAll(/^x1: (.* (?:red|green|amber|flashing).*)$/gm)].map(([, heads = '']) =>
     Object.fromEntries(heads.split(', ').map((head) => head.split(' ') as [string, Lamp])),
   );
 
 test('the example project’s node runs its stages on the custom lamp driver', async () => {
   const folder = home('embedded', 15);
   const lamps = start('lamps', folder);
-  await lamps.says('x1: every bulb follows');
+  await lamps.waitForOutput('x1: every bulb follows');
   const node = start('node', folder);
-  await node.says('n1 leads');
-  await node.says('stage ew');
-  await lamps.says('EW green');
+  await node.waitForOutput('n1 leads');
+  await node.waitForOutput('stage ew');
+  await lamps.waitForOutput('EW green');
   expect(await node.stop()).toBe(0);
   expect(await lamps.stop()).toBe(0);
-  expect(node.said()).not.toContain('refused');
-  const shown = lampsIn(lamps.said());
+  expect(node.output()).not.toContain('refused');
+  const shown = parseLamps(lamps.output());
   expect(shown.at(-1)).toEqual({ NS: 'red', EW: 'red', walk: 'red' });
   const lit = shown.filter(
     ({ NS, EW, walk }) => EW === 'green' && (NS !== 'red' || walk !== 'red'),
@@ -200,10 +200,10 @@ test('the example project’s node runs its stages on the custom lamp driver', a
 
 test("the README's example prints one leader and two followers", async () => {
   const readme = start('readme', project);
-  expect(await readme.ended, readme.said()).toBe(0);
+  expect(await readme.ended, readme.output()).toBe(0);
   expect(
     readme
-      .said()
+      .output()
       .match(/leader|follower/g)
       ?.sort(),
   ).toEqual(['follower', 'follower', 'leader']);
@@ -224,8 +224,8 @@ test.each(libraryExamples.map((example, index) => ({ ...example, index })))(
     const folder = home(name, index);
     const prerequisites = (PREREQUISITES[title] ?? []).map((program) => start(program, folder));
     const example = start(name, folder);
-    expect(await example.ended, example.said()).toBe(0);
-    expect(example.said()).toBe(output);
+    expect(await example.ended, example.output()).toBe(0);
+    expect(example.output()).toBe(output);
     for (const program of prerequisites.toReversed()) await program.stop();
   },
 );

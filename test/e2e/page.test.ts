@@ -9,41 +9,41 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { NETWORK_ACTIONS } from '../../cli/up/fault-controller.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { town } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/town.ts';
 import type { ServerMessage } from '../../visualizer/model/stream-messages.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { crossroads } from './crossroads.ts';
 import { beatsOf, expectBeats } from './heartbeats.ts';
 import { commitManyPlans } from './many-plans.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 const startUp = async (
-  place: number,
+  portIndex: number,
   nodes = 1,
   name = 'crossroads',
 ): Promise<{ up: Process; url: URL; token: string }> => {
-  const file = bench.file(`${name}.json`, crossroads(nodes, discoveryPort(place), name));
-  const up = bench.start('up', file, '--json', '--page-port', '0');
-  const told = await up.until('the web UI URL', () => /Web UI: (\S+)/.exec(up.stderr)?.[1]);
-  const url = new URL(told);
+  const file = sandbox.file(`${name}.json`, crossroads(nodes, discoveryPort(portIndex), name));
+  const up = sandbox.start('up', file, '--json', '--page-port', '0');
+  const printedUrl = await up.until('the web UI URL', () => /Web UI: (\S+)/.exec(up.stderr)?.[1]);
+  const url = new URL(printedUrl);
   const token = new URLSearchParams(url.hash.slice(1)).get('token') ?? '';
   expect(token.length).toBeGreaterThan(20);
   return { up, url, token };
 };
 
 /** Sends an HTTP request and resolves with the status, headers and body of the response. */
-const ask = (url: URL, path: string, options: { method?: string; headers?: object } = {}) =>
+const sendRequest = (url: URL, path: string, options: { method?: string; headers?: object } = {}) =>
   new Promise<{ status: number; headers: NodeJS.Dict<string | string[]>; body: string }>(
     (resolve, reject) => {
       const { method = 'GET', headers = {} } = options;
       const { hostname: host, port } = url;
-      const asked = request({ host, port, path, method, headers: { ...headers } }, (response) => {
+      const outgoing = request({ host, port, path, method, headers: { ...headers } }, (response) => {
         let body = '';
         response.on('data', (data) => {
           body += String(data);
@@ -52,7 +52,7 @@ const ask = (url: URL, path: string, options: { method?: string; headers?: objec
           resolve({ status: response.statusCode ?? 0, headers: response.headers, body }),
         );
       });
-      asked.on('error', reject).end();
+      outgoing.on('error', reject).end();
     },
   );
 
@@ -60,11 +60,11 @@ const stream = (url: URL, headers: Record<string, string> = {}) =>
   new WebSocket(`ws://${url.host}/stream`, { headers });
 
 /** Resolves with the first server message that matches the predicate. */
-const heard = (socket: WebSocket, is: (word: ServerMessage) => boolean) =>
+const waitForMessage = (socket: WebSocket, matches: (message: ServerMessage) => boolean) =>
   new Promise<ServerMessage>((resolve, reject) => {
     socket.on('message', (data) => {
-      const word = JSON.parse(String(data)) as ServerMessage;
-      if (is(word)) resolve(word);
+      const message = JSON.parse(String(data)) as ServerMessage;
+      if (matches(message)) resolve(message);
     });
     socket.on('close', (code) => reject(new Error(`closed: ${code}`)));
     socket.on('error', reject);
@@ -72,7 +72,7 @@ const heard = (socket: WebSocket, is: (word: ServerMessage) => boolean) =>
 
 test('the web UI is served only under its own host name, with a strict content security policy', async () => {
   const { url } = await startUp(1);
-  const page = await ask(url, '/');
+  const page = await sendRequest(url, '/');
   expect(page.status).toBe(200);
   expect(page.body).toContain('name="greenwave" content="live"');
   expect(page.body).not.toContain('token');
@@ -81,11 +81,11 @@ test('the web UI is served only under its own host name, with a strict content s
   expect(policy).not.toMatch(/unsafe|\*/);
   expect(page.headers['x-content-type-options']).toBe('nosniff');
   const statuses = await Promise.all([
-    ask(url, '/', { headers: { host: 'evil.example' } }),
-    ask(url, '/', { headers: { host: `evil.example:${url.port}` } }),
-    ask(url, '/', { method: 'POST' }),
-    ask(url, '/../package.json'),
-    ask(url, '/%2e%2e/package.json'),
+    sendRequest(url, '/', { headers: { host: 'evil.example' } }),
+    sendRequest(url, '/', { headers: { host: `evil.example:${url.port}` } }),
+    sendRequest(url, '/', { method: 'POST' }),
+    sendRequest(url, '/../package.json'),
+    sendRequest(url, '/%2e%2e/package.json'),
   ]);
   expect(statuses.map(({ status }) => status)).toEqual([403, 403, 405, 404, 404]);
   for (const { headers } of statuses) {
@@ -106,7 +106,7 @@ test('connections over the limit are closed, and new ones are accepted after oth
   for (const socket of all) socket.destroy();
   await expect
     .poll(() =>
-      ask(url, '/').then(
+      sendRequest(url, '/').then(
         ({ status }) => status,
         () => 0,
       ),
@@ -116,15 +116,15 @@ test('connections over the limit are closed, and new ones are accepted after oth
 
 test('the WebSocket stream rejects cross-origin requests and unexpected Host headers', async () => {
   const { url } = await startUp(2);
-  const refused = async (headers: Record<string, string>) => {
+  const rejectionStatus = async (headers: Record<string, string>) => {
     const [, response] = await once(stream(url, headers), 'unexpected-response');
     return (response as { statusCode: number }).statusCode;
   };
-  expect(await refused({ origin: 'http://evil.example' })).toBe(403);
-  expect(await refused({ origin: 'null' })).toBe(403);
-  expect(await refused({ host: 'evil.example' })).toBe(403);
+  expect(await rejectionStatus({ origin: 'http://evil.example' })).toBe(403);
+  expect(await rejectionStatus({ origin: 'null' })).toBe(403);
+  expect(await rejectionStatus({ host: 'evil.example' })).toBe(403);
   const socket = stream(url, { origin: url.origin });
-  expect(await heard(socket, ({ kind }) => kind === 'began')).toMatchObject({
+  expect(await waitForMessage(socket, ({ kind }) => kind === 'began')).toMatchObject({
     can: ['kill', 'restart', 'stop', 'stall', 'preempt', ...NETWORK_ACTIONS, 'demand'],
   });
   socket.close();
@@ -133,14 +133,14 @@ test('the WebSocket stream rejects cross-origin requests and unexpected Host hea
 test('an action requires the token, an existing node and a valid process state', async () => {
   const { up, url, token } = await startUp(3);
   const socket = stream(url);
-  await heard(socket, ({ kind }) => kind === 'began');
+  await waitForMessage(socket, ({ kind }) => kind === 'began');
   await up.until('the node to start', () => up.lines.some(({ kind }) => kind === 'process'));
   let tickets = 0;
   const act = async (action: object, by: string) => {
     const ticket = ++tickets;
     socket.send(JSON.stringify({ kind: 'act', ticket, token: by, action }));
-    const word = await heard(socket, (one) => one.kind === 'acted' && one.ticket === ticket);
-    return (word as { problem?: string }).problem;
+    const message = await waitForMessage(socket, (one) => one.kind === 'acted' && one.ticket === ticket);
+    return (message as { problem?: string }).problem;
   };
   const kill = { kind: 'kill', node: 'n1' };
   expect(await act(kill, '')).toContain('token');
@@ -165,7 +165,7 @@ test('an action requires the token, an existing node and a valid process state',
 test('a client that sends invalid, oversized or too many messages is disconnected without affecting others', async () => {
   const { url } = await startUp(4);
   const good = stream(url);
-  await heard(good, ({ kind }) => kind === 'began');
+  await waitForMessage(good, ({ kind }) => kind === 'began');
   const closed = async (send: (socket: WebSocket) => void) => {
     const socket = stream(url);
     await once(socket, 'open');
@@ -183,16 +183,16 @@ test('a client that sends invalid, oversized or too many messages is disconnecte
   expect(await closed((socket) => socket.send(action.replace('"kill"', '"format"')))).toBe(1008);
   expect(await closed((socket) => socket.send(Buffer.from(action)))).toBe(1008);
   expect(await closed((socket) => socket.send('x'.repeat(20_000)))).toBe(1009);
-  const often = (socket: WebSocket) => {
+  const flood = (socket: WebSocket) => {
     for (let k = 0; k < 40; k += 1) socket.send(action);
   };
-  expect(await closed(often)).toBe(1008);
-  await heard(good, ({ kind }) => kind === 'lines');
+  expect(await closed(flood)).toBe(1008);
+  await waitForMessage(good, ({ kind }) => kind === 'lines');
   good.close();
 });
 
 test('a client that does not read is disconnected, while another client receives every line', async () => {
-  const journal = new PageStream(town(1), 'actions are disabled in this test');
+  const journal = new PageStream(createDistrict(1), 'actions are disabled in this test');
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
   const { port } = server.address() as { port: number };
@@ -200,21 +200,21 @@ test('a client that does not read is disconnected, while another client receives
   const good = new WebSocket(`ws://127.0.0.1:${port}/`);
   let lines = 0;
   good.on('message', (data) => {
-    const word = JSON.parse(String(data)) as ServerMessage;
-    if (word.kind === 'lines') lines += word.lines.length;
+    const message = JSON.parse(String(data)) as ServerMessage;
+    if (message.kind === 'lines') lines += message.lines.length;
   });
   await once(good, 'open');
-  const stalled = await deaf(port);
+  const stalled = await connectWithoutReading(port);
   while (journal.pages < 2) await new Promise(setImmediate);
   const line: JournalLine = { t: 1, node: 'n1', kind: 'error', message: 'x'.repeat(2_000) };
-  let told = 0;
-  while (journal.pages === 2 && told < 100_000) {
-    for (let k = 0; k < 500; k += 1) journal.tell({ ...line, t: told + k });
-    told += 500;
+  let publishedCount = 0;
+  while (journal.pages === 2 && publishedCount < 100_000) {
+    for (let k = 0; k < 500; k += 1) journal.append({ ...line, t: publishedCount + k });
+    publishedCount += 500;
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
   expect(journal.pages).toBe(1);
-  await expect.poll(() => lines, { timeout: 30_000 }).toBe(told);
+  await expect.poll(() => lines, { timeout: 30_000 }).toBe(publishedCount);
   stalled.destroy();
   good.close();
   journal.close();
@@ -225,7 +225,7 @@ test('heartbeats stay on schedule while connected clients do not read', async ()
   const { up, url } = await startUp(6, 5);
   const { up: other } = await startUp(8, 3, 'unwatched');
   await up.fact('replica.committed', ({ command }) => command.kind === 'plan.adopt');
-  const stalled = await Promise.all([deaf(Number(url.port)), deaf(Number(url.port))]);
+  const stalled = await Promise.all([connectWithoutReading(Number(url.port)), connectWithoutReading(Number(url.port))]);
   await commitManyPlans(crossroads(5, discoveryPort(6)), 300);
   const [from, otherFrom] = [up.lines.length, other.lines.length];
   const peers = ['n1', 'n2', 'n3', 'n4'];
@@ -256,13 +256,13 @@ test('heartbeats stay on schedule while connected clients do not read', async ()
 test('a client can request preemption along a route, and gets an error for an unknown intersection', async () => {
   const { up, url, token } = await startUp(7, 3);
   const socket = stream(url);
-  await heard(socket, ({ kind }) => kind === 'began');
+  await waitForMessage(socket, ({ kind }) => kind === 'began');
   await up.fact('election.elected');
   const act = async (route: object[], ticket: number) => {
     const action = { kind: 'preempt', route, forS: 10 };
     socket.send(JSON.stringify({ kind: 'act', ticket, token, action }));
-    const word = await heard(socket, (one) => one.kind === 'acted' && one.ticket === ticket);
-    return (word as { problem?: string }).problem;
+    const message = await waitForMessage(socket, (one) => one.kind === 'acted' && one.ticket === ticket);
+    return (message as { problem?: string }).problem;
   };
   const stop = (intersection: string) => ({ intersection, group: 'NS' });
   expect(await act([stop('x1'), stop('x2')], 1)).toBeUndefined();
@@ -280,7 +280,7 @@ test('a client can request preemption along a route, and gets an error for an un
 }, 90_000);
 
 /** Opens a WebSocket stream and never reads from it. */
-const deaf = async (port: number): Promise<Socket> => {
+const connectWithoutReading = async (port: number): Promise<Socket> => {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');
   const head = [

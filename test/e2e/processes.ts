@@ -23,21 +23,21 @@ const WAIT_MS = 30_000;
  * Returns a discovery port that is unique within this test run, which isolates districts from each
  * other.
  */
-export const discoveryPort = (place: number): number =>
-  30_000 + ((process.pid * 16 + place) % 20_000);
+export const discoveryPort = (index: number): number =>
+  30_000 + ((process.pid * 16 + index) % 20_000);
 
 /** Returns the pids of the running processes whose command line contains `text`. */
-export const processesWith = (words: string): string[] =>
+export const processesWith = (text: string): string[] =>
   readdirSync('/proc').filter((pid) => {
     try {
-      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(words);
+      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(text);
     } catch {
       return false; // The process has just exited.
     }
   });
 
 /** Options for starting a process. */
-export interface Launch {
+export interface LaunchOptions {
   /** A wrapper command that executes the process, for example in a network namespace. */
   readonly via?: readonly string[];
   /** Node.js command-line flags. */
@@ -45,27 +45,27 @@ export interface Launch {
   /** Environment variables to add to those of the test process. */
   readonly env?: Readonly<Record<string, string>>;
   /** Called with each journal line, both parsed and as raw text. */
-  readonly heard?: (line: JournalLine, text: string) => void;
+  readonly onLine?: (line: JournalLine, text: string) => void;
 }
 
 export class Process {
   readonly lines: JournalLine[] = [];
-  readonly rubbish: string[] = [];
+  readonly nonJsonLines: string[] = [];
   stderr = '';
   stdout = '';
   code: number | null | undefined;
   readonly pid: number;
   readonly #child: ChildProcess;
-  readonly #news = new EventEmitter();
+  readonly #updates = new EventEmitter();
 
-  readonly #heard: Launch['heard'];
+  readonly #onLine: LaunchOptions['onLine'];
 
   constructor(
     args: readonly string[],
     cwd: string,
-    { via = [], flags = [], env, heard }: Launch = {},
+    { via = [], flags = [], env, onLine }: LaunchOptions = {},
   ) {
-    this.#heard = heard;
+    this.#onLine = onLine;
     const [command = '', ...rest] = [...via, process.execPath, ...flags, program, ...args];
     this.#child = spawn(command, rest, {
       cwd,
@@ -73,16 +73,16 @@ export class Process {
       env: { ...process.env, NO_COLOR: '1', ...env },
     });
     this.pid = this.#child.pid ?? 0;
-    this.#news.setMaxListeners(0);
+    this.#updates.setMaxListeners(0);
     const { stdout, stderr } = this.#child;
     if (stdout) createInterface({ input: stdout }).on('line', (text) => this.#read(text));
     stderr?.on('data', (data) => {
       this.stderr += String(data);
-      this.#news.emit('update');
+      this.#updates.emit('update');
     });
     this.#child.on('exit', (code) => {
       this.code = code;
-      this.#news.emit('update');
+      this.#updates.emit('update');
     });
   }
 
@@ -91,26 +91,26 @@ export class Process {
     try {
       const line = JSON.parse(text) as JournalLine;
       this.lines.push(line);
-      this.#heard?.(line, text);
+      this.#onLine?.(line, text);
     } catch {
-      this.rubbish.push(text);
+      this.nonJsonLines.push(text);
     }
-    this.#news.emit('update');
+    this.#updates.emit('update');
   }
 
   /** Resolves with the first result of `check` that is neither undefined nor false. */
-  async until<T>(sought: string, look: () => T | undefined | false, limitMs = WAIT_MS): Promise<T> {
+  async until<T>(description: string, check: () => T | undefined | false, limitMs = WAIT_MS): Promise<T> {
     const deadline = AbortSignal.timeout(limitMs);
     for (;;) {
-      const found = look();
+      const found = check();
       if (found !== undefined && found !== false) return found;
       try {
-        await once(this.#news, 'update', { signal: deadline });
+        await once(this.#updates, 'update', { signal: deadline });
       } catch {
         const last = this.lines.slice(-5).map((line) => JSON.stringify(line).slice(0, 300));
-        const said = `${last.join('\n')}\n${this.stderr.slice(-2000)}`;
+        const lastOutput = `${last.join('\n')}\n${this.stderr.slice(-2000)}`;
         throw new Error(
-          `timed out after ${limitMs} ms waiting for ${sought}\nlast output:\n${said}`,
+          `timed out after ${limitMs} ms waiting for ${description}\nlast output:\n${lastOutput}`,
         );
       }
     }
@@ -122,21 +122,21 @@ export class Process {
    */
   fact<K extends Fact['type']>(
     type: K,
-    is: (event: Extract<Fact, { type: K }>, line: JournalLine) => boolean = () => true,
+    predicate: (event: Extract<Fact, { type: K }>, line: JournalLine) => boolean = () => true,
     from = 0,
   ): Promise<Extract<Fact, { type: K }>> {
-    return this.until(type, () => this.findFact(type, is, from));
+    return this.until(type, () => this.findFact(type, predicate, from));
   }
 
   findFact<K extends Fact['type']>(
     type: K,
-    is: (event: Extract<Fact, { type: K }>, line: JournalLine) => boolean = () => true,
+    predicate: (event: Extract<Fact, { type: K }>, line: JournalLine) => boolean = () => true,
     from = 0,
   ): Extract<Fact, { type: K }> | undefined {
     for (const line of this.lines.slice(from)) {
       if (line.kind !== 'fact' || line.event.type !== type) continue;
       const event = line.event as Extract<Fact, { type: K }>;
-      if (is(event, line)) return event;
+      if (predicate(event, line)) return event;
     }
     return undefined;
   }
@@ -155,7 +155,7 @@ export class Process {
 }
 
 /** Owns the processes and temporary files of one test. */
-export class Bench {
+export class Sandbox {
   readonly folder = mkdtempSync(join(tmpdir(), 'greenwave-test-'));
   readonly #processes: Process[] = [];
 
@@ -167,10 +167,10 @@ export class Bench {
     return this.launch(args);
   }
 
-  launch(args: readonly string[], how: Launch = {}): Process {
+  launch(args: readonly string[], options: LaunchOptions = {}): Process {
     // Event logs, latches and crash reports are stored under XDG_STATE_HOME by default.
-    const env = { XDG_STATE_HOME: this.path('state'), ...how.env };
-    const process = new Process(args, this.folder, { ...how, env });
+    const env = { XDG_STATE_HOME: this.path('state'), ...options.env };
+    const process = new Process(args, this.folder, { ...options, env });
     this.#processes.push(process);
     return process;
   }

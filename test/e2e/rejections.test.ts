@@ -8,22 +8,22 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import { crossroad, crossroads } from './crossroads.ts';
-import { inView, startDistrict, viewOf } from './district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { waitForPeers, startDistrict, viewOf } from './district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
-const refusal = (process: Process, text: RegExp) =>
+const waitForRejection = (process: Process, text: RegExp) =>
   process.until(`a rejection matching ${text}`, () =>
     process.lines.find((line) => line.kind === 'refused' && text.test(line.reason)),
   );
 
 test('a node with a different cluster configuration is rejected, and both sides report the differing value', async () => {
-  const run = await startDistrict(bench, crossroads(2, discoveryPort(5)));
+  const run = await startDistrict(sandbox, crossroads(2, discoveryPort(5)));
   const { beatMs } = lan();
   const other: DistrictFile = {
     ...run.district,
@@ -31,29 +31,29 @@ test('a node with a different cluster configuration is rejected, and both sides 
     links: [],
     timing: { beatMs: beatMs + 1 },
   };
-  const stranger = bench.start('node', bench.file('other.json', other), 'n7', '--json');
-  await refusal(stranger, new RegExp(`timing.beatMs: ${beatMs + 1} here, ${beatMs} there`));
+  const mismatchedNode = sandbox.start('node', sandbox.file('other.json', other), 'n7', '--json');
+  await waitForRejection(mismatchedNode, new RegExp(`timing.beatMs: ${beatMs + 1} here, ${beatMs} there`));
   for (const node of run.nodes.values()) {
-    await refusal(node, new RegExp(`timing.beatMs: ${beatMs} here, ${beatMs + 1} there`));
+    await waitForRejection(node, new RegExp(`timing.beatMs: ${beatMs} here, ${beatMs + 1} there`));
     expect([...viewOf(node)]).not.toContain('n7');
   }
-  expect(stranger.code).toBeUndefined();
+  expect(mismatchedNode.code).toBeUndefined();
 }, 60_000);
 
 test('a node with a different description of its intersection is rejected, and both sides report the differing value', async () => {
-  const run = await startDistrict(bench, crossroads(3, discoveryPort(6)));
+  const run = await startDistrict(sandbox, crossroads(3, discoveryPort(6)));
   const stopped = run.nodes.get(run.leader === 'n3' ? 'n2' : 'n3') as Process;
   const id = run.leader === 'n3' ? 'n2' : 'n3';
   stopped.signal('SIGKILL');
   await stopped.ended();
   const changed: DistrictFile = structuredClone(run.district);
-  const place = changed.intersections.findIndex(({ node }) => node === id);
-  for (const group of changed.intersections[place]?.groups ?? []) group.amberS = 4;
+  const index = changed.intersections.findIndex(({ node }) => node === id);
+  for (const group of changed.intersections[index]?.groups ?? []) group.amberS = 4;
   const marks = new Map([...run.nodes].map(([name, node]) => [name, node.lines.length]));
-  const again = bench.start('node', bench.file('changed.json', changed), id, '--json');
-  await refusal(again, /groups\.0\.amberS: 1 here, 4 there/);
+  const restarted = sandbox.start('node', sandbox.file('changed.json', changed), id, '--json');
+  await waitForRejection(restarted, /groups\.0\.amberS: 1 here, 4 there/);
   const leader = run.nodes.get(run.leader) as Process;
-  await refusal(leader, /groups\.0\.amberS: 1 here, 4 there/);
+  await waitForRejection(leader, /groups\.0\.amberS: 1 here, 4 there/);
   // The node may be rejected before it has announced itself to all peers, in which case it never
   // enters the view.
   const from = marks.get(run.leader);
@@ -64,8 +64,8 @@ test('a node with a different description of its intersection is rejected, and b
 
 test('two districts on the same network do not interfere with each other', async () => {
   const port = discoveryPort(7);
-  const first = await startDistrict(bench, crossroads(2, port, 'first'));
-  const second = await startDistrict(bench, crossroads(2, port, 'second'));
+  const first = await startDistrict(sandbox, crossroads(2, port, 'first'));
+  const second = await startDistrict(sandbox, crossroads(2, port, 'second'));
   for (const { nodes } of [first, second]) {
     for (const [id, node] of nodes) {
       expect([...viewOf(node)]).toEqual(['n1', 'n2'].filter((other) => other !== id));
@@ -77,10 +77,10 @@ test('two districts on the same network do not interfere with each other', async
 
 test('malformed messages on every port are rejected and logged, and no node stops', async () => {
   const port = discoveryPort(8);
-  const { nodes } = await startDistrict(bench, crossroads(2, port));
+  const { nodes } = await startDistrict(sandbox, crossroads(2, port));
   const marks = [...nodes.values()].map((node) => ({ node, mark: node.lines.length }));
   const header = { sender_id: 'x', timestamp: 1, group: '', incarnation: 1, counter: 1 };
-  const rubbish = [
+  const malformed = [
     'not JSON',
     '{}',
     '[]',
@@ -93,11 +93,11 @@ test('malformed messages on every port are rejected and logged, and no node stop
   const socket = createSocket('udp4');
   await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
   socket.setMulticastInterface('127.0.0.1');
-  for (const text of rubbish) socket.send(text, port, discoveryDefault.address);
+  for (const text of malformed) socket.send(text, port, discoveryDefault.address);
   const { port: tcpPort } = await (nodes.get('n1') as Process).fact('wire.opened');
   const call = connect(tcpPort, '127.0.0.1');
   call.on('error', () => {});
-  call.write(`${rubbish.slice(0, 7).join('\n')}\n`);
+  call.write(`${malformed.slice(0, 7).join('\n')}\n`);
   for (const { node, mark } of marks) {
     for (const reason of [
       /not JSON/,
@@ -106,7 +106,7 @@ test('malformed messages on every port are rejected and logged, and no node stop
       /malformed membership.announce/,
       /exceeds the limit of 1400/,
     ]) {
-      await refusal(node, reason);
+      await waitForRejection(node, reason);
     }
     // The node still sends heartbeats after it has received the malformed messages.
     await node.until('a heartbeat', () =>
@@ -120,14 +120,14 @@ test('malformed messages on every port are rejected and logged, and no node stop
 }, 60_000);
 
 test('a second node with the id of a running node reports the conflict and exits, and the first node keeps running', async () => {
-  const run = await startDistrict(bench, crossroads(2, discoveryPort(9)));
+  const run = await startDistrict(sandbox, crossroads(2, discoveryPort(9)));
   const first = run.nodes.get('n2') as Process;
-  const double = bench.start('node', run.file, 'n2', '--json');
-  expect(await double.ended()).toBe(3);
-  expect(double.stderr).toContain('another node with the id n2 is running');
+  const duplicate = sandbox.start('node', run.file, 'n2', '--json');
+  expect(await duplicate.ended()).toBe(3);
+  expect(duplicate.stderr).toContain('another node with the id n2 is running');
   expect(first.code).toBeUndefined();
   const other = run.nodes.get('n1') as Process;
-  await inView(other, 1);
+  await waitForPeers(other, 1);
   expect(other.findFact('membership.left')).toBeUndefined();
 }, 60_000);
 
@@ -142,7 +142,7 @@ test('an invalid district file is reported with every problem and its location, 
   x2.stages = [{ id: 'ns', green: ['SN'] }];
   const [group] = x2.groups;
   if (group) group.amberS = 0;
-  const file = bench.file('bad.json', JSON.stringify(bad, null, 2));
+  const file = sandbox.file('bad.json', JSON.stringify(bad, null, 2));
   const commands = [
     ['up', file],
     ['node', file, 'n1'],
@@ -150,7 +150,7 @@ test('an invalid district file is reported with every problem and its location, 
     ['status', file],
   ];
   for (const args of commands) {
-    const process = bench.start(...args);
+    const process = sandbox.start(...args);
     expect(await process.ended()).toBe(2);
     expect(process.stdout).toBe('');
     expect(process.stderr).toMatch(/bad\.json:\d+:\d+ intersections\[0\]\.zork: unknown key/);

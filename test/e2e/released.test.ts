@@ -8,19 +8,19 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { hasReleases, RELEASES, releasedFile } from '../released/releases.ts';
 import { ROOT } from '../source-text.ts';
-import { Bench } from './processes.ts';
+import { Sandbox } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 const runNode = async (...args: string[]) =>
   (await promisify(execFile)(process.execPath, args)).stdout;
 
 const unpackStores = (release: string) =>
-  execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', bench.path('.')]);
+  execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', sandbox.path('.')]);
 
 /**
  * Runs a district from a release's stores until `count` nodes have started a green, and returns its
@@ -29,7 +29,7 @@ const unpackStores = (release: string) =>
 const resume = async (release: string, count: number) => {
   unpackStores(release);
   const file = releasedFile(release, 'arterial.json');
-  const up = bench.start('up', file, '--data', bench.path('store'), '--json', '--no-page');
+  const up = sandbox.start('up', file, '--data', sandbox.path('store'), '--json', '--no-page');
   const events = () =>
     up.lines.flatMap((line) =>
       line.kind === 'fact' ? [{ ...line.event, emitter: line.node }] : [],
@@ -54,11 +54,11 @@ const samePlanAt = (nodes: string[], plan: string) =>
 
 describe.skipIf(!hasReleases)('earlier releases', () => {
   test.each(RELEASES)('a program written against $release runs', async ({ release }) => {
-    const modules = bench.path('node_modules');
+    const modules = sandbox.path('node_modules');
     mkdirSync(modules);
     symlinkSync(ROOT, join(modules, 'greenwave'));
     symlinkSync(join(ROOT, 'node_modules/xstate'), join(modules, 'xstate'));
-    const program = bench.path('client.mjs');
+    const program = sandbox.path('client.mjs');
     copyFileSync(releasedFile(release, 'client.mjs'), program);
     const output = await runNode(program, releasedFile(release, 'arterial.json'));
     expect(output).toMatch(/^ran: \d+ changes of lamps/);
@@ -87,7 +87,7 @@ describe.skipIf(!hasReleases)('earlier releases', () => {
       'a3',
       releasedFile('29cc434', 'arterial.json'),
       '--event-log',
-      bench.path('event-log'),
+      sandbox.path('event-log'),
     );
     expect(output).toBe(readFileSync(releasedFile('29cc434', 'a3-events.csv'), 'utf8'));
   });

@@ -4,17 +4,17 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { callText } from '../../cli/output/preemption-text.ts';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { formatPreemptionCall } from '../../cli/output/preemption-text.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { agreedLegs } from '../../runtime/operator/command-targets.ts';
-import { followCalls } from '../../runtime/operator/follow-preemption.ts';
+import { resolveLegs } from '../../runtime/operator/command-targets.ts';
+import { trackCalls } from '../../runtime/operator/follow-preemption.ts';
 import { withObserver } from '../../runtime/operator/observer.ts';
-import { lampDistrict } from '../../tools/bench/lamp-district.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { createLampDistrict } from '../../tools/bench/lamp-district.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
-const bench = new Bench();
-const described = lampDistrict({ name: 'shared', port: discoveryPort(16), shared: 1, whole: 0 });
+const sandbox = new Sandbox();
+const described = createLampDistrict({ name: 'shared', port: discoveryPort(16), shared: 1, singleNode: 0 });
 /** Signal group `c`, which shares a stage with `a`, is served only on call. */
 const district = {
   ...described,
@@ -34,34 +34,34 @@ const greensOf = (group: string, sinceT = 0) =>
     (line) => line.kind === 'lamps' && line.t >= sinceT && line.lamps[group] === 'green',
   ).length;
 /** One row of the output of `greenwave plan`. */
-interface Followed {
+interface PlanRow {
   readonly takenMs: number;
   readonly litMs: number;
   readonly onCall: boolean;
 }
 const greenwave = async (...args: readonly string[]) => {
-  const process = bench.start(...args, '--json');
+  const process = sandbox.start(...args, '--json');
   const code = await process.ended(100_000);
   const { stderr } = process;
-  return { code, stderr, said: () => JSON.parse(process.stdout) };
+  return { code, stderr, json: () => JSON.parse(process.stdout) };
 };
 
 beforeAll(async () => {
-  file = bench.file('shared.json', district);
-  lamps = bench.start('lamps', file, '--json');
+  file = sandbox.file('shared.json', district);
+  lamps = sandbox.start('lamps', file, '--json');
   await lamps.until('lamps', () => lamps.lines.length > 0);
   for (const id of ['s1a', 's1b', 's1c']) {
-    nodes.set(id, bench.start('node', file, id, '--json', '--data', bench.path(id)));
+    nodes.set(id, sandbox.start('node', file, id, '--json', '--data', sandbox.path(id)));
   }
   await lamps.until('greens', () => greensOf('a') > 0 && greensOf('b') > 0, 80_000);
 }, 90_000);
-afterAll(() => bench.clear());
+afterAll(() => sandbox.clear());
 
 test('greenwave preempt reports when each node received the call, gave way and showed green', async () => {
   for (const group of ['b', 'a']) {
-    const { code, said, stderr } = await greenwave('preempt', 's1', group, file);
+    const { code, json, stderr } = await greenwave('preempt', 's1', group, file);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    const [call] = said().calls;
+    const [call] = json().calls;
     expect(call).toMatchObject({ waitedFor: [], isCleared: false });
     const followed = call.nodes.find(({ node }: { node: string }) => node === `s1${group}`);
     expect(followed.litMs).toBeGreaterThan(followed.takenMs);
@@ -76,11 +76,11 @@ test('greenwave plan waits for the lamps of all nodes that share an intersection
     { stage: 'along', splitS: 5 },
   ];
   const plan = { id: 'rush', cycleS: 11, intersections: [{ id: 's1', offsetS: 0, splits }] };
-  const { code, said, stderr } = await greenwave('plan', bench.file('rush.json', plan), file);
+  const { code, json, stderr } = await greenwave('plan', sandbox.file('rush.json', plan), file);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   // An on-call signal group may never turn green without a call, so the command does not wait for
   // it.
-  const followed: Followed[] = said().nodes;
+  const followed: PlanRow[] = json().nodes;
   expect(followed).toMatchObject([
     { node: 's1a', onCall: false },
     { node: 's1b', onCall: false },
@@ -96,21 +96,21 @@ test('an on-call signal group stays red until the button is pressed, and then tu
   const t = Date.now();
   await lamps.until('two more greens of signal group a', () => greensOf('a', t) > 1, 60_000);
   expect(greensOf('c', t)).toBe(0);
-  const { code, said } = await greenwave('call', 's1', 'c', file);
+  const { code, json } = await greenwave('call', 's1', 'c', file);
   expect(code).toBe(0);
-  expect(said().walkMs).toBeGreaterThan(0);
+  expect(json().walkMs).toBeGreaterThan(0);
 }, 120_000);
 
 test('greenwave priority reports when the vehicle gets its green', async () => {
-  const { code, said } = await greenwave('priority', 's1', 'b', file);
+  const { code, json } = await greenwave('priority', 's1', 'b', file);
   expect(code).toBe(0);
-  expect(said().greenMs).toBeLessThan(45_000);
+  expect(json().greenMs).toBeLessThan(45_000);
 }, 60_000);
 
 test('a cabinet input requests and releases a preemption through the replicated log', async () => {
-  const { code, said } = await greenwave('preempt', 's1', 'b', file, '--local');
+  const { code, json } = await greenwave('preempt', 's1', 'b', file, '--local');
   expect(code).toBe(0);
-  expect(said()).toMatchObject({ local: true, calls: [{ intersection: 's1', group: 'b' }] });
+  expect(json()).toMatchObject({ local: true, calls: [{ intersection: 's1', group: 'b' }] });
   const node = nodes.get('s1b') as Process;
   const isOurs = ({ command }: { command: { kind: string; id?: string } }) =>
     command.id === 'local:s1/b';
@@ -131,16 +131,16 @@ test('greenwave preempt waits for an unreachable node that holds a conflicting g
       const mark = Date.now();
       await lamps.until('the start of a green', () => greensOf(green, mark) > 0);
       nodes.get(`s1${green}`)?.signal('SIGSTOP');
-      const legs = agreedLegs(observer.state(), [{ intersection: 's1', group: called }], 60);
-      const [call] = await followCalls(observer, legs, () => {});
+      const legs = resolveLegs(observer.state(), [{ intersection: 's1', group: called }], 60);
+      const [call] = await trackCalls(observer, legs, () => {});
       nodes.get(`s1${green}`)?.signal('SIGCONT');
       expect(call).toMatchObject({ waitedFor: [`s1${green}`], isCleared: false });
       expect(call?.greenMs).toBeGreaterThan(2_000);
       return call;
     },
   );
-  expect(held && callText(held)).toContain('did not respond');
-  const judge = createJudge(district.intersections);
-  for (const line of lamps.lines) if (line.kind === 'lamps') judge.see(line);
-  expect(judge.verdict().unsafe).toEqual([]);
+  expect(held && formatPreemptionCall(held)).toContain('did not respond');
+  const checker = createSafetyChecker(district.intersections);
+  for (const line of lamps.lines) if (line.kind === 'lamps') checker.see(line);
+  expect(checker.verdict().unsafe).toEqual([]);
 }, 120_000);

@@ -17,8 +17,8 @@ import { quickCrossing } from '../cabinet/quick-district.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { isSkipped, python } from '../network/prerequisites.ts';
 import { ROOT } from '../source-text.ts';
-import { ask } from './metrics/web.ts';
-import { Bench, discoveryPort, type Process } from './processes.ts';
+import { httpRequest } from './metrics/web.ts';
+import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
 const program = join(ROOT, 'dist/bin/greenwave.js');
 const filter = fileURLToPath(new URL('./system-call-filter.py', import.meta.url));
@@ -34,7 +34,7 @@ const lamps = unit('lamps');
 const node = unit('node');
 const metrics = unit('metrics');
 const rsmp = unit('rsmp');
-const wordsOf = (settings: ReadonlyMap<string, string>, key: string): string[] =>
+const splitSetting = (settings: ReadonlyMap<string, string>, key: string): string[] =>
   (settings.get(key) ?? '').split(' ').filter(Boolean);
 
 const outputOf = (command: string, ...args: string[]): string | undefined => {
@@ -69,12 +69,12 @@ describe.each([
   test('allows writing to every file and directory on its command line', () => {
     expect(settings.get('ProtectSystem')).toBe('strict');
     const state = `/var/lib/${settings.get('StateDirectory')}/`;
-    const words = wordsOf(settings, 'ExecStart');
+    const args = splitSetting(settings, 'ExecStart');
     const written = ['--driver', '--latch', '--data', '--crashes'].flatMap((option) =>
-      words.includes(option) ? [words[words.indexOf(option) + 1] ?? ''] : [],
+      args.includes(option) ? [args[args.indexOf(option) + 1] ?? ''] : [],
     );
     expect(written.length).toBeGreaterThan(1);
-    expect(words).toContain('--crashes');
+    expect(args).toContain('--crashes');
     for (const path of written) expect(path.replace(/^files:/, '')).toMatch(RegExp(`^${state}`));
     expect(settings.get('Environment')).toBe(`TMPDIR=/run/${settings.get('RuntimeDirectory')}`);
   });
@@ -90,11 +90,11 @@ describe.each([
 describe.skipIf(isSkipped('processes under the filters of the systemd units', missing))(
   'under the system call filters of their units',
   () => {
-    let bench: Bench;
+    let sandbox: Sandbox;
     beforeEach(() => {
-      bench = new Bench();
+      sandbox = new Sandbox();
     });
-    afterEach(() => bench.clear());
+    afterEach(() => sandbox.clear());
 
     /** Runs a unit's `ExecStart` command with this test's directories. */
     const launch = (
@@ -102,15 +102,15 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       values: Record<string, string>,
       ...more: readonly string[]
     ) => {
-      const allowed = wordsOf(settings, 'SystemCallFilter');
+      const allowed = splitSetting(settings, 'SystemCallFilter');
       // If the unit has no filter, allow every system call.
       const calls = (allowed.length > 0 ? allowed : [...groups.keys()]).flatMap(callsIn);
-      const families = wordsOf(settings, 'RestrictAddressFamilies').join();
-      const [, ...args] = wordsOf(settings, 'ExecStart').map((word) =>
-        Object.entries(values).reduce((text, [from, to]) => text.replace(from, to), word),
+      const families = splitSetting(settings, 'RestrictAddressFamilies').join();
+      const [, ...args] = splitSetting(settings, 'ExecStart').map((token) =>
+        Object.entries(values).reduce((text, [from, to]) => text.replace(from, to), token),
       );
       const via = [python, filter, families, [...new Set(calls)].join()];
-      return bench.launch([...args, ...more], { via, env: { TMPDIR: bench.folder } });
+      return sandbox.launch([...args, ...more], { via, env: { TMPDIR: sandbox.folder } });
     };
 
     const prepare = async () => {
@@ -119,19 +119,19 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
         intersections: [quickCrossing()],
         discovery: { port: discoveryPort(14) },
       };
-      const key = bench.start('key', bench.path('town.key'));
+      const key = sandbox.start('key', sandbox.path('town.key'));
       expect(await key.ended()).toBe(0);
       return {
-        '/etc/greenwave/town.json': bench.file('town.json', district),
-        '/etc/greenwave': bench.folder,
-        '/var/lib/greenwave': bench.folder,
+        '/etc/greenwave/town.json': sandbox.file('town.json', district),
+        '/etc/greenwave': sandbox.folder,
+        '/var/lib/greenwave': sandbox.folder,
         '%i': 'crossing',
         '${NODE}': district.intersections[0]?.node ?? '',
         '${INTERFACE}': '127.0.0.1',
       };
     };
 
-    const lights = (driver: Process, lamp: string) =>
+    const waitForLamp = (driver: Process, lamp: string) =>
       driver.until(lamp, () =>
         driver.lines.some(
           (line) => line.kind === 'lamps' && Object.values(line.lamps).includes(lamp as Lamp),
@@ -143,10 +143,10 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       const driver = launch(lamps, values);
       const controller = launch(node, values);
       await controller.fact('wire.opened');
-      await lights(driver, 'green');
-      const teller = launch(metrics, values, '--port', '0');
-      const url = await teller.until('the metrics URL', () => /^http:\S+/.exec(teller.stdout)?.[0]);
-      expect(await ask(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
+      await waitForLamp(driver, 'green');
+      const exporter = launch(metrics, values, '--port', '0');
+      const url = await exporter.until('the metrics URL', () => /^http:\S+/.exec(exporter.stdout)?.[0]);
+      expect(await httpRequest(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
       controller.signal('SIGTERM');
       expect(await controller.ended()).toBe(0);
       driver.signal('SIGTERM');
@@ -158,19 +158,19 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       const driver = launch(lamps, values);
       const controller = launch(node, values);
       await controller.fact('wire.opened');
-      let heard = '';
+      let received = '';
       const room = createServer((socket) => {
         socket.on('error', () => {});
         socket.on('data', (bytes) => {
-          heard += bytes.toString();
+          received += bytes.toString();
         });
       });
       await new Promise<void>((listening) => room.listen(0, '127.0.0.1', listening));
       const { port } = room.address() as AddressInfo;
       const supervisor = `--supervisor=127.0.0.1:${port}`;
-      const key = ['--key-file', bench.path('town.key')];
+      const key = ['--key-file', sandbox.path('town.key')];
       const gateway = launch(rsmp, { ...values, $RSMP: supervisor }, ...key);
-      await vi.waitFor(() => expect(heard).toContain('"type":"Version"'), 20_000);
+      await vi.waitFor(() => expect(received).toContain('"type":"Version"'), 20_000);
       for (const one of [gateway, controller, driver]) {
         one.signal('SIGTERM');
         expect(await one.ended()).toBe(0);
@@ -180,24 +180,24 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
 
     test('the documented command clears a latch', async () => {
       const driver = launch(lamps, await prepare());
-      await lights(driver, 'flashingAmber');
-      writeFileSync(bench.path('bulbs/crossing/north/green/value'), '1\n', { flag: 'r+' });
+      await waitForLamp(driver, 'flashingAmber');
+      writeFileSync(sandbox.path('bulbs/crossing/north/green/value'), '1\n', { flag: 'r+' });
       await driver.until('a latch', () =>
         driver.lines.some((line) => line.kind === 'error' && line.message.startsWith('latched')),
       );
-      writeFileSync(bench.path('bulbs/crossing/north/green/value'), '0\n', { flag: 'r+' });
+      writeFileSync(sandbox.path('bulbs/crossing/north/green/value'), '0\n', { flag: 'r+' });
       const [printed = ''] = blocksOf('docs/operations.md', 'sh').filter((block) =>
         block.includes('greenwave clear'),
       );
       const command = printed
         .replace('sudo -u greenwave', 'env')
-        .replace('/run/greenwave', bench.folder)
-        .replace(' greenwave clear x1 /etc/greenwave', ` "$0" "$1" clear crossing ${bench.folder}`);
+        .replace('/run/greenwave', sandbox.folder)
+        .replace(' greenwave clear x1 /etc/greenwave', ` "$0" "$1" clear crossing ${sandbox.folder}`);
       // Retry, because the driver rejects the request for one flash period after the repair.
       await vi.waitFor(() => {
         const args = ['-c', command, process.execPath, program];
-        const said = execFileSync('sh', args, { cwd: bench.folder, encoding: 'utf8' });
-        expect(said).toContain('Cleared: the intersection shows steady red');
+        const output = execFileSync('sh', args, { cwd: sandbox.folder, encoding: 'utf8' });
+        expect(output).toContain('Cleared: the intersection shows steady red');
       }, 20_000);
     });
   },

@@ -6,20 +6,20 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { isFlashing, isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { isInstalled, makeSmallTown, tellSumoLeftOut } from '../simulation/traffic/small-town.ts';
-import { Bench, discoveryPort, type Process, processesWith } from './processes.ts';
+import { isInstalled, makeSmallTown, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
+import { Sandbox, discoveryPort, type Process, processesWith } from './processes.ts';
 
-tellSumoLeftOut('real processes controlling SUMO traffic in real time');
+warnIfSumoMissing('real processes controlling SUMO traffic in real time');
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 test('without SUMO, greenwave up fails immediately with installation instructions', async () => {
-  const how = { env: { PATH: '/nowhere', SUMO_HOME: '' } };
-  const up = bench.launch(['up', '--sumo', 'town.sumocfg'], how);
+  const options = { env: { PATH: '/nowhere', SUMO_HOME: '' } };
+  const up = sandbox.launch(['up', '--sumo', 'town.sumocfg'], options);
   expect(await up.ended()).toBe(2);
   expect(up.stderr).toMatch(
     /sumo was not found on PATH; install Eclipse SUMO: apt-get install sumo/,
@@ -27,7 +27,7 @@ test('without SUMO, greenwave up fails immediately with installation instruction
 });
 
 test('SUMO options are rejected without --sumo', async () => {
-  const up = bench.start('up', '--sense', 'loops');
+  const up = sandbox.start('up', '--sense', 'loops');
   expect(await up.ended()).toBe(2);
   expect(up.stderr).toContain('--sense can only be used with --sumo');
 });
@@ -36,22 +36,22 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('at a four-way int
   const { config } = isInstalled ? makeSmallTown() : { config: '' };
 
   /** Imports a district with short greens and a unique discovery port. */
-  const districtAt = async (place: number): Promise<string> => {
-    const file = bench.path('imported.json');
-    const imported = bench.start('import', config.replace('.sumocfg', '.net.xml'), '-o', file);
+  const districtAt = async (portIndex: number): Promise<string> => {
+    const file = sandbox.path('imported.json');
+    const imported = sandbox.start('import', config.replace('.sumocfg', '.net.xml'), '-o', file);
     expect(await imported.ended()).toBe(0);
     const district = JSON.parse(readFileSync(file, 'utf8')) as DistrictFile;
-    const discovery = { ...district.discovery, port: discoveryPort(place) };
+    const discovery = { ...district.discovery, port: discoveryPort(portIndex) };
     const intersections = district.intersections.map(({ programs: _, ...one }) => ({
       ...one,
       groups: one.groups.map((group) => ({ ...group, maxGreenS: 8 })),
     }));
-    return bench.file('town.json', { ...district, intersections, discovery });
+    return sandbox.file('town.json', { ...district, intersections, discovery });
   };
 
-  const startUp = async (place: number): Promise<Process> => {
-    const file = await districtAt(place);
-    return bench.start('up', file, '--sumo', config, '--json');
+  const startUp = async (portIndex: number): Promise<Process> => {
+    const file = await districtAt(portIndex);
+    return sandbox.start('up', file, '--sumo', config, '--json');
   };
 
   /** Returns the pid of SUMO, which is the only process with the `--remote-port` option. */

@@ -6,16 +6,16 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroad, crossroads } from './crossroads.ts';
-import { inView, startDistrict, viewOf } from './district.ts';
-import { Bench, discoveryPort, type Process, processesWith } from './processes.ts';
+import { waitForPeers, startDistrict, viewOf } from './district.ts';
+import { Sandbox, discoveryPort, type Process, processesWith } from './processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
-const joined = (up: Process, count: number) => {
+const haveAllJoined = (up: Process, count: number) => {
   const views = new Map<string, Set<string>>();
   for (const line of up.lines) {
     if (line.kind !== 'fact' || line.event.type !== 'membership.joined') continue;
@@ -28,8 +28,8 @@ const joined = (up: Process, count: number) => {
  * Waits until `count` nodes share one membership view and one leader, and every intersection has
  * shown a green.
  */
-const runs = async (up: Process, count: number) => {
-  await up.until(`a common view of ${count} nodes`, () => joined(up, count));
+const waitUntilRunning = async (up: Process, count: number) => {
+  await up.until(`a common view of ${count} nodes`, () => haveAllJoined(up, count));
   await up.until('one leader', () => {
     const leaderOf = new Map<string, string>();
     for (const line of up.lines) {
@@ -49,10 +49,10 @@ const runs = async (up: Process, count: number) => {
 };
 
 test('the bundled six-node arterial runs, prints only journal lines, and exits after the given duration', async () => {
-  const up = bench.start('up', '--json', '--for', '20');
-  await runs(up, 6);
+  const up = sandbox.start('up', '--json', '--for', '20');
+  await waitUntilRunning(up, 6);
   expect(await up.ended(45_000)).toBe(0);
-  expect(up.rubbish).toEqual([]);
+  expect(up.nonJsonLines).toEqual([]);
   const last = up.lines.at(-1);
   expect(last).toMatchObject({ kind: 'summary', unsafe: 0, nodes: 6, largestView: 6 });
   // The nodes waited for the lamp driver before they started.
@@ -72,10 +72,10 @@ test('the bundled six-node arterial runs, prints only journal lines, and exits a
 test.skipIf(process.platform !== 'linux')(
   'if the lamp driver cannot start, the nodes exit immediately without starting their machines',
   async () => {
-    const file = bench.file('crossroads.json', crossroads(2, discoveryPort(7)));
-    const driver = bench.start('lamps', file, '--json');
+    const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(7)));
+    const driver = sandbox.start('lamps', file, '--json');
     await driver.until('lamps', () => driver.lines.some(({ kind }) => kind === 'lamps'));
-    const up = bench.start('up', file, '--json', '--no-traffic');
+    const up = sandbox.start('up', file, '--json', '--no-traffic');
     expect(await up.ended()).toBe(2);
     expect(up.lines.filter(({ kind }) => kind === 'fact' || kind === 'state')).toEqual([]);
     expect(processesWith(file)).toEqual([`${driver.pid}`]);
@@ -83,16 +83,16 @@ test.skipIf(process.platform !== 'linux')(
 );
 
 const scenarios = new URL('../../../shared/scenarios/', import.meta.url);
-const isThere = existsSync(fileURLToPath(scenarios));
-if (!isThere) console.log('skipping imported districts: ../shared/scenarios does not exist');
+const hasScenarios = existsSync(fileURLToPath(scenarios));
+if (!hasScenarios) console.log('skipping imported districts: ../shared/scenarios does not exist');
 
 test.skipIf(process.platform !== 'linux')(
   'a second Ctrl-C exits immediately and leaves no processes behind',
   { tags: 'long', timeout: 120_000 },
   async () => {
-    const file = bench.file('crossroads.json', crossroads(2, discoveryPort(5)));
-    const up = bench.start('up', file, '--json', '--page-port', '0');
-    await runs(up, 2);
+    const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(5)));
+    const up = sandbox.start('up', file, '--json', '--page-port', '0');
+    await waitUntilRunning(up, 2);
     expect(processesWith(file)).toHaveLength(4);
     up.signal('SIGINT');
     await up.until('a node to leave', () => up.findFact('membership.left'));
@@ -106,20 +106,20 @@ test.skipIf(process.platform !== 'linux')(
   'if `greenwave up` is killed, its district shuts down and can be started again',
   { tags: 'long', timeout: 120_000 },
   async () => {
-    const file = bench.file('crossroads.json', crossroads(2, discoveryPort(6)));
-    const up = bench.start('up', file, '--json');
-    await runs(up, 2);
+    const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(6)));
+    const up = sandbox.start('up', file, '--json');
+    await waitUntilRunning(up, 2);
     up.signal('SIGKILL');
     await up.ended();
-    const next = bench.start('up', file, '--json');
-    await runs(next, 2);
+    const next = sandbox.start('up', file, '--json');
+    await waitUntilRunning(next, 2);
     expect(processesWith(file)).toHaveLength(4);
     next.signal('SIGINT');
     expect(await next.ended(45_000)).toBe(0);
   },
 );
 
-test.skipIf(!isThere).each([
+test.skipIf(!hasScenarios).each([
   { name: 'ingolstadt7', count: 7 },
   { name: 'cologne3', count: 3 },
 ])(
@@ -127,11 +127,11 @@ test.skipIf(!isThere).each([
   { tags: 'long', timeout: 90_000 },
   async ({ name, count }) => {
     const net = fileURLToPath(new URL(`${name}/${name}.net.xml`, scenarios));
-    const file = bench.path(`${name}.json`);
-    const imported = bench.start('import', net, '-o', file);
+    const file = sandbox.path(`${name}.json`);
+    const imported = sandbox.start('import', net, '-o', file);
     expect(await imported.ended()).toBe(0);
-    const up = bench.start('up', file, '--json');
-    await runs(up, count);
+    const up = sandbox.start('up', file, '--json');
+    await waitUntilRunning(up, count);
     up.signal('SIGINT');
     expect(await up.ended(45_000)).toBe(0);
     expect(up.lines.at(-1)).toMatchObject({ kind: 'summary', unsafe: 0 });
@@ -142,8 +142,8 @@ test('greenwave status shows the view, the leader and the commit index without j
   tags: 'long',
   timeout: 60_000,
 }, async () => {
-  const run = await startDistrict(bench, crossroads(3, discoveryPort(11)));
-  const status = bench.start('status', run.file, '--for', '1.5', '--json');
+  const run = await startDistrict(sandbox, crossroads(3, discoveryPort(11)));
+  const status = sandbox.start('status', run.file, '--for', '1.5', '--json');
   expect(await status.ended()).toBe(0);
   const { groups, nodes } = JSON.parse(status.stdout);
   expect(groups).toHaveLength(1);
@@ -159,15 +159,15 @@ test('a node that is described only in its own district file joins a running dis
   timeout: 90_000,
 }, async () => {
   const port = discoveryPort(10);
-  const run = await startDistrict(bench, crossroads(3, port));
+  const run = await startDistrict(sandbox, crossroads(3, port));
   const own = { ...crossroads(3, port), intersections: [crossroad(7)], links: [] };
-  const file = bench.file('seventh.json', own);
-  const lamps = bench.start('lamps', file, '--json');
-  const seventh = bench.start('node', file, 'n7', '--json');
-  await inView(seventh, 3);
+  const file = sandbox.file('seventh.json', own);
+  const lamps = sandbox.start('lamps', file, '--json');
+  const seventh = sandbox.start('node', file, 'n7', '--json');
+  await waitForPeers(seventh, 3);
   await seventh.fact('enrolment.enrolled');
   for (const node of run.nodes.values()) {
-    await inView(node, 3);
+    await waitForPeers(node, 3);
     await node.fact(
       'replica.committed',
       ({ command }) => command.kind === 'district.admit' && command.intersection?.id === 'x7',
@@ -186,7 +186,7 @@ test('a node that is described only in its own district file joins a running dis
   seventh.signal('SIGTERM');
   expect(await seventh.ended()).toBe(0);
   for (const node of run.nodes.values()) {
-    await inView(node, 2);
+    await waitForPeers(node, 2);
     await node.fact(
       'replica.committed',
       ({ command }) => command.kind === 'district.dismiss' && command.node === 'n7',

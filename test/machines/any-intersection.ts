@@ -83,8 +83,8 @@ export const anyIntersection = (random: Random, id = 'x', node = 'n1'): Intersec
     ...(steps.length > 0 && { programs: [{ id: 'p', offsetS: 0, steps }] }),
   };
   // Conflicting signal groups must not both flash amber. If validation fails, drop `flash`.
-  const isSound = checkIntersection(intersection).length === 0;
-  if (isSound) return intersection;
+  const isValid = checkIntersection(intersection).length === 0;
+  if (isValid) return intersection;
   return { ...intersection, groups: groups.map(({ flash: _, ...group }) => group) };
 };
 

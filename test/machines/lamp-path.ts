@@ -6,18 +6,18 @@
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { phasesMachine } from '../../machines/signal-control/phases.ts';
-import { createJudge } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import type { Random } from './any-intersection.ts';
-import { only, Play } from './play.ts';
+import { only, MachineRunner } from './play.ts';
 
 /** Creates a lamp driver and a safety checker that observes all of its lamp changes. */
-export const cabinetOf = (intersection: Intersection, lateMs: () => number = () => 0) => {
+export const createCabinet = (intersection: Intersection, lateMs: () => number = () => 0) => {
   const clock = new VirtualClock();
-  const judge = createJudge([intersection]);
+  const checker = createSafetyChecker([intersection]);
   let changes = 0;
   const driver = createDriver({
     intersection,
@@ -29,38 +29,38 @@ export const cabinetOf = (intersection: Intersection, lateMs: () => number = () 
     latch: memoryLatch(),
     show: (lamps, t) => {
       changes += 1;
-      judge.see({ t, intersection: intersection.id, lamps });
+      checker.see({ t, intersection: intersection.id, lamps });
     },
     report: () => {},
   });
-  return { clock, driver, judge, changes: () => changes };
+  return { clock, driver, checker, changes: () => changes };
 };
 
 /** Connects a stage controller to a lamp driver on one virtual clock. Timers of both fire late. */
 export const lampPath = (intersection: Intersection, random: Random) => {
   const lateMs = () => 200 * random() ** 3;
-  const cabinet = cabinetOf(intersection, lateMs);
+  const cabinet = createCabinet(intersection, lateMs);
   const { clock, driver } = cabinet;
   const input = { id: 'n1', timing: lan(), intersection };
   let incarnation = 0;
   let counter = 0;
   let refusals: string[] = [];
-  let changesTold = 0;
+  let reportedChanges = 0;
   const start = () => {
     incarnation += 1;
-    return new Play(phasesMachine, input, { nowMs: clock.now(), lateMs });
+    return new MachineRunner(phasesMachine, input, { nowMs: clock.now(), lateMs });
   };
-  let play = start();
+  let runner = start();
   /**
    * Passes the emitted sequences to the lamp driver, and reports rejections back to the machine.
    */
-  const handOver = (said: readonly Emitted[]) => {
-    for (const { notAfterMs, timelines } of only(said, 'lamps.show')) {
+  const deliver = (emitted: readonly Emitted[]) => {
+    for (const { notAfterMs, timelines } of only(emitted, 'lamps.show')) {
       counter += 1;
       const { refused } = driver.accept({ incarnation, counter, notAfterMs, timelines });
       if (refused === undefined) continue;
       refusals.push(refused);
-      handOver(play.hear({ type: 'lamps.refused', reason: refused }));
+      deliver(runner.send({ type: 'lamps.refused', reason: refused }));
     }
   };
   return {
@@ -71,25 +71,25 @@ export const lampPath = (intersection: Intersection, random: Random) => {
     },
     greens: () =>
       only(
-        play.told.map(({ event }) => event),
+        runner.emitted.map(({ event }) => event),
         'phases.changed',
       ).length,
-    told: () => play.told,
-    state: () => play.value,
-    hear: (event: Parameters<typeof play.hear>[0]) => handOver(play.hear(event)),
+    emitted: () => runner.emitted,
+    state: () => runner.value,
+    send: (event: Parameters<typeof runner.send>[0]) => deliver(runner.send(event)),
     restart: () => {
-      play = start();
-      changesTold = 0;
+      runner = start();
+      reportedChanges = 0;
     },
     run: (ms: number) => {
       const untilMs = clock.now() + ms;
       while (clock.now() < untilMs) {
         clock.run(Math.min(untilMs, clock.now() + 50));
-        if (changesTold !== cabinet.changes()) {
-          changesTold = cabinet.changes();
-          handOver(play.hear({ type: 'lamps.shown', lamps: driver.lamps() }));
+        if (reportedChanges !== cabinet.changes()) {
+          reportedChanges = cabinet.changes();
+          deliver(runner.send({ type: 'lamps.shown', lamps: driver.lamps() }));
         }
-        handOver(play.pass(clock.now() - play.nowMs));
+        deliver(runner.pass(clock.now() - runner.nowMs));
       }
     },
   };

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
-import { nothingStored } from '../../actors/storage.ts';
+import { emptyStoredState } from '../../actors/storage.ts';
 import { concerns, type NodeInput, nodeMachine } from '../../machines/node.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
@@ -26,27 +26,27 @@ const input: NodeInput = {
   intersection: anyIntersection(seeded(1)),
   links: [],
   filedPlans: [],
-  stored: nothingStored,
+  stored: emptyStoredState,
 };
 
 /** A stub effect that does nothing, but throws when it receives a poisoned event. */
-const quiet = fromCallback<BusEvent>(({ receive }) => {
+const stubEffect = fromCallback<BusEvent>(({ receive }) => {
   receive((event) => {
     if (Object.keys(event).length > 100) throw new Error('never');
   });
 });
-const quietOfNode = fromCallback<BusEvent, NodeInput>(({ receive }) => {
+const stubNodeEffect = fromCallback<BusEvent, NodeInput>(({ receive }) => {
   receive((event) => {
     if (Object.keys(event).length > 100) throw new Error('never');
   });
 });
 const effects = {
-  bus: quiet,
-  clock: quiet,
-  storage: quiet,
-  wire: quietOfNode,
-  lamps: quietOfNode,
-  sensors: quietOfNode,
+  bus: stubEffect,
+  clock: stubEffect,
+  storage: stubEffect,
+  wire: stubNodeEffect,
+  lamps: stubNodeEffect,
+  sensors: stubNodeEffect,
 };
 
 /** Creates an event that throws when any property other than `type` is read. */
@@ -71,44 +71,44 @@ const sharing = (): NodeInput => {
   return { ...input, intersection: { ...intersection, nodes: Object.fromEntries(holders) } };
 };
 
-const started = (given: Partial<typeof effects> = effects, from = input) => {
-  const told: string[] = [];
-  const actor = createActor(nodeMachine.provide({ actors: given }), {
+const startNode = (actors: Partial<typeof effects> = effects, from = input) => {
+  const eventTypes: string[] = [];
+  const actor = createActor(nodeMachine.provide({ actors }), {
     input: from,
     clock: new VirtualClock(),
     inspect: (event) => {
-      if (event.type === '@xstate.event' && event.actorRef === actor) told.push(event.event.type);
+      if (event.type === '@xstate.event' && event.actorRef === actor) eventTypes.push(event.event.type);
     },
   });
   actor.start();
-  return { actor, told, state: () => actor.getSnapshot().value };
+  return { actor, eventTypes, state: () => actor.getSnapshot().value };
 };
 
 test('a node with all effects provided runs', () => {
-  expect(started().state()).toBe('running');
+  expect(startNode().state()).toBe('running');
 });
 
 describe.each(Object.keys(effects))('the effect %s', (name) => {
   test('causes a start-up failure if it is not provided', () => {
     const { [name as keyof typeof effects]: _, ...others } = effects;
-    const { state, told } = started(others);
+    const { state, eventTypes } = startNode(others);
     expect(state()).toBe('failSafe');
-    expect(told.some((type) => type.startsWith('xstate.error.actor.'))).toBe(true);
+    expect(eventTypes.some((type) => type.startsWith('xstate.error.actor.'))).toBe(true);
   });
 
   test('puts the node into fail-safe if it fails after start-up', () => {
-    const { actor, state, told } = started();
+    const { actor, state, eventTypes } = startNode();
     (actor.system.get(name) as AnyActorRef).send(poison('wire.send'));
     expect(state()).toBe('failSafe');
-    expect(told.some((type) => type.startsWith('xstate.error.actor.'))).toBe(true);
+    expect(eventTypes.some((type) => type.startsWith('xstate.error.actor.'))).toBe(true);
   });
 });
 
 describe.each(Object.entries(concerns))('the machine %s', (name, machine) => {
   test('puts the node into fail-safe and stops all other actors if it fails', () => {
     // The machines for shared intersections are inactive unless the intersection is shared.
-    const isOfShared = ['holder', 'demand', 'witness'].includes(name);
-    const { actor, state } = started(effects, isOfShared ? sharing() : input);
+    const needsSharedIntersection = ['holder', 'demand', 'witness'].includes(name);
+    const { actor, state } = startNode(effects, needsSharedIntersection ? sharing() : input);
     for (const type of machine.events) {
       (actor.system.get(name) as AnyActorRef | undefined)?.send(poison(type));
     }
@@ -120,7 +120,7 @@ describe.each(Object.entries(concerns))('the machine %s', (name, machine) => {
 });
 
 test('a failed node stays in fail-safe until it is stopped', () => {
-  const { actor, state } = started();
+  const { actor, state } = startNode();
   actor.send({ type: 'node.failed', reason: 'the transport could not be opened' });
   expect(state()).toBe('failSafe');
   actor.send({ type: 'node.failed', reason: 'again' });

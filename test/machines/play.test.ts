@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { setup } from 'xstate';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { Play } from './play.ts';
+import { MachineRunner } from './play.ts';
 
 const waiting = (delayMs: number) =>
   setup({ types: {} as { input: object; emitted: Emitted } }).createMachine({
@@ -11,11 +11,11 @@ const waiting = (delayMs: number) =>
   });
 
 test('a machine that endlessly sets zero-delay timers fails instead of hanging', () => {
-  expect(() => new Play(waiting(0), {}).pass(10)).toThrow('timer loop at 0 ms');
+  expect(() => new MachineRunner(waiting(0), {}).pass(10)).toThrow('timer loop at 0 ms');
 });
 
 test('a machine that repeatedly sets a 1 ms timer does not fail', () => {
-  const play = new Play(waiting(1), {});
-  play.pass(5_000);
-  expect(play.nowMs).toBe(5_000);
+  const runner = new MachineRunner(waiting(1), {});
+  runner.pass(5_000);
+  expect(runner.nowMs).toBe(5_000);
 });

@@ -17,67 +17,67 @@ import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 
 type Unstamped<E> = E extends unknown ? Omit<E, 'at'> : never;
 
-type Stepped = { readonly type: string } & Readonly<Record<string, unknown>>;
+type AnyEvent = { readonly type: string } & Readonly<Record<string, unknown>>;
 
 interface Timer {
   readonly id: string;
   readonly atMs: number;
-  readonly event: Stepped;
+  readonly event: AnyEvent;
 }
 
 /**
  * Maximum number of timers that may fire at one timestamp before the runner assumes an endless
  * loop.
  */
-const AT_ONCE_MAX = 1_000;
+const TIMERS_PER_INSTANT_MAX = 1_000;
 
-export interface PlayOptions {
+export interface RunnerOptions {
   readonly nowMs?: number;
   /** Returns how late the next `clock.wake` timer fires, in milliseconds. */
   readonly lateMs?: () => number;
 }
 
-export class Play<M extends AnyStateMachine> {
+export class MachineRunner<M extends AnyStateMachine> {
   nowMs: number;
   snapshot: SnapshotFrom<M>;
   /** All events emitted so far, with their timestamps. */
-  readonly told: { atMs: number; event: Emitted }[] = [];
+  readonly emitted: { atMs: number; event: Emitted }[] = [];
   readonly #machine: M;
   readonly #lateMs: () => number;
   #timers: Timer[] = [];
-  #said: Emitted[] = [];
+  #batch: Emitted[] = [];
 
-  constructor(machine: M, input: InputFrom<M>, { nowMs = 0, lateMs = () => 0 }: PlayOptions = {}) {
+  constructor(machine: M, input: InputFrom<M>, { nowMs = 0, lateMs = () => 0 }: RunnerOptions = {}) {
     this.#machine = machine;
     this.#lateMs = lateMs;
     this.nowMs = nowMs;
     const [snapshot, actions] = initialTransition(machine, input);
     this.snapshot = snapshot as SnapshotFrom<M>;
-    this.#take(actions);
+    this.#applyActions(actions);
   }
 
   /** Sends one event at the current time, and returns the events that the machine emits. */
-  hear(event: Unstamped<EventFrom<M>>): Emitted[] {
-    this.#said = [];
-    this.#step(event as unknown as Stepped);
-    return this.#said;
+  send(event: Unstamped<EventFrom<M>>): Emitted[] {
+    this.#batch = [];
+    this.#step(event as unknown as AnyEvent);
+    return this.#batch;
   }
 
   /** Advances time and fires every timer that is due. Returns the events that the machine emits. */
   pass(ms: number): Emitted[] {
-    this.#said = [];
+    this.#batch = [];
     const untilMs = this.nowMs + ms;
-    let atOnce = 0;
+    let firedAtInstant = 0;
     for (let next = this.#next(untilMs); next; next = this.#next(untilMs)) {
       const { atMs, event } = next;
       this.#timers = this.#timers.filter((timer) => timer !== next);
-      atOnce = atMs > this.nowMs ? 1 : atOnce + 1;
-      if (atOnce > AT_ONCE_MAX) throw new Error(`timer loop at ${this.nowMs} ms: ${event.type}`);
+      firedAtInstant = atMs > this.nowMs ? 1 : firedAtInstant + 1;
+      if (firedAtInstant > TIMERS_PER_INSTANT_MAX) throw new Error(`timer loop at ${this.nowMs} ms: ${event.type}`);
       this.nowMs = Math.max(this.nowMs, atMs);
       this.#step(event);
     }
     this.nowMs = Math.max(this.nowMs, untilMs);
-    return this.#said;
+    return this.#batch;
   }
 
   /** Advances time without firing timers, to simulate a paused process. */
@@ -95,14 +95,14 @@ export class Play<M extends AnyStateMachine> {
       .reduce<Timer | undefined>((a, b) => (a && a.atMs <= b.atMs ? a : b), undefined);
   }
 
-  #step(event: Stepped): void {
+  #step(event: AnyEvent): void {
     const stamped = { ...event, at: this.nowMs } as EventFrom<M>;
     const [snapshot, actions] = transition(this.#machine, this.snapshot, stamped);
     this.snapshot = snapshot as SnapshotFrom<M>;
-    this.#take(actions);
+    this.#applyActions(actions);
   }
 
-  #take(actions: readonly { type: string; params: unknown }[]): void {
+  #applyActions(actions: readonly { type: string; params: unknown }[]): void {
     for (const { type, params } of actions) {
       if (type === 'xstate.cancel') this.#drop(params as string);
       if (type === 'xstate.raise') {
@@ -114,12 +114,12 @@ export class Play<M extends AnyStateMachine> {
   }
 
   #emit(event: Emitted): void {
-    this.#said.push(event);
-    this.told.push({ atMs: this.nowMs, event });
+    this.#batch.push(event);
+    this.emitted.push({ atMs: this.nowMs, event });
     if (event.type !== 'clock.wake') return;
-    const { id, atMs: askedMs } = event;
-    const atMs = Math.max(this.nowMs, askedMs) + this.#lateMs();
-    this.#arm({ id: `wake ${id}`, atMs, event: { type: 'clock.due', id, atMs: askedMs } });
+    const { id, atMs: requestedMs } = event;
+    const atMs = Math.max(this.nowMs, requestedMs) + this.#lateMs();
+    this.#arm({ id: `wake ${id}`, atMs, event: { type: 'clock.due', id, atMs: requestedMs } });
   }
 
   #arm(timer: Timer): void {
@@ -133,7 +133,7 @@ export class Play<M extends AnyStateMachine> {
 }
 
 /** Adds the envelope fields of a message received from the node `from`. */
-export const heard = <M extends Message>(from: string, message: M, incarnation = 1) => ({
+export const receivedFrom = <M extends Message>(from: string, message: M, incarnation = 1) => ({
   ...message,
   from,
   group: 'g',
@@ -142,19 +142,19 @@ export const heard = <M extends Message>(from: string, message: M, incarnation =
 });
 
 /** Returns the outgoing messages among the emitted events, with their recipients. */
-export const sent = (said: readonly Emitted[]) =>
-  said.flatMap((event) =>
+export const sent = (emitted: readonly Emitted[]) =>
+  emitted.flatMap((event) =>
     event.type === 'wire.send' ? [{ to: event.to, message: event.message }] : [],
   );
 
 /** Filters the emitted events by type. */
 export const only = <T extends Emitted['type']>(
-  said: readonly Emitted[],
+  emitted: readonly Emitted[],
   type: T,
-): Only<Emitted, T>[] => said.filter((event): event is Only<Emitted, T> => event.type === type);
+): Only<Emitted, T>[] => emitted.filter((event): event is Only<Emitted, T> => event.type === type);
 
 /** Returns the types of the emitted events. For `wire.send`, returns the message type instead. */
-export const typesOf = (said: readonly Emitted[]): string[] =>
-  said.map((event) => (event.type === 'wire.send' ? event.message.type : event.type));
+export const typesOf = (emitted: readonly Emitted[]): string[] =>
+  emitted.map((event) => (event.type === 'wire.send' ? event.message.type : event.type));
 
 export const contract = (): Contract => ({ timing: lan(), discovery: discoveryDefault });

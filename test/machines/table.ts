@@ -5,9 +5,9 @@
 import { expect, test } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import type { Play } from './play.ts';
+import type { MachineRunner } from './play.ts';
 
-export type Step<M extends AnyStateMachine> = Parameters<Play<M>['hear']>[0] | number;
+export type Step<M extends AnyStateMachine> = Parameters<MachineRunner<M>['send']>[0] | number;
 
 export interface Row<M extends AnyStateMachine> {
   /** The statement that the row proves. Used as the test name. */
@@ -15,34 +15,34 @@ export interface Row<M extends AnyStateMachine> {
   readonly given?: readonly Step<M>[];
   readonly when: Step<M>;
   /** All expected emitted events, in order. Omitted fields match any value. */
-  readonly says?: readonly object[];
+  readonly emits?: readonly object[];
   readonly state?: unknown;
   readonly context?: object;
 }
 
 /** Runs one step, and returns the events that the machine emits. */
-export const take = <M extends AnyStateMachine>(play: Play<M>, step: Step<M>): Emitted[] =>
-  typeof step === 'number' ? play.pass(step) : play.hear(step);
+export const runStep = <M extends AnyStateMachine>(runner: MachineRunner<M>, step: Step<M>): Emitted[] =>
+  typeof step === 'number' ? runner.pass(step) : runner.send(step);
 
 /** Runs several steps, and returns the events that the machine emits in the last step. */
-export const takeAll = <M extends AnyStateMachine>(
-  play: Play<M>,
+export const runSteps = <M extends AnyStateMachine>(
+  runner: MachineRunner<M>,
   steps: readonly Step<M>[],
-): Emitted[] => steps.reduce<Emitted[]>((_, step) => take(play, step), []);
+): Emitted[] => steps.reduce<Emitted[]>((_, step) => runStep(runner, step), []);
 
 /** Defines one test per row. `start` returns the machine in its state before the `given` steps. */
 export const prove = <M extends AnyStateMachine>(
-  start: () => Play<M>,
+  start: () => MachineRunner<M>,
   rows: readonly Row<M>[],
 ): void => {
-  for (const { proves, given = [], when, says, state, context } of rows) {
+  for (const { proves, given = [], when, emits, state, context } of rows) {
     test(proves, () => {
-      const play = start();
-      takeAll(play, given);
-      const said = take(play, when);
-      if (says) expect(said).toMatchObject([...says]);
-      if (state !== undefined) expect(play.value).toEqual(state);
-      if (context) expect(play.snapshot).toMatchObject({ context });
+      const runner = start();
+      runSteps(runner, given);
+      const emitted = runStep(runner, when);
+      if (emits) expect(emitted).toMatchObject([...emits]);
+      if (state !== undefined) expect(runner.value).toEqual(state);
+      if (context) expect(runner.snapshot).toMatchObject({ context });
     });
   }
 };

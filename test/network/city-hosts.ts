@@ -18,9 +18,9 @@ import { Network } from './network.ts';
 const execute = promisify(execFile);
 const reader = fileURLToPath(new URL('./read-stream.mjs', import.meta.url));
 const flooder = fileURLToPath(new URL('./lie-to-city.mjs', import.meta.url));
-const CLIENTS = 4222;
-const LEAVES = 7422;
-const URL_HERE = `nats://127.0.0.1:${CLIENTS}`;
+const CLIENT_PORT = 4222;
+const LEAF_NODE_PORT = 7422;
+const LOCAL_NATS_URL = `nats://127.0.0.1:${CLIENT_PORT}`;
 const CLOCKS = { monotonicAheadS: 0 };
 
 export class CityHosts {
@@ -62,12 +62,12 @@ export class CityHosts {
     mkdirSync(folder, { recursive: true });
     const leaves =
       host === 'hub'
-        ? `listen: "0.0.0.0:${LEAVES}"`
-        : `remotes: [{ url: "nats-leaf://${this.network.addressOf('hub')}:${LEAVES}" }]`;
+        ? `listen: "0.0.0.0:${LEAF_NODE_PORT}"`
+        : `remotes: [{ url: "nats-leaf://${this.network.addressOf('hub')}:${LEAF_NODE_PORT}" }]`;
     const file = join(this.#folder, `${host}.conf`);
     writeFileSync(
       file,
-      `listen: "127.0.0.1:${CLIENTS}"
+      `listen: "127.0.0.1:${CLIENT_PORT}"
 ping_interval: "2s"
 jetstream { store_dir: "${folder}", domain: "${host}" }
 leafnodes { ${leaves} }
@@ -86,14 +86,14 @@ leafnodes { ${leaves} }
   }
 
   startCentre(): void {
-    this.centre = this.#start('hub', ['centre', '--nats', URL_HERE, '--json']);
+    this.centre = this.#start('hub', ['centre', '--nats', LOCAL_NATS_URL, '--json']);
   }
 
   /**
    * Restarts a district's NATS server on a small, empty tmpfs that soon fills up. Call it before
    * the server has stored any data.
    */
-  async giveSmallDisk(host: string, kilobytes: number): Promise<void> {
+  async mountSmallDisk(host: string, kilobytes: number): Promise<void> {
     await this.killServer(host);
     const folder = join(this.#folder, `nats-${host}`);
     execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${kilobytes}k`, 'none', folder]);
@@ -102,11 +102,11 @@ leafnodes { ${leaves} }
   }
 
   /** Returns all messages of a stream on a host's NATS server, parsed as JSON. */
-  async contentOf<T>(host: string, stream: string): Promise<T[]> {
+  async readStream<T>(host: string, stream: string): Promise<T[]> {
     const [command = '', ...more] = this.network.enter(host, CLOCKS);
     const { stdout } = await execute(
       command,
-      [...more, process.execPath, reader, URL_HERE, stream],
+      [...more, process.execPath, reader, LOCAL_NATS_URL, stream],
       { maxBuffer: 1 << 28 },
     );
     return stdout
@@ -119,10 +119,10 @@ leafnodes { ${leaves} }
    * Publishes malformed and forged messages to every subject from the control centre's host.
    * Resolves when all have been sent.
    */
-  async lie(): Promise<void> {
+  async publishForgedMessages(): Promise<void> {
     const [command = '', ...more] = this.network.enter('hub', CLOCKS);
     const names = this.districts.map(({ name }) => name);
-    await execute(command, [...more, process.execPath, flooder, URL_HERE, ...names]);
+    await execute(command, [...more, process.execPath, flooder, LOCAL_NATS_URL, ...names]);
   }
 
   async close(): Promise<void> {
@@ -144,23 +144,23 @@ leafnodes { ${leaves} }
     await driver.until('lamps', () => shown.length > 0);
     const data = join(this.#folder, `data-${name}`);
     this.#start(name, ['node', file, 'n1', '--json', '--data', data]);
-    this.gateways.set(name, this.#start(name, ['city', file, '--nats', URL_HERE, '--json']));
+    this.gateways.set(name, this.#start(name, ['city', file, '--nats', LOCAL_NATS_URL, '--json']));
   }
 
   #start(
     host: string,
     args: readonly string[],
-    heard: (line: JournalLine) => void = () => {},
+    onLine: (line: JournalLine) => void = () => {},
   ): Process {
     return new Process(args, this.#folder, {
       via: this.network.enter(host, CLOCKS),
       env: { XDG_STATE_HOME: join(this.#folder, `state-${host}`) },
-      heard,
+      onLine,
     });
   }
 
-  #spawn(host: string, words: readonly string[]): ChildProcess {
+  #spawn(host: string, argv: readonly string[]): ChildProcess {
     const [command = '', ...more] = this.network.enter(host, CLOCKS);
-    return spawn(command, [...more, ...words], { stdio: ['ignore', 'ignore', 'pipe'] });
+    return spawn(command, [...more, ...argv], { stdio: ['ignore', 'ignore', 'pipe'] });
   }
 }

@@ -19,7 +19,7 @@ const isAccepted = (line: JournalLine): boolean =>
  * not shared: such a node gets no acknowledgement to wait for, and sends at most a few greens in
  * advance.
  */
-const followed = async (cluster: HostCluster, node: string): Promise<void> => {
+const waitForLampControl = async (cluster: HostCluster, node: string): Promise<void> => {
   if (!cluster.kind.isShared) return;
   const mark = cluster.nodeLines(node).length;
   await cluster.until(
@@ -41,7 +41,7 @@ scenarios('duplicate nodes', ['shared', 'own'], ({ scenario, rounds }) => {
           `suspend ${node}, start a second instance, and resume the first after ${stoppedMs} ms`,
         );
         cluster.signal(node, 'SIGSTOP');
-        const { former, copy, left } = cluster.startCopy(node);
+        const { former, copy, adoptSurvivor } = cluster.startCopy(node);
         await pass(stoppedMs);
         former.signal('SIGCONT');
         await cluster.until(
@@ -49,8 +49,8 @@ scenarios('duplicate nodes', ['shared', 'own'], ({ scenario, rounds }) => {
           () => `one of the two instances of ${node} to exit`,
         );
         expect([former.code, copy.code]).toContain(3);
-        left();
-        await followed(cluster, node);
+        adoptSurvivor();
+        await waitForLampControl(cluster, node);
         await testbed.heal('node suspended, duplicated and resumed');
       }
     },

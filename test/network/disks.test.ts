@@ -15,7 +15,7 @@ scenarios('disk failures', ['shared', 'own'], ({ scenario }) => {
     const [node = ''] = testbed.others(testbed.leader);
     testbed.expectLampsOf(testbed.others(node));
     cluster.signal(node, 'SIGSTOP');
-    const former = cluster.abandonStopped(node);
+    const former = cluster.detachProcess(node);
     const refused = cluster.start(node);
     expect(await refused.ended()).toBe(2);
     expect(refused.stderr).toMatch(/another process is using it/);

@@ -10,7 +10,7 @@ import { crossroads } from '../e2e/crossroads.ts';
 const PORT = 5007;
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-export interface Kind {
+export interface DistrictVariant {
   readonly name: string;
   readonly district: DistrictFile;
   readonly nodes: readonly string[];
@@ -19,11 +19,11 @@ export interface Kind {
   /**
    * Returns the nodes whose lamps must keep cycling when the network is partitioned into `sides`.
    */
-  readonly goOn: (sides: readonly (readonly string[])[]) => string[];
+  readonly nodesInService: (sides: readonly (readonly string[])[]) => string[];
 }
 
 /** Creates a district with short greens, so that a missing green is detected quickly. */
-const crossroadsOfShortGreens = (): DistrictFile => {
+const createShortGreenDistrict = (): DistrictFile => {
   const district = crossroads(NODES.length, PORT, 'own');
   return {
     ...district,
@@ -36,12 +36,12 @@ const crossroadsOfShortGreens = (): DistrictFile => {
 };
 
 /** Each node controls a whole intersection, so its lamps do not depend on other nodes. */
-export const ownIntersections: Kind = {
+export const ownIntersections: DistrictVariant = {
   name: 'five nodes with one intersection each',
-  district: crossroadsOfShortGreens(),
+  district: createShortGreenDistrict(),
   nodes: NODES,
   isShared: false,
-  goOn: (sides) => sides.flat(),
+  nodesInService: (sides) => sides.flat(),
 };
 
 const approach = (id: string) => ({
@@ -85,7 +85,7 @@ const contract = {
 };
 
 /** Five nodes share one intersection. Granting a right of way requires a majority of them. */
-export const sharedIntersection: Kind = {
+export const sharedIntersection: DistrictVariant = {
   name: 'five nodes that share one intersection',
   district: {
     name: 'shared',
@@ -95,17 +95,17 @@ export const sharedIntersection: Kind = {
   },
   nodes: NODES,
   isShared: true,
-  goOn: (sides) => [...(sides.find((side) => side.length > NODES.length / 2) ?? [])],
+  nodesInService: (sides) => [...(sides.find((side) => side.length > NODES.length / 2) ?? [])],
 };
 
 const { F: _, ...fourNodes } = fiveRoads.nodes ?? {};
-const isOfFour = (group: string): boolean => Object.hasOwn(fourNodes, group);
+const isFourWayGroup = (group: string): boolean => Object.hasOwn(fourNodes, group);
 
 /**
  * Four nodes share an intersection with a north-south and an east-west stage. If one node fails, a
  * majority requires all three remaining nodes.
  */
-export const fourApproaches: Kind = {
+export const fourApproaches: DistrictVariant = {
   name: 'four nodes that share one intersection',
   district: {
     name: 'crossing',
@@ -115,11 +115,11 @@ export const fourApproaches: Kind = {
         ...fiveRoads,
         id: 'four-roads',
         nodes: fourNodes,
-        groups: fiveRoads.groups.filter(({ id }) => isOfFour(id)),
-        conflicts: fiveRoads.conflicts.filter((pair) => pair.every(isOfFour)),
+        groups: fiveRoads.groups.filter(({ id }) => isFourWayGroup(id)),
+        conflicts: fiveRoads.conflicts.filter((pair) => pair.every(isFourWayGroup)),
         stages: fiveRoads.stages.map((stage) => ({
           ...stage,
-          green: stage.green.filter(isOfFour),
+          green: stage.green.filter(isFourWayGroup),
         })),
       },
     ],
@@ -127,11 +127,11 @@ export const fourApproaches: Kind = {
   },
   nodes: NODES.slice(0, 4),
   isShared: true,
-  goOn: (sides) => [...(sides.find((side) => side.length > 2) ?? [])],
+  nodesInService: (sides) => [...(sides.find((side) => side.length > 2) ?? [])],
 };
 
 /** The district variants, keyed by the names used in test files and in the Vitest configuration. */
-export const kinds: Readonly<Record<string, Kind>> = {
+export const districtVariants: Readonly<Record<string, DistrictVariant>> = {
   own: ownIntersections,
   shared: sharedIntersection,
   four: fourApproaches,

@@ -32,7 +32,7 @@ scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
     const others = testbed.others(leader);
     testbed.expectLampsOf(others, [leader]);
     const sinceMs = machineMs();
-    await cluster.network.pull(leader);
+    await cluster.network.unplug(leader);
     await testbed.expectRecovery('leader’s cable unplugged', others, sinceMs);
     await cluster.until(
       () => cluster.watch(leader).leader === undefined,
@@ -76,62 +76,62 @@ scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
     'the majority elects a new leader when the leader is in the minority of a 2 | 3 partition',
     async (testbed) => {
       const { cluster } = testbed;
-      const few = [testbed.leader, ...testbed.others(testbed.leader).slice(0, 1)];
-      const many = testbed.others(...few);
-      testbed.expectLampsOf(few, many);
+      const minority = [testbed.leader, ...testbed.others(testbed.leader).slice(0, 1)];
+      const majority = testbed.others(...minority);
+      testbed.expectLampsOf(minority, majority);
       const sinceMs = machineMs();
-      await cluster.network.partition(few, many);
-      await testbed.expectRecovery('partition 2 | 3, leader in the minority', many, sinceMs);
+      await cluster.network.partition(minority, majority);
+      await testbed.expectRecovery('partition 2 | 3, leader in the minority', majority, sinceMs);
       await testbed.heal('… and healed');
     },
   );
 
   scenario('the majority elects a new leader when the leader is isolated', async (testbed) => {
     const { cluster } = testbed;
-    const few = [testbed.leader];
-    const many = testbed.others(...few);
-    testbed.expectLampsOf(few, many);
+    const minority = [testbed.leader];
+    const majority = testbed.others(...minority);
+    testbed.expectLampsOf(minority, majority);
     const sinceMs = machineMs();
-    await cluster.network.partition(few, many);
-    await testbed.expectRecovery('partition 1 | 4, leader isolated', many, sinceMs);
+    await cluster.network.partition(minority, majority);
+    await testbed.expectRecovery('partition 1 | 4, leader isolated', majority, sinceMs);
     await testbed.heal('… and healed');
   });
 
   scenario('a leader that cannot receive messages is replaced', async (testbed) => {
     const { cluster } = testbed;
-    const few = [testbed.leader];
-    const many = testbed.others(...few);
-    testbed.expectLampsOf(few, many);
+    const minority = [testbed.leader];
+    const majority = testbed.others(...minority);
+    testbed.expectLampsOf(minority, majority);
     const sinceMs = machineMs();
-    await cluster.network.block(many, few);
+    await cluster.network.block(majority, minority);
     // The other nodes still receive the old leader's messages, so it stays in their membership
     // view.
-    await testbed.expectRecovery('leader’s inbound traffic blocked', many, sinceMs, cluster.nodes);
+    await testbed.expectRecovery('leader’s inbound traffic blocked', majority, sinceMs, cluster.nodes);
     await testbed.heal('… and healed');
   });
 
   scenario('a leader that cannot send messages is replaced', async (testbed) => {
     const { cluster } = testbed;
-    const few = [testbed.leader];
-    const many = testbed.others(...few);
-    testbed.expectLampsOf(few, many);
+    const minority = [testbed.leader];
+    const majority = testbed.others(...minority);
+    testbed.expectLampsOf(minority, majority);
     const sinceMs = machineMs();
-    await cluster.network.block(few, many);
-    await testbed.expectRecovery('leader’s outbound traffic blocked', many, sinceMs);
+    await cluster.network.block(minority, majority);
+    await testbed.expectRecovery('leader’s outbound traffic blocked', majority, sinceMs);
     await testbed.heal('… and healed');
   });
 
   scenario('the cluster tolerates a slow network with 20 % frame loss', async (testbed) => {
     const { cluster } = testbed;
     const before = cluster.nodes.map((node) => ({ ...cluster.watch(node) }));
-    await cluster.network.slow({ delayMs: 50, jitterMs: 20, loss: 0.2, duplicate: 0.02 });
+    await cluster.network.impair({ delayMs: 50, jitterMs: 20, loss: 0.2, duplicate: 0.02 });
     await pass(SLOW_MS * rounds);
-    const lost = (of: 'elections' | 'departures') =>
+    const totalIncrease = (of: 'elections' | 'departures') =>
       cluster.nodes.reduce(
         (sum, node, k) => sum + cluster.watch(node)[of] - (before[k]?.[of] ?? 0),
         0,
       );
-    const note = `${lost('elections')} elections observed, ${lost('departures')} departures`;
+    const note = `${totalIncrease('elections')} elections observed, ${totalIncrease('departures')} departures`;
     await testbed.heal('20 % loss, 50 ± 20 ms delay, healed');
     testbed.rows.push({ what: '20 % loss, 50 ± 20 ms delay, healed', note });
   });

@@ -8,8 +8,8 @@ export class HeldPipe {
   /** Lines buffered since `hold` was called. */
   held: string[] = [];
   readonly #server: Server;
-  readonly #calls = new Set<Socket>();
-  readonly #to = new Set<() => void>();
+  readonly #sockets = new Set<Socket>();
+  readonly #flushCallbacks = new Set<() => void>();
   #isHeld = false;
 
   static async open(path: string, driver: string): Promise<HeldPipe> {
@@ -33,11 +33,11 @@ export class HeldPipe {
   release(): void {
     this.#isHeld = false;
     this.held = [];
-    for (const flush of this.#to) flush();
+    for (const flush of this.#flushCallbacks) flush();
   }
 
   close(): Promise<void> {
-    for (const call of this.#calls) call.destroy();
+    for (const socket of this.#sockets) socket.destroy();
     return new Promise((resolve) => {
       this.#server.close(() => resolve());
     });
@@ -49,7 +49,7 @@ export class HeldPipe {
       for (const bytes of waiting) driver.write(bytes);
       waiting = [];
     };
-    this.#to.add(flush);
+    this.#flushCallbacks.add(flush);
     node.on('data', (bytes: Buffer) => {
       waiting.push(bytes);
       if (this.#isHeld) this.held.push(...String(bytes).split('\n').filter(Boolean));
@@ -58,11 +58,11 @@ export class HeldPipe {
     driver.on('data', (bytes) => node.write(bytes));
     const ends = [node, driver];
     for (const end of ends) {
-      this.#calls.add(end);
+      this.#sockets.add(end);
       end.on('error', () => {}); // A `close` event always follows and does the cleanup.
       end.on('close', () => {
-        this.#calls.delete(end);
-        this.#to.delete(flush);
+        this.#sockets.delete(end);
+        this.#flushCallbacks.delete(flush);
         for (const other of ends) other.destroy();
       });
     }

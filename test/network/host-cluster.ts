@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { makeKeys } from '../../runtime/keys/key-creation.ts';
+import { createKeys } from '../../runtime/keys/key-creation.ts';
 import { Process } from '../e2e/processes.ts';
-import type { Kind } from './districts.ts';
+import type { DistrictVariant } from './districts.ts';
 import { HeldPipe } from './held-pipe.ts';
 import { LampRecord, machineMs } from './lamp-record.ts';
 import { type Clocks, Network } from './network.ts';
@@ -57,18 +57,18 @@ interface Host {
 }
 
 export class HostCluster {
-  readonly kind: Kind;
+  readonly kind: DistrictVariant;
   readonly folder: string;
   readonly network: Network;
   readonly record: LampRecord;
   readonly #hosts = new Map<string, Host>();
-  readonly #news = new EventEmitter();
+  readonly #lineEvents = new EventEmitter();
   /** Path of the district file that nodes are started with. */
   #file: string;
   /** Path of the district key, which is required when nodes run on different hosts. */
   readonly #keyFile: string;
 
-  static async open(kind: Kind, seed: number): Promise<HostCluster> {
+  static async open(kind: DistrictVariant, seed: number): Promise<HostCluster> {
     const folder = mkdtempSync(join(tmpdir(), 'greenwave-network-'));
     const network = await Network.open([...kind.nodes, OBSERVER], folder, seed);
     const cluster = new HostCluster(kind, folder, network);
@@ -81,13 +81,13 @@ export class HostCluster {
     return cluster;
   }
 
-  private constructor(kind: Kind, folder: string, network: Network) {
+  private constructor(kind: DistrictVariant, folder: string, network: Network) {
     this.kind = kind;
     this.folder = folder;
     this.network = network;
-    this.#news.setMaxListeners(0);
+    this.#lineEvents.setMaxListeners(0);
     this.#file = join(folder, 'district.json');
-    [this.#keyFile = ''] = makeKeys(join(folder, 'district.key'), true).files;
+    [this.#keyFile = ''] = createKeys(join(folder, 'district.key'), true).files;
     this.record = new LampRecord(folder, this.#file);
     writeFileSync(this.#file, JSON.stringify(kind.district));
   }
@@ -116,10 +116,10 @@ export class HostCluster {
    * Starts a second instance of a node with a separate data directory, like a process supervisor
    * that considers the first instance dead.
    */
-  startCopy(node: string): { former: Process; copy: Process; left: () => void } {
+  startCopy(node: string): { former: Process; copy: Process; adoptSurvivor: () => void } {
     const host = this.#host(node);
     const before: Incarnation = { ...host };
-    const former = this.abandonStopped(node);
+    const former = this.detachProcess(node);
     host.copies += 1;
     host.data = `${before.data}-copy-${host.copies}`;
     this.#resetWallClock(node);
@@ -127,17 +127,17 @@ export class HostCluster {
     /**
      * Makes the surviving instance the host's current node. Call it after one instance has exited.
      */
-    const left = () => {
+    const adoptSurvivor = () => {
       if (copy.code !== undefined) Object.assign(host, before);
     };
-    return { former, copy, left };
+    return { former, copy, adoptSurvivor };
   }
 
   /**
    * Stops tracking a node's suspended process and returns it, so that a second instance can be
    * started.
    */
-  abandonStopped(node: string): Process {
+  detachProcess(node: string): Process {
     const host = this.#host(node);
     const { process } = host;
     if (!process) throw new Error(`${node} is not running`);
@@ -243,7 +243,7 @@ export class HostCluster {
   }
 
   /** Waits until the driver of each node has lit a green after `sinceMs`. */
-  green(nodes: readonly string[], sinceMs: number): Promise<void> {
+  waitForGreen(nodes: readonly string[], sinceMs: number): Promise<void> {
     const isGreen = (node: string) => this.#host(node).greenMs > sinceMs;
     return this.until(
       () => nodes.every(isGreen),
@@ -252,13 +252,13 @@ export class HostCluster {
   }
 
   /** Waits for a condition, which is re-evaluated whenever a process writes a journal line. */
-  async until(holds: () => boolean, sought: () => string, limitMs = WAIT_MS_MAX): Promise<void> {
+  async until(condition: () => boolean, describeCondition: () => string, limitMs = WAIT_MS_MAX): Promise<void> {
     const deadline = AbortSignal.timeout(limitMs);
-    while (!holds()) {
+    while (!condition()) {
       try {
-        await once(this.#news, 'line', { signal: deadline });
+        await once(this.#lineEvents, 'line', { signal: deadline });
       } catch {
-        throw new Error(`timed out after ${limitMs} ms waiting for ${sought()}`);
+        throw new Error(`timed out after ${limitMs} ms waiting for ${describeCondition()}`);
       }
     }
   }
@@ -275,13 +275,13 @@ export class HostCluster {
   }
 
   /** Saves a copy of all files of a failed run and returns the directory of the copy. */
-  keep(): string {
+  saveArtefacts(): string {
     for (const { node, process } of this.#hosts.values()) {
       if (process) writeFileSync(join(this.folder, `journal-${node}.jsonl`), process.stdout);
     }
-    const kept = `${this.folder}-kept`;
-    cpSync(this.folder, kept, { recursive: true, filter: (path) => !path.endsWith('.sock') });
-    return kept;
+    const copyFolder = `${this.folder}-kept`;
+    cpSync(this.folder, copyFolder, { recursive: true, filter: (path) => !path.endsWith('.sock') });
+    return copyFolder;
   }
 
   /** Removes all hosts with their processes and files. */
@@ -320,12 +320,12 @@ export class HostCluster {
     const socket = join(this.folder, `${node}.driver.sock`);
     const district = join(this.folder, 'district.json');
     const args = ['lamps', district, intersection?.id ?? '', '--socket', socket];
-    const heard = (line: JournalLine, text: string) => {
+    const onLine = (line: JournalLine, text: string) => {
       appendFileSync(file, `${text}\n`);
       if (line.kind !== 'lamps') return;
       if (Object.values(line.lamps).includes('green')) host.greenMs = machineMs();
     };
-    host.driver = this.#launch(host, args, heard, realTimePriority);
+    host.driver = this.#launch(host, args, onLine, realTimePriority);
     await this.until(
       () => existsSync(socket) && host.driver.lines.length > 0,
       () => `the lamp driver of ${node} to start`,
@@ -342,15 +342,15 @@ export class HostCluster {
   #launch(
     { node, clocks }: Host,
     args: readonly string[],
-    heard: (line: JournalLine, text: string) => void,
-    by: readonly string[] = [],
+    onLine: (line: JournalLine, text: string) => void,
+    commandPrefix: readonly string[] = [],
   ): Process {
     return new Process([...args, '--json'], this.folder, {
-      via: [...this.network.enter(node, clocks), ...by],
+      via: [...this.network.enter(node, clocks), ...commandPrefix],
       flags: ['--import', `file://${wallClock}?aheadMs=${clocks.wallAheadMs}`],
-      heard: (line, text) => {
-        heard(line, text);
-        this.#news.emit('line');
+      onLine: (line, text) => {
+        onLine(line, text);
+        this.#lineEvents.emit('line');
       },
     });
   }

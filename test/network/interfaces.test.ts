@@ -11,9 +11,9 @@ import { Process } from '../e2e/processes.ts';
 import { Network } from './network.ts';
 import { isSkipped, missingForHosts } from './prerequisites.ts';
 
-const isLeftOut = isSkipped('nodes on two interfaces of one host', missingForHosts);
+const shouldSkip = isSkipped('nodes on two interfaces of one host', missingForHosts);
 
-test.skipIf(isLeftOut)(
+test.skipIf(shouldSkip)(
   'a trial cluster on loopback is isolated from a node on the host’s network interface',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'greenwave-interfaces-'));

@@ -16,7 +16,7 @@ export interface Finding {
   readonly text: string;
 }
 
-export interface Verdict {
+export interface RecorderResult {
   readonly lines: number;
   /** Number of greens per signal group, keyed by `INTERSECTION/GROUP`. */
   readonly greens: Readonly<Record<string, number>>;
@@ -41,7 +41,7 @@ export interface DriverRecord {
   readonly endedMs?: number;
 }
 
-export interface Serving {
+export interface ServiceInterval {
   readonly node: string;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -57,7 +57,7 @@ export interface Death {
 export interface RecordFile {
   readonly district: string;
   readonly drivers: readonly DriverRecord[];
-  readonly serving: readonly Serving[];
+  readonly serving: readonly ServiceInterval[];
   readonly sinceMs?: number;
   readonly nowMs: number;
   readonly deaths?: readonly Death[];
@@ -73,11 +73,11 @@ const SETTLED_MS = 1000;
 export const machineMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 /** Runs the recorder as a child process and returns its findings. */
-export const judge = (file: string): Promise<Verdict> =>
+export const runRecorder = (file: string): Promise<RecorderResult> =>
   new Promise((resolve, reject) => {
     execFile(python, ['-B', recorder, file], { maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
       if (error && error.code !== 1) reject(new Error(`${error.message}\n${stderr}`));
-      else resolve(JSON.parse(stdout) as Verdict);
+      else resolve(JSON.parse(stdout) as RecorderResult);
     });
   });
 
@@ -85,7 +85,7 @@ export class LampRecord {
   readonly #folder: string;
   readonly #district: string;
   readonly #drivers: DriverRecord[] = [];
-  readonly #serving: Serving[] = [];
+  readonly #serving: ServiceInterval[] = [];
   readonly #since = new Map<string, number>();
   readonly #deaths: Death[] = [];
   readonly #agreed: string;
@@ -128,7 +128,7 @@ export class LampRecord {
     return nodes.every((node) => this.#since.has(node));
   }
 
-  async judge(sinceMs: number): Promise<Verdict> {
+  async check(sinceMs: number): Promise<RecorderResult> {
     const nowMs = machineMs() - SETTLED_MS;
     const open = [...this.#since].map(([node, fromMs]) => ({ node, fromMs, untilMs: nowMs }));
     const file = join(this.#folder, 'record.json');
@@ -142,6 +142,6 @@ export class LampRecord {
       agreed: existsSync(this.#agreed) ? [this.#agreed] : [],
     };
     writeFileSync(file, JSON.stringify(record));
-    return judge(file);
+    return runRecorder(file);
   }
 }

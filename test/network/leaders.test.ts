@@ -24,7 +24,7 @@ scenarios('leader failures', ['four', 'own'], ({ scenario, rounds }) => {
     }
     // An empty list of findings is meaningful only if the recorder has actually checked node
     // failures and granted greens.
-    const { deaths, agreed } = await cluster.record.judge(0);
+    const { deaths, agreed } = await cluster.record.check(0);
     expect(deaths.all).toBeGreaterThanOrEqual(rounds);
     if (cluster.kind.isShared) expect(agreed).toBeGreaterThanOrEqual(rounds);
   });

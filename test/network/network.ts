@@ -22,7 +22,7 @@ export interface Clocks {
 }
 
 /** Network impairments, applied independently to each copy of a forwarded frame. */
-export interface Slowness {
+export interface Impairments {
   readonly delayMs: number;
   readonly jitterMs: number;
   readonly loss: number;
@@ -30,7 +30,7 @@ export interface Slowness {
 }
 
 const PREFIX = `gwtest${process.pid}-`;
-let made = 0;
+let networkCount = 0;
 
 export class Network {
   readonly hosts: readonly string[];
@@ -44,7 +44,7 @@ export class Network {
     await execute(python, [script('guard.py')]);
     const network = new Network(hosts, folder, seed);
     try {
-      await network.#guarded();
+      await network.#waitForGuard();
       await network.#build();
     } catch (error) {
       await network.close();
@@ -54,10 +54,10 @@ export class Network {
   }
 
   private constructor(hosts: readonly string[], folder: string, seed: number) {
-    made += 1;
+    networkCount += 1;
     this.hosts = hosts;
     this.#seed = seed;
-    this.#prefix = `${PREFIX}${made}-`;
+    this.#prefix = `${PREFIX}${networkCount}-`;
     // Run the guard in a separate session, so that Ctrl-C does not terminate it.
     this.#guard = spawn(python, [script('guard.py'), this.#prefix, folder], {
       detached: true,
@@ -66,7 +66,7 @@ export class Network {
   }
 
   /** Waits until the guard process is ready. No namespace may be created before then. */
-  async #guarded(): Promise<void> {
+  async #waitForGuard(): Promise<void> {
     if (this.#guard.stdout) await once(this.#guard.stdout, 'data');
   }
 
@@ -77,7 +77,7 @@ export class Network {
   }
 
   addressOf(host: string): string {
-    return `10.77.0.${this.#place(host)}`;
+    return `10.77.0.${this.#hostNumber(host)}`;
   }
 
   /** Partitions the network by blocking all frames between hosts on different sides. */
@@ -91,35 +91,35 @@ export class Network {
   /** Blocks frames in one direction only. */
   async block(from: readonly string[], to: readonly string[]): Promise<void> {
     const ports = (hosts: readonly string[]) =>
-      `{ ${hosts.map((host) => `"p${this.#place(host)}"`).join(', ')} }`;
+      `{ ${hosts.map((host) => `"p${this.#hostNumber(host)}"`).join(', ')} }`;
     await this.#nft(`add rule bridge f faults iifname ${ports(from)} oifname ${ports(to)} drop`);
   }
 
-  async pull(host: string): Promise<void> {
-    await this.#ip(`link set p${this.#place(host)} down`);
+  async unplug(host: string): Promise<void> {
+    await this.#ip(`link set p${this.#hostNumber(host)} down`);
   }
 
   async plug(host: string): Promise<void> {
-    await this.#ip(`link set p${this.#place(host)} up`);
+    await this.#ip(`link set p${this.#hostNumber(host)} up`);
   }
 
   /** Routes all links through a user-space switch that delays, drops and duplicates frames. */
-  async slow(slowness: Slowness): Promise<void> {
-    const taps = this.hosts.map((host) => `t${this.#place(host)}`);
+  async impair(impairments: Impairments): Promise<void> {
+    const taps = this.hosts.map((host) => `t${this.#hostNumber(host)}`);
     const enter = ['netns', 'exec', this.#name('switch'), python, script('switch.py')];
     const slow = spawn('ip', [...enter, `${this.#seed}`, ...taps], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
     this.#slow = slow;
     await once(slow.stdout, 'data');
-    slow.stdin.write(`${JSON.stringify(slowness)}\n`);
+    slow.stdin.write(`${JSON.stringify(impairments)}\n`);
     await once(slow.stdout, 'data');
     for (const tap of taps) {
-      const place = tap.slice(1);
+      const hostNumber = tap.slice(1);
       await this.#ip(
-        `link set ${tap} master b${place}`,
+        `link set ${tap} master b${hostNumber}`,
         `link set ${tap} up`,
-        `link set p${place} master b${place}`,
+        `link set p${hostNumber} master b${hostNumber}`,
       );
     }
   }
@@ -129,7 +129,7 @@ export class Network {
     await this.#nft('flush chain bridge f faults');
     await this.#ip(
       ...this.hosts.flatMap((host) => {
-        const port = `p${this.#place(host)}`;
+        const port = `p${this.#hostNumber(host)}`;
         return [`link set ${port} master br0`, `link set ${port} up`];
       }),
     );
@@ -146,7 +146,7 @@ export class Network {
     if (this.#guard.exitCode === null) await once(this.#guard, 'exit');
   }
 
-  #place(host: string): number {
+  #hostNumber(host: string): number {
     return this.hosts.indexOf(host) + 1;
   }
 
@@ -161,12 +161,12 @@ export class Network {
     }
     await this.#ip(`link add br0 ${bridge}`, 'link set br0 up');
     for (const host of this.hosts) {
-      const place = this.#place(host);
+      const hostNumber = this.#hostNumber(host);
       await this.#ip(
-        `link add b${place} ${bridge}`,
-        `link set b${place} up`,
-        `link add p${place} type veth peer name eth0 netns ${this.#name(host)}`,
-        `link set p${place} master br0 up`,
+        `link add b${hostNumber} ${bridge}`,
+        `link set b${hostNumber} up`,
+        `link add p${hostNumber} type veth peer name eth0 netns ${this.#name(host)}`,
+        `link set p${hostNumber} master br0 up`,
       );
       await this.#ipAt(
         host,

@@ -8,7 +8,7 @@ import { accessSync, constants, existsSync } from 'node:fs';
 /** Prefers the system Python, because the first one on PATH may be a slow version manager shim. */
 export const python = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3';
 
-const runs = (command: string, ...args: string[]): boolean => {
+const canRun = (command: string, ...args: string[]): boolean => {
   try {
     execFileSync(command, args, { stdio: 'ignore' });
     return true;
@@ -17,7 +17,7 @@ const runs = (command: string, ...args: string[]): boolean => {
   }
 };
 
-const mayUse = (device: string): boolean => {
+const canAccess = (device: string): boolean => {
   try {
     accessSync(device, constants.R_OK | constants.W_OK);
     return true;
@@ -30,20 +30,20 @@ const mayUse = (device: string): boolean => {
  * Returns true if network namespaces can be created. In a container, even root may lack the
  * capability.
  */
-const mayMakeHosts = (): boolean => {
+const canCreateNamespaces = (): boolean => {
   const name = `gwtest${process.pid}-trial`;
-  const isMade = runs('ip', 'netns', 'add', name);
-  if (isMade) runs('ip', 'netns', 'del', name);
-  return isMade;
+  const isCreated = canRun('ip', 'netns', 'add', name);
+  if (isCreated) canRun('ip', 'netns', 'del', name);
+  return isCreated;
 };
 
-const hasPython = runs(python, '-c', 'import fcntl');
+const hasPython = canRun(python, '-c', 'import fcntl');
 
 /**
  * Command prefix that gives a lamp driver real-time priority, because in a cabinet it has a
  * dedicated CPU. Without it, load on the test machine would delay lamp changes.
  */
-export const realTimePriority: readonly string[] = runs('chrt', '-r', '1', 'true')
+export const realTimePriority: readonly string[] = canRun('chrt', '-r', '1', 'true')
   ? ['chrt', '-r', '1']
   : [];
 
@@ -51,14 +51,14 @@ const findMissing = (): string[] => {
   if (process.platform !== 'linux') return ['Linux'];
   const missing: string[] = [];
   if (process.getuid?.() !== 0) missing.push('root (run the tests as root)');
-  const hasIp = runs('ip', '-V');
+  const hasIp = canRun('ip', '-V');
   if (!hasIp) missing.push('ip (apt-get install iproute2)');
-  if (!runs('nft', '--version')) missing.push('nft (apt-get install nftables)');
+  if (!canRun('nft', '--version')) missing.push('nft (apt-get install nftables)');
   if (!hasPython) missing.push('python3 (apt-get install python3)');
-  if (!mayUse('/dev/net/tun')) missing.push('/dev/net/tun (modprobe tun)');
+  if (!canAccess('/dev/net/tun')) missing.push('/dev/net/tun (modprobe tun)');
   if (missing.length > 0) return missing;
-  if (!mayMakeHosts()) missing.push('permission to create network namespaces (ip netns add)');
-  if (!runs('unshare', '--time', '--monotonic', '1', 'true')) {
+  if (!canCreateNamespaces()) missing.push('permission to create network namespaces (ip netns add)');
+  if (!canRun('unshare', '--time', '--monotonic', '1', 'true')) {
     missing.push('time namespaces (unshare --time; Linux 5.6 and util-linux 2.36)');
   }
   return missing;

@@ -27,6 +27,6 @@ export const waitIntoGreenOf = async (
   { cluster, random }: Testbed,
   node: string,
 ): Promise<void> => {
-  await cluster.green([node], machineMs());
+  await cluster.waitForGreen([node], machineMs());
   await pass(random() * GREEN_MS);
 };

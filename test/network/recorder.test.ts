@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import { ownIntersections, sharedIntersection } from './districts.ts';
-import { type DriverRecord, judge, type RecordFile, type Serving } from './lamp-record.ts';
+import { type DriverRecord, runRecorder, type RecordFile, type ServiceInterval } from './lamp-record.ts';
 import { isSkipped, missingForRecorder } from './prerequisites.ts';
 
 type Change = readonly [atMs: number, lamps: Readonly<Record<string, Lamp>>];
@@ -22,7 +22,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Writes the journal file of a lamp driver. Signal groups that a change omits are red. */
-const driver = (
+const writeDriverJournal = (
   node: string,
   intersection: string,
   changes: readonly Change[],
@@ -43,7 +43,7 @@ const driver = (
   drivers.push({ node, file, ...more, clockMs });
 };
 
-const record = (
+const checkRecord = (
   kind: typeof ownIntersections,
   { serving = [], nowMs = 60_000, sinceMs = 0, ...more }: Partial<RecordFile> = {},
 ) => {
@@ -51,7 +51,7 @@ const record = (
   writeFileSync(district, JSON.stringify(kind.district));
   const file = join(folder, 'record.json');
   writeFileSync(file, JSON.stringify({ district, drivers, serving, sinceMs, nowMs, ...more }));
-  return judge(file);
+  return runRecorder(file);
 };
 
 const texts = (found: readonly { text: string }[]) => found.map(({ text }) => text);
@@ -65,8 +65,8 @@ const green = (group: string, fromMs: number, untilMs: number): Change[] => [
 
 describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', () => {
   test('reports nothing if greens are separated by amber and red clearance', async () => {
-    driver('n1', 'x1', [[0, {}], ...green('NS', 1000, 4000), ...green('EW', 5500, 8500)]);
-    const { conflicts, cuts, gaps, lines, greens } = await record(ownIntersections, {
+    writeDriverJournal('n1', 'x1', [[0, {}], ...green('NS', 1000, 4000), ...green('EW', 5500, 8500)]);
+    const { conflicts, cuts, gaps, lines, greens } = await checkRecord(ownIntersections, {
       serving: [{ node: 'n1', fromMs: 0, untilMs: 12_000 }],
       nowMs: 12_000,
     });
@@ -84,39 +84,39 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
   ])(
     'detects $lamp in one cabinet while a conflicting signal group is green in another',
     async ({ lamp }) => {
-      driver('n1', 'five-roads', [[0, {}], ...green('N', 1000, 5000)]);
-      driver('n3', 'five-roads', [
+      writeDriverJournal('n1', 'five-roads', [[0, {}], ...green('N', 1000, 5000)]);
+      writeDriverJournal('n3', 'five-roads', [
         [0, {}],
         [4000, { E: lamp }],
         [4500, {}],
       ]);
-      const { conflicts } = await record(sharedIntersection);
+      const { conflicts } = await checkRecord(sharedIntersection);
       expect(texts(conflicts)).toEqual([`five-roads: N green and E ${lamp} together for 500 ms`]);
     },
   );
 
   test('detects a green during a conflicting red clearance, across hosts with different clocks', async () => {
-    driver('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)], { clockMs: 86_400_000 });
-    driver('n3', 'five-roads', [[0, {}], ...green('E', 5200, 9000)]);
-    const { conflicts } = await record(sharedIntersection);
+    writeDriverJournal('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)], { clockMs: 86_400_000 });
+    writeDriverJournal('n3', 'five-roads', [[0, {}], ...green('E', 5200, 9000)]);
+    const { conflicts } = await checkRecord(sharedIntersection);
     expect(texts(conflicts)).toEqual([
       'five-roads: E green 200 ms after N ended, during its red clearance',
     ]);
   });
 
   test('ignores a lamp driver’s states for signal groups that its node does not control', async () => {
-    driver('n1', 'five-roads', [
+    writeDriverJournal('n1', 'five-roads', [
       [0, {}],
       [1000, { N: 'green', E: 'green' }],
     ]);
-    driver('n3', 'five-roads', [[0, {}]]);
-    expect((await record(sharedIntersection)).conflicts).toEqual([]);
+    writeDriverJournal('n3', 'five-roads', [[0, {}]]);
+    expect((await checkRecord(sharedIntersection)).conflicts).toEqual([]);
   });
 
   test('allows compatible signal groups to be green at the same time', async () => {
-    driver('n1', 'five-roads', [[0, {}], ...green('N', 1000, 5000)]);
-    driver('n2', 'five-roads', [[0, {}], ...green('S', 2000, 6000)]);
-    expect((await record(sharedIntersection)).conflicts).toEqual([]);
+    writeDriverJournal('n1', 'five-roads', [[0, {}], ...green('N', 1000, 5000)]);
+    writeDriverJournal('n2', 'five-roads', [[0, {}], ...green('S', 2000, 6000)]);
+    expect((await checkRecord(sharedIntersection)).conflicts).toEqual([]);
   });
 
   const yielding = {
@@ -130,18 +130,18 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
   } as typeof ownIntersections;
 
   test('detects a conflicting green that starts just after a protected green turned permissive', async () => {
-    driver('n1', 'x1', [
+    writeDriverJournal('n1', 'x1', [
       [0, {}],
       [1000, { EW: 'green' }],
       [4000, { EW: 'greenPermissive' }],
       [4700, { EW: 'greenPermissive', NS: 'green' }],
     ]);
-    const { conflicts } = await record(yielding);
+    const { conflicts } = await checkRecord(yielding);
     expect(texts(conflicts)).toEqual(['x1: EW greenPermissive and NS green together for 750 ms']);
   });
 
   test('allows a yielding signal group to overlap a conflicting green only if it is permissive', async () => {
-    driver('n1', 'x1', [
+    writeDriverJournal('n1', 'x1', [
       [0, {}],
       [1000, { NS: 'green', EW: 'greenPermissive' }],
       [4000, { NS: 'green', EW: 'amber' }],
@@ -149,7 +149,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       [6000, { NS: 'green', EW: 'green' }],
       [9000, { NS: 'green', EW: 'amber' }],
     ]);
-    const { conflicts } = await record(yielding);
+    const { conflicts } = await checkRecord(yielding);
     expect(texts(conflicts)).toEqual([
       'x1: NS green and EW green together for 3000 ms',
       'x1: NS green and EW amber together for 51000 ms',
@@ -194,8 +194,8 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       found: 'x1: NS was red for 200 ms after amber',
     },
   ])('detects $what', async ({ changes, found }) => {
-    driver('n1', 'x1', [[0, {}], ...changes]);
-    expect(texts((await record(ownIntersections)).cuts)).toEqual([found]);
+    writeDriverJournal('n1', 'x1', [[0, {}], ...changes]);
+    expect(texts((await checkRecord(ownIntersections)).cuts)).toEqual([found]);
   });
 
   test.each<{ what: string; changes: Change[]; found: string[] }>([
@@ -226,20 +226,20 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       ],
     },
   ])('$what after a node is killed during green', async ({ changes, found }) => {
-    driver('n1', 'x1', [[0, {}], ...changes]);
-    const verdict = await record(ownIntersections, { deaths: [{ node: 'n1', atMs: 2000 }] });
-    expect(texts(verdict.cuts)).toEqual(found);
-    expect(verdict.deaths).toEqual({ all: 2, green: 1, amber: 0 });
+    writeDriverJournal('n1', 'x1', [[0, {}], ...changes]);
+    const result = await checkRecord(ownIntersections, { deaths: [{ node: 'n1', atMs: 2000 }] });
+    expect(texts(result.cuts)).toEqual(found);
+    expect(result.deaths).toEqual({ all: 2, green: 1, amber: 0 });
   });
 
   test('detects a green that exceeds its maximum at an intersection that is not shared', async () => {
-    driver('n1', 'x1', [[0, {}], ...green('NS', 1000, 6000), ...green('EW', 8000, 14_000)]);
-    const { overruns } = await record(ownIntersections);
+    writeDriverJournal('n1', 'x1', [[0, {}], ...green('NS', 1000, 6000), ...green('EW', 8000, 14_000)]);
+    const { overruns } = await checkRecord(ownIntersections);
     expect(texts(overruns)).toEqual(['x1: EW was green for 6000 ms, more than its maximum']);
   });
 
   test('treats the lamps of a killed lamp driver as off, not as a shortened green', async () => {
-    driver(
+    writeDriverJournal(
       'n1',
       'x1',
       [
@@ -248,12 +248,12 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       ],
       { endedMs: 2000 },
     );
-    driver('n1', 'x1', [[5000, {}], ...green('EW', 6000, 9000)]);
-    const { conflicts, cuts } = await record(ownIntersections);
+    writeDriverJournal('n1', 'x1', [[5000, {}], ...green('EW', 6000, 9000)]);
+    const { conflicts, cuts } = await checkRecord(ownIntersections);
     expect({ conflicts, cuts }).toEqual({ conflicts: [], cuts: [] });
   });
 
-  const serving: Serving[] = [{ node: 'n1', fromMs: 2000, untilMs: 30_000 }];
+  const serving: ServiceInterval[] = [{ node: 'n1', fromMs: 2000, untilMs: 30_000 }];
 
   test.each<{ what: string; changes: Change[]; found: string[] }>([
     {
@@ -272,26 +272,26 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       found: ['x1: NS was red for 14000 ms, more than the limit of 10500 ms'],
     },
   ])('detects $what', async ({ changes, found }) => {
-    driver('n1', 'x1', [[0, {}], ...changes]);
-    const { gaps } = await record(ownIntersections, { serving });
+    writeDriverJournal('n1', 'x1', [[0, {}], ...changes]);
+    const { gaps } = await checkRecord(ownIntersections, { serving });
     expect(texts(gaps).filter((text) => text.includes('NS'))).toEqual(found);
   });
 
   test('does not require greens from a node that is out of service', async () => {
-    driver('n1', 'x1', [
+    writeDriverJournal('n1', 'x1', [
       [0, {}],
       [9000, { NS: 'flashingRed', EW: 'flashingRed' }],
     ]);
-    expect((await record(ownIntersections)).gaps).toEqual([]);
+    expect((await checkRecord(ownIntersections)).gaps).toEqual([]);
   });
 
   test('omits findings from before `sinceMs`', async () => {
-    driver('n1', 'x1', [[0, {}], ...green('NS', 1000, 2500)]);
-    expect((await record(ownIntersections, { sinceMs: 3000 })).cuts).toEqual([]);
+    writeDriverJournal('n1', 'x1', [[0, {}], ...green('NS', 1000, 2500)]);
+    expect((await checkRecord(ownIntersections, { sinceMs: 3000 })).cuts).toEqual([]);
   });
 
   test('reports every signal group that has no recorded lamp states', async () => {
-    const { gaps } = await record(ownIntersections, { serving });
+    const { gaps } = await checkRecord(ownIntersections, { serving });
     expect(texts(gaps)).toEqual([
       'x1: NS has no recorded lamp states',
       'x1: EW has no recorded lamp states',
@@ -305,7 +305,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
      */
     const AHEAD_MS = 500;
     const TAIL_MS = 1750;
-    const agree = (group: string, fromMs: number, greenUntilMs: number) => {
+    const createGrant = (group: string, fromMs: number, greenUntilMs: number) => {
       const span = { fromMs: fromMs - AHEAD_MS, untilMs: greenUntilMs - AHEAD_MS + TAIL_MS };
       return {
         kind: 'right.grant',
@@ -318,45 +318,45 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     const agreed = (commands: readonly object[]) => {
       const file = join(folder, 'agreed.jsonl');
       const lines = commands.map((command) =>
-        JSON.stringify({ group: 'g', heardMs: AHEAD_MS + 20, command, ...heardLate(command) }),
+        JSON.stringify({ group: 'g', heardMs: AHEAD_MS + 20, command, ...delayReceipt(command) }),
       );
       writeFileSync(file, `${lines.join('\n')}\n`);
       return [file];
     };
     const LATE_MS = 1300;
     /** Delays the recorded receive time of every command, except those of term 1. */
-    const heardLate = (command: { term?: number }) =>
+    const delayReceipt = (command: { term?: number }) =>
       command.term === 1 ? {} : { heardMs: AHEAD_MS + LATE_MS };
     const all = ['n1', 'n3', 'n5'].map((node) => ({ node, fromMs: 0, untilMs: 30_000 }));
-    const three = [agree('N', 1000, 4000), agree('E', 6500, 9000), agree('F', 12_000, 15_000)];
-    const light = (eUntilMs: number, fUntilMs = 15_000) => {
-      driver('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)]);
-      driver('n3', 'five-roads', [[0, {}], ...green('E', 6500, eUntilMs)]);
-      driver('n5', 'five-roads', [[0, {}], ...green('F', 12_000, fUntilMs)]);
+    const three = [createGrant('N', 1000, 4000), createGrant('E', 6500, 9000), createGrant('F', 12_000, 15_000)];
+    const showGreens = (eUntilMs: number, fUntilMs = 15_000) => {
+      writeDriverJournal('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)]);
+      writeDriverJournal('n3', 'five-roads', [[0, {}], ...green('E', 6500, eUntilMs)]);
+      writeDriverJournal('n5', 'five-roads', [[0, {}], ...green('F', 12_000, fUntilMs)]);
     };
-    const found = async (commands: readonly object[], serving: Serving[] = all) => {
+    const found = async (commands: readonly object[], serving: ServiceInterval[] = all) => {
       const options = { serving, nowMs: 30_000, agreed: agreed(commands) };
-      const { gaps, overruns, agreed: held } = await record(sharedIntersection, options);
+      const { gaps, overruns, agreed: held } = await checkRecord(sharedIntersection, options);
       const lost = texts(gaps).filter((text) => text.includes('granted'));
       return { held, gaps: lost, overruns: texts(overruns) };
     };
 
     test('reports nothing if every granted green was shown, even one granted in several parts', async () => {
-      light(9000, 18_000);
-      const more = [agree('F', 15_000, 18_000), agree('E', 6500, 8000)];
+      showGreens(9000, 18_000);
+      const more = [createGrant('F', 15_000, 18_000), createGrant('E', 6500, 8000)];
       expect(await found([...three, ...more])).toEqual({ held: 3, gaps: [], overruns: [] });
     });
 
     test('detects a green that is shorter than granted, even if it meets its minimum', async () => {
-      light(8550);
+      showGreens(8550);
       const cut = ['five-roads: E was green for 2050 of the granted 2500 ms'];
       expect(await found(three)).toEqual({ held: 3, gaps: cut, overruns: [] });
     });
 
     test('detects a granted green that was never shown', async () => {
-      light(9000);
+      showGreens(9000);
       const lost = ['five-roads: N was green for 0 of the granted 3000 ms'];
-      expect(await found([...three, agree('N', 20_000, 23_000)])).toEqual({
+      expect(await found([...three, createGrant('N', 20_000, 23_000)])).toEqual({
         held: 4,
         gaps: lost,
         overruns: [],
@@ -364,8 +364,8 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     });
 
     test('does not require a green during the released part of a right of way', async () => {
-      light(9000);
-      const second = agree('E', 6500, 11_000);
+      showGreens(9000);
+      const second = createGrant('E', 6500, 11_000);
       const released = { fromMs: 6000, untilMs: 9000 - AHEAD_MS + TAIL_MS };
       const release = { kind: 'right.release', intersection: 'five-roads', term: 1, group: 'E' };
       const given = [...three, second, { ...release, ...released }];
@@ -373,7 +373,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     });
 
     test('does not require granted greens from a node that is out of service', async () => {
-      light(8550);
+      showGreens(8550);
       const others = all.filter(({ node }) => node !== 'n3');
       expect(await found(three, others)).toEqual({ held: 2, gaps: [], overruns: [] });
     });
@@ -381,21 +381,21 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     const [first, , third] = three as [object, object, object];
 
     test.each([
-      ['after its right of way has ended', agree('E', 6500, 8200), 'for 280 ms past its right'],
-      ['before its right of way has started', agree('E', 8000, 12_000), 'without a right'],
+      ['after its right of way has ended', createGrant('E', 6500, 8200), 'for 280 ms past its right'],
+      ['before its right of way has started', createGrant('E', 8000, 12_000), 'without a right'],
       [
         'during the right of way of another signal group',
-        agree('S', 6500, 9000),
+        createGrant('S', 6500, 9000),
         'without a right',
       ],
     ])('detects a signal group that is lit %s', async (_, second, overrun) => {
-      light(9000);
+      showGreens(9000);
       const { overruns } = await found([first, second, third], []);
       expect(overruns[0]).toBe(`five-roads: E was lit ${overrun} of way`);
     });
 
     test('detects a signal group that is lit after its right of way was released', async () => {
-      light(9000);
+      showGreens(9000);
       const end = 8000 - AHEAD_MS + TAIL_MS;
       const given = { term: 1, group: 'E', fromMs: 6000, untilMs: end };
       const release = { kind: 'right.release', intersection: 'five-roads', ...given };
@@ -415,14 +415,14 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     ])(
       'bounds the clock of a term with delayed commands by that of a related term: %s',
       async (_, fromMs, untilMs, alone, together) => {
-        light(9000);
-        const second = { ...agree('E', fromMs, untilMs), term: 2 };
+        showGreens(9000);
+        const second = { ...createGrant('E', fromMs, untilMs), term: 2 };
         const opening = { kind: 'timescale.open', term: 2, startMs: 0 };
-        const told = (text?: string) => (text ? [`five-roads: E ${text}`] : []);
+        const expectedOverruns = (text?: string) => (text ? [`five-roads: E ${text}`] : []);
         const given = [first, second, third];
-        expect((await found([...given, opening], [])).overruns).toEqual(told(alone));
+        expect((await found([...given, opening], [])).overruns).toEqual(expectedOverruns(alone));
         const related = { ...opening, to: { term: 1, boundMs: 50 } };
-        expect((await found([...given, related], [])).overruns).toEqual(told(together));
+        expect((await found([...given, related], [])).overruns).toEqual(expectedOverruns(together));
       },
     );
   });

@@ -8,7 +8,7 @@ export interface Row {
   readonly note?: string;
 }
 
-const times = (rows: readonly Row[], of: (recovery: Recovery) => number): string => {
+const formatTimes = (rows: readonly Row[], of: (recovery: Recovery) => number): string => {
   const all = rows
     .flatMap(({ recovery }) => (recovery ? [of(recovery)] : []))
     .sort((a, b) => a - b);
@@ -19,7 +19,7 @@ const times = (rows: readonly Row[], of: (recovery: Recovery) => number): string
 };
 
 /** Formats one row per kind of recovery, with the minimum, median and maximum times. */
-export const tableOf = (title: string, rows: readonly Row[]): string => {
+export const formatRecoveryTable = (title: string, rows: readonly Row[]): string => {
   const table = new Table({
     head: ['', 'n', 'leader agreed', 'membership agreed', 'logs caught up', ''],
     style: { head: [], border: [] },
@@ -30,9 +30,9 @@ export const tableOf = (title: string, rows: readonly Row[]): string => {
     table.push([
       what,
       same.filter(({ recovery }) => recovery).length || '',
-      times(same, ({ leaderMs }) => leaderMs),
-      times(same, ({ viewMs }) => viewMs),
-      times(same, ({ caughtUpMs }) => caughtUpMs),
+      formatTimes(same, ({ leaderMs }) => leaderMs),
+      formatTimes(same, ({ viewMs }) => viewMs),
+      formatTimes(same, ({ caughtUpMs }) => caughtUpMs),
       same.flatMap(({ note }) => note ?? []).join('; '),
     ]);
   }

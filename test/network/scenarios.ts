@@ -3,7 +3,7 @@
  * Vitest configuration select.
  */
 import { afterAll, beforeAll, describe, inject, test } from 'vitest';
-import { kinds } from './districts.ts';
+import { districtVariants } from './districts.ts';
 import { isSkipped, missingForHosts } from './prerequisites.ts';
 import { SEED } from './rounds.ts';
 import { Testbed } from './testbed.ts';
@@ -15,21 +15,21 @@ const ROUND_MS_MAX = 45_000;
 export interface ScenarioOptions {
   /** Number of times to repeat randomised faults. */
   readonly rounds: number;
-  readonly scenario: (sentence: string, play: (testbed: Testbed) => Promise<void>) => void;
+  readonly scenario: (name: string, run: (testbed: Testbed) => Promise<void>) => void;
 }
 
 export const scenarios = (
-  about: string,
+  title: string,
   names: readonly string[],
-  write: (scenes: ScenarioOptions) => void,
+  define: (options: ScenarioOptions) => void,
 ): void => {
-  const asked = inject('rounds');
+  const roundsByVariant = inject('rounds');
   const rows = names.flatMap((name) => {
-    const [kind, rounds] = [kinds[name], asked[name]];
+    const [kind, rounds] = [districtVariants[name], roundsByVariant[name]];
     return kind && rounds ? [{ kind, rounds, name: kind.name }] : [];
   });
-  describe.skipIf(isSkipped(about, missingForHosts)).each(rows)(
-    `${about}: $name`,
+  describe.skipIf(isSkipped(title, missingForHosts)).each(rows)(
+    `${title}: $name`,
     ({ kind, rounds }) => {
       const limitMs = SCENARIO_MS_MAX + rounds * ROUND_MS_MAX;
       let testbed: Testbed;
@@ -37,9 +37,9 @@ export const scenarios = (
         testbed = await Testbed.open(kind, SEED);
       }, limitMs);
       afterAll(() => testbed?.close(), limitMs);
-      write({
+      define({
         rounds,
-        scenario: (sentence, play) => test(sentence, () => testbed.play(play), limitMs),
+        scenario: (name, run) => test(name, () => testbed.run(run), limitMs),
       });
     },
   );

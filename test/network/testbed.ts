@@ -4,12 +4,12 @@
  */
 import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
-import { random } from '../../simulation/district/random.ts';
-import type { Kind } from './districts.ts';
+import { createRandom } from '../../simulation/district/random.ts';
+import type { DistrictVariant } from './districts.ts';
 import { HostCluster } from './host-cluster.ts';
-import { machineMs, type Verdict } from './lamp-record.ts';
+import { machineMs, type RecorderResult } from './lamp-record.ts';
 import { type Recovery, waitForRecovery } from './recovery.ts';
-import { type Row, tableOf } from './recovery-table.ts';
+import { type Row, formatRecoveryTable } from './recovery-table.ts';
 
 interface Status {
   readonly groups: readonly { readonly view: readonly string[]; readonly leader: string | null }[];
@@ -20,7 +20,7 @@ interface Status {
  * Maximum difference between the commit indexes that nodes report. They can differ because
  * heartbeats are slightly out of date and rights of way are committed continuously.
  */
-const BEHIND_MAX = 3;
+const COMMIT_LAG_MAX = 3;
 
 /** Matches the transport's network error messages that contain the word "failed". */
 const NETWORK_FAILURE = /(multicast to \S+ from \S+|TLS handshake with the district key) failed/;
@@ -33,9 +33,9 @@ export class Testbed {
   readonly #seed: number;
   readonly #randomChoices: string[] = [];
   readonly #deaths = { all: 0, green: 0, amber: 0 };
-  #verdict: Verdict | undefined;
+  #recorderResult: RecorderResult | undefined;
 
-  static async open(kind: Kind, seed: number): Promise<Testbed> {
+  static async open(kind: DistrictVariant, seed: number): Promise<Testbed> {
     const cluster = await HostCluster.open(kind, seed);
     const testbed = new Testbed(cluster, seed);
     const sinceMs = machineMs();
@@ -44,7 +44,7 @@ export class Testbed {
       testbed.addRow('cluster bootstrap', await waitForRecovery(cluster, cluster.nodes, sinceMs));
       await testbed.waitForGreens();
     } catch (error) {
-      console.log(`journals saved in ${cluster.keep()}`);
+      console.log(`journals saved in ${cluster.saveArtefacts()}`);
       await cluster.close();
       throw error;
     }
@@ -54,7 +54,7 @@ export class Testbed {
   private constructor(cluster: HostCluster, seed: number) {
     this.cluster = cluster;
     this.#seed = seed;
-    this.random = random(seed, 'network').next;
+    this.random = createRandom(seed, 'network').next;
   }
 
   get leader(): string {
@@ -87,7 +87,7 @@ export class Testbed {
    * This determines which lamps must keep cycling.
    */
   expectLampsOf(...sides: (readonly string[])[]): void {
-    this.cluster.record.expectLampsOf(this.cluster.kind.goOn(sides));
+    this.cluster.record.expectLampsOf(this.cluster.kind.nodesInService(sides));
   }
 
   /** Waits until the given nodes form one cluster, and records the recovery time. */
@@ -119,22 +119,22 @@ export class Testbed {
   }
 
   /** Runs a scenario on a healthy cluster, then checks the lamp states recorded during it. */
-  async play(scenario: (testbed: Testbed) => Promise<void>): Promise<void> {
+  async run(scenario: (testbed: Testbed) => Promise<void>): Promise<void> {
     const { cluster } = this;
     const sinceMs = machineMs();
     this.#randomChoices.length = 0;
     await this.#repair();
     try {
       await scenario(this);
-      await this.#judge(sinceMs);
+      await this.#checkLamps(sinceMs);
     } catch (error) {
-      const drawn = this.#randomChoices.map((what) => `\n  ${what}`).join('');
+      const choices = this.#randomChoices.map((what) => `\n  ${what}`).join('');
       console.log(
-        `random choices for seed ${this.#seed}:${drawn}\njournals saved in ${cluster.keep()}`,
+        `random choices for seed ${this.#seed}:${choices}\njournals saved in ${cluster.saveArtefacts()}`,
       );
       throw error;
     }
-    expect(cluster.nodes.filter((node) => cluster.watch(node).errors.some(isOurs))).toEqual([]);
+    expect(cluster.nodes.filter((node) => cluster.watch(node).errors.some(isInternalError))).toEqual([]);
   }
 
   /**
@@ -152,7 +152,7 @@ export class Testbed {
       () =>
         `holder mode "following" at ${cluster.nodes.filter((node) => !follows(node)).join(', ')}`,
     );
-    await cluster.green(cluster.nodes, machineMs());
+    await cluster.waitForGreen(cluster.nodes, machineMs());
     cluster.record.expectLampsOf(cluster.nodes);
   }
 
@@ -163,13 +163,13 @@ export class Testbed {
     expect(groups).toHaveLength(1);
     expect(groups[0]?.view).toEqual([...cluster.nodes].sort());
     expect(groups[0]?.leader).toBe(this.leader);
-    expect(Math.max(...commits) - Math.min(...commits)).toBeLessThanOrEqual(BEHIND_MAX);
+    expect(Math.max(...commits) - Math.min(...commits)).toBeLessThanOrEqual(COMMIT_LAG_MAX);
   }
 
   async close(): Promise<void> {
     const { kind } = this.cluster;
     const title = `${kind.name}, seed ${this.#seed}`;
-    if (this.rows.length > 0) console.log(`${tableOf(title, this.rows)}\n${this.#summary()}`);
+    if (this.rows.length > 0) console.log(`${formatRecoveryTable(title, this.rows)}\n${this.#summary()}`);
     await this.cluster.close();
     rmSync(this.cluster.folder, { recursive: true, force: true });
   }
@@ -192,17 +192,17 @@ export class Testbed {
     await this.waitForGreens();
   }
 
-  async #judge(sinceMs: number): Promise<void> {
+  async #checkLamps(sinceMs: number): Promise<void> {
     const { record } = this.cluster;
-    const verdict = await record.judge(sinceMs);
-    const { conflicts, cuts, overruns, gaps, deaths } = verdict;
-    this.#verdict = verdict;
+    const result = await record.check(sinceMs);
+    const { conflicts, cuts, overruns, gaps, deaths } = result;
+    this.#recorderResult = result;
     this.#deaths.all += deaths.all;
     this.#deaths.green += deaths.green;
     this.#deaths.amber += deaths.amber;
     const none = { conflicts: [], cuts: [], overruns: [], gaps: [] };
     expect({ conflicts, cuts, overruns, gaps }).toEqual(none);
-    expect(verdict.lines).toBeGreaterThan(0);
+    expect(result.lines).toBeGreaterThan(0);
   }
 
   /**
@@ -210,7 +210,7 @@ export class Testbed {
    * meaningful.
    */
   #summary(): string {
-    const { greens = {}, agreed = 0 } = this.#verdict ?? {};
+    const { greens = {}, agreed = 0 } = this.#recorderResult ?? {};
     const count = Object.values(greens).reduce((sum, more) => sum + more, 0);
     const { all, green, amber } = this.#deaths;
     const killed = `${all} signal groups lost their node, ${green} during green, ${amber} during amber`;
@@ -222,5 +222,5 @@ export class Testbed {
  * Returns true if an `error` line indicates a bug. Network errors are an expected result of fault
  * injection.
  */
-const isOurs = (message: string): boolean =>
+const isInternalError = (message: string): boolean =>
   /failed|assert/i.test(message.replace(NETWORK_FAILURE, ''));

@@ -17,8 +17,8 @@ test.each([
 });
 
 test('a digest is the 64-bit FNV-1a hash of the canonical JSON', () => {
-  const drawn = Array.from({ length: 100 }, (_, seed) => example(seeded(seed), intersectionSchema));
-  for (const value of [1, 'é☃', ...drawn]) {
+  const generated = Array.from({ length: 100 }, (_, seed) => example(seeded(seed), intersectionSchema));
+  for (const value of [1, 'é☃', ...generated]) {
     const expected = new TextEncoder()
       .encode(canonicalJson(value))
       .reduce(

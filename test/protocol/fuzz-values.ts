@@ -6,7 +6,7 @@ import type { Schema } from '../../simulation/test-generator/schema-examples.ts'
 
 export type Random = () => number;
 
-const LETTERS = ['a', 'é', '\n', '"', '\\', '信', '\u2028', '\ud83d\ude80', ' ', '7', '_'];
+const CHARACTERS = ['a', 'é', '\n', '"', '\\', '信', '\u2028', '\ud83d\ude80', ' ', '7', '_'];
 
 const pick = <Item>(random: Random, items: readonly Item[]): Item =>
   items[Math.floor(random() * items.length)] as Item;
@@ -17,7 +17,7 @@ const text = (random: Random, { minLength = 0, maxLength = 40, pattern }: Schema
   if (pattern?.includes('22[4-9]')) return '239.255.255.250';
   if (pattern !== undefined) return `x${Math.floor(random() * 1e6)}`;
   const length = minLength + Math.floor(random() * (Math.min(maxLength, 12) - minLength + 1));
-  return Array.from({ length }, () => pick(random, LETTERS))
+  return Array.from({ length }, () => pick(random, CHARACTERS))
     .join('')
     .slice(0, maxLength);
 };
@@ -46,8 +46,8 @@ export const example = (random: Random, given: unknown): unknown => {
 
 const list = (random: Random, schema: Schema): unknown[] => {
   const { items, prefixItems, minItems = 0, maxItems = 3 } = schema;
-  const places = prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
-  if (places) return places.map((place) => example(random, place));
+  const itemSchemas = prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
+  if (itemSchemas) return itemSchemas.map((itemSchema) => example(random, itemSchema));
   const length = Math.max(minItems, Math.min(maxItems, Math.floor(random() * 4)));
   return Array.from({ length }, () => example(random, items));
 };
@@ -64,7 +64,7 @@ const record = (random: Random, schema: Schema): Record<string, unknown> => {
 };
 
 /** Generators of edge-case values that are invalid for almost any field. */
-const ODD: readonly ((random: Random) => unknown)[] = [
+const EDGE_CASES: readonly ((random: Random) => unknown)[] = [
   () => null,
   () => -1,
   () => 1.5,
@@ -85,22 +85,22 @@ const ODD: readonly ((random: Random) => unknown)[] = [
 /** Returns a copy of `value` with one part changed, removed or added. */
 export const mutated = (random: Random, value: unknown): unknown => {
   if (value === null || typeof value !== 'object' || random() < 0.1)
-    return pick(random, ODD)(random);
+    return pick(random, EDGE_CASES)(random);
   if (Array.isArray(value)) {
     const copy = [...value];
-    const place = Math.floor(random() * (copy.length + 1));
-    if (random() < 0.2) copy.splice(place, 1);
-    else copy[place] = mutated(random, copy[place]);
+    const index = Math.floor(random() * (copy.length + 1));
+    if (random() < 0.2) copy.splice(index, 1);
+    else copy[index] = mutated(random, copy[index]);
     return copy;
   }
   const entries = Object.entries(value);
-  const place = Math.floor(random() * entries.length);
-  if (random() < 0.15) return Object.fromEntries(entries.filter((_, k) => k !== place));
+  const index = Math.floor(random() * entries.length);
+  if (random() < 0.15) return Object.fromEntries(entries.filter((_, k) => k !== index));
   if (random() < 0.1) {
     const key = pick(random, ['__proto__', 'constructor', 'at', 'from', 'type', 'extra']);
-    return Object.fromEntries([...entries, [key, pick(random, ODD)(random)]]);
+    return Object.fromEntries([...entries, [key, pick(random, EDGE_CASES)(random)]]);
   }
   return Object.fromEntries(
-    entries.map(([key, inner], k) => [key, k === place ? mutated(random, inner) : inner]),
+    entries.map(([key, inner], k) => [key, k === index ? mutated(random, inner) : inner]),
   );
 };

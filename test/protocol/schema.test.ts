@@ -1,10 +1,10 @@
 /** Tests the schema helpers that complement TypeBox's builders. */
 import { expect, test } from 'vitest';
-import { partOf, recordOf, Type } from '../../protocol/schema.ts';
+import { partialSchema, recordOf, Type } from '../../protocol/schema.ts';
 
 test('a partial schema has the same fields and requires none of them', () => {
   const whole = Type.Object({ a: Type.String(), b: Type.Optional(Type.Number()) });
-  expect(partOf(whole)).toEqual({
+  expect(partialSchema(whole)).toEqual({
     type: 'object',
     properties: whole.properties,
     additionalProperties: false,

@@ -29,41 +29,41 @@ const released = JSON.parse(readFileSync(new URL('commands.json', import.meta.ur
 /**
  * Parses an option's flags into its names and whether its value is required, optional or absent.
  */
-const formOf = (flags: string) => ({
+const parseFlags = (flags: string) => ({
   names: flags.match(/(?<!\w)--?[\w-]+/g) ?? [],
   value: /<.+>/.test(flags) ? 'required' : /\[.+\]/.test(flags) ? 'optional' : 'none',
 });
 
-const missingIn = (today: Command, { name, ...old }: Released): string[] => {
-  const forms = today.options.map(({ flags }) => formOf(flags));
+const findIncompatibilities = (current: Command, { name, ...old }: Released): string[] => {
+  const forms = current.options.map(({ flags }) => parseFlags(flags));
   const options = old.options.filter((flags) => {
-    const { names, value } = formOf(flags);
+    const { names, value } = parseFlags(flags);
     return !forms.some(
       (form) =>
         names.every((one) => (form.names as readonly string[]).includes(one)) &&
         (form.value === value || form.value === 'optional'),
     );
   });
-  const given = today.registeredArguments;
-  const isTaken = old.arguments.every(
+  const given = current.registeredArguments;
+  const acceptsArguments = old.arguments.every(
     ({ required, variadic }, k) =>
       given[k] !== undefined && (!given[k].required || required) && given[k].variadic === variadic,
   );
   const inner = old.commands.flatMap((one) => {
-    const found = today.commands.find((command) => command.name() === one.name);
-    return found ? missingIn(found, one) : [`${name} ${one.name}`];
+    const found = current.commands.find((command) => command.name() === one.name);
+    return found ? findIncompatibilities(found, one) : [`${name} ${one.name}`];
   });
-  const aliases = old.aliases.filter((alias) => !today.aliases().includes(alias));
-  const words = [...options, ...aliases, ...(isTaken ? [] : ['incompatible arguments'])];
-  return [...words.map((word) => `${name}: ${word}`), ...inner];
+  const aliases = old.aliases.filter((alias) => !current.aliases().includes(alias));
+  const problems = [...options, ...aliases, ...(acceptsArguments ? [] : ['incompatible arguments'])];
+  return [...problems.map((problem) => `${name}: ${problem}`), ...inner];
 };
 
 test.each(released.commands)(
   'greenwave $name accepts the arguments and options of release 0.1',
   (old) => {
-    const today = commands.find((command) => command.name() === old.name);
-    expect(today).toBeDefined();
-    expect(missingIn(today as Command, old)).toEqual([]);
+    const current = commands.find((command) => command.name() === old.name);
+    expect(current).toBeDefined();
+    expect(findIncompatibilities(current as Command, old)).toEqual([]);
   },
 );
 

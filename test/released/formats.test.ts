@@ -9,7 +9,7 @@ import { Compile } from 'typebox/schema';
 import { expect, test } from 'vitest';
 import { decode } from '../../protocol/cluster/codec.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createCity } from '../../simulation/district/city.ts';
+import { createSimulation } from '../../simulation/district/city.ts';
 import { example } from '../protocol/fuzz-values.ts';
 import { ROOT } from '../source-text.ts';
 import { seeded } from '../transport/seeded-random.ts';
@@ -38,7 +38,7 @@ const rows = Object.entries(released).flatMap(([name, schema]) =>
   formsOf(schema).map((form) => ({ name, label: nameOf(form) || 'a file', form })),
 );
 
-const today = new Map(
+const currentValidators = new Map(
   Object.keys(released).map((name) => {
     const text = readFileSync(join(ROOT, `protocol/schema/${name}.json`), 'utf8');
     return [name, Compile(JSON.parse(text))];
@@ -50,14 +50,14 @@ test('the released schemas are loaded', () => {
 });
 
 test.each(rows)('$name: $label from release 0.1 is accepted', ({ name, form }) => {
-  const wasValid = Compile(form);
+  const releasedValidator = Compile(form);
   let tried = 0;
   for (let seed = 0; seed < 200 && tried < 20; seed += 1) {
     const value = example(seeded(seed), form);
     // Skip invalid samples: the value generator cannot satisfy every pattern.
-    if (!wasValid.Check(value)) continue;
+    if (!releasedValidator.Check(value)) continue;
     tried += 1;
-    expect(today.get(name)?.Check(value), JSON.stringify(value)).toBe(true);
+    expect(currentValidators.get(name)?.Check(value), JSON.stringify(value)).toBe(true);
     if (name !== 'message') continue;
     const decoded = decode(new TextEncoder().encode(JSON.stringify(value)));
     expect('refused' in decoded ? decoded.refused : undefined).toBeUndefined();
@@ -69,7 +69,7 @@ test('current journal lines are valid under the schema of release 0.1', async ()
   const known = new Set(formsOf(released.journal).map(nameOf));
   const isValid = Compile(released.journal);
   const lines: JournalLine[] = [];
-  const city = createCity({ seed: 3, district: 4, journal: (line) => lines.push(line) });
+  const city = createSimulation({ seed: 3, district: 4, journal: (line) => lines.push(line) });
   city.start();
   city.at(20_000, () => city.kill('n1'));
   await city.run(40_000);

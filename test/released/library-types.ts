@@ -8,7 +8,7 @@ import type { InspectionEvent } from 'xstate';
 import type { concerns } from '../../machines/node.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { LampsInput, LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type {
   Ballot,
   Fact,
@@ -16,12 +16,12 @@ import type {
   Message,
   messages,
   Proposal,
-  Show,
+  ShowLampsRequest,
 } from '../../protocol/cluster/event.ts';
 import type { Command, Entry, State, Voter } from '../../protocol/cluster/log-commands.ts';
 import type { ContractState } from '../../protocol/cluster/timing-change.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
-import type { FiledPlan, Plan } from '../../protocol/district/plan.ts';
+import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import type { Discovery, Timing } from '../../protocol/district/timing.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
@@ -103,7 +103,7 @@ export type AskRead = {
 export type LeaveLamps = {
   type: 'lamps.leave';
 };
-export type Request = Send | Write | Reset | Wake | AskHour | Show | Ask | AskRead | LeaveLamps;
+export type Request = Send | Write | Reset | Wake | AskHour | ShowLampsRequest | Ask | AskRead | LeaveLamps;
 export type BusEvent = Heard | Stamped<Fact> | Stamped<Request>;
 export type Only<
   E extends {
@@ -199,7 +199,7 @@ export type DemandEvents =
 export interface CoordinationInput {
   readonly id: string;
   readonly timing: Timing;
-  readonly filed: readonly FiledPlan[];
+  readonly filed: readonly ConfiguredPlan[];
 }
 export type CoordinationEvents =
   | FactAs<
@@ -464,7 +464,7 @@ export interface NodeInput {
   readonly isObserver: boolean;
   readonly intersection: Intersection | null;
   readonly links: readonly Link[];
-  readonly filedPlans: readonly FiledPlan[];
+  readonly filedPlans: readonly ConfiguredPlan[];
   readonly stored: Stored;
 }
 export type OnBus = {
@@ -485,7 +485,7 @@ export interface LampHandlers {
   outlived(by: number): void;
 }
 export interface LampPort {
-  show(sequence: Omit<Show, 'type'>): void;
+  show(sequence: Omit<ShowLampsRequest, 'type'>): void;
   leave(): void;
   close(): void;
 }
@@ -503,7 +503,7 @@ export interface District {
   readonly expect?: number;
   readonly intersections: readonly Intersection[];
   readonly links: readonly Link[];
-  readonly plans: readonly FiledPlan[];
+  readonly plans: readonly ConfiguredPlan[];
   readonly timing: Timing;
   readonly discovery: Discovery;
 }
@@ -559,7 +559,7 @@ export interface Port {
   close(): Promise<void>;
 }
 export type Answer = Pick<Only<Fact, 'replica.answered'>, 'index' | 'problems' | 'transient'>;
-export type HearSensors = (read: Read) => void;
+export type HearSensors = (read: SensorFrame) => void;
 export interface SensorPort {
   close(): void;
 }
@@ -1004,7 +1004,7 @@ export interface Place {
   kill(): void;
   stop(): void;
   stall(): () => void;
-  sense(read: Read): void;
+  sense(read: SensorFrame): void;
   readonly cabinet: Cabinet | undefined;
   suspend(untilMs: number): void;
   flash(): void;
@@ -1041,7 +1041,7 @@ export interface City {
   at(atMs: number, act: () => void): void;
   start(ids?: readonly string[]): void;
   run(untilMs: number): Promise<void>;
-  sense(intersection: string, read: Read): void;
+  sense(intersection: string, read: SensorFrame): void;
   kill(
     id: string,
     {

@@ -34,8 +34,8 @@ test.each(Object.entries(released.machines))(
   (name, { id, states, events }) => {
     const machine = Object.entries(library).find(([one]) => one === name)?.[1] as AnyStateMachine;
     expect(machine.id).toBe(id);
-    const today = statesOf(machine.root as unknown as StateNode);
-    expect(states.filter((state) => !today.includes(state))).toEqual([]);
+    const currentStates = statesOf(machine.root as unknown as StateNode);
+    expect(states.filter((state) => !currentStates.includes(state))).toEqual([]);
     expect(events.filter((type) => !machine.events.includes(type))).toEqual([]);
   },
 );

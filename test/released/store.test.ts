@@ -13,37 +13,37 @@ import { hasReleases, RELEASES, releasedFile } from './releases.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-const folder = (): string => {
+const createTempFolder = (): string => {
   const path = mkdtempSync(join(tmpdir(), 'greenwave-released-'));
   onTestFinished(() => rmSync(path, { recursive: true }));
   return path;
 };
 
-const recoveredFrom = async (path: string) => {
-  const troubles: string[] = [];
-  const store = await openLevelStore(path, (message) => troubles.push(message));
+const recoverStore = async (path: string) => {
+  const errors: string[] = [];
+  const store = await openLevelStore(path, (message) => errors.push(message));
   await store.close();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
   return store.recovered;
 };
 
 test('a released store with an adopted plan yields the same state as it did in that release', async () => {
-  const path = folder();
+  const path = createTempFolder();
   cpSync(here('store'), path, { recursive: true });
   const released = JSON.parse(readFileSync(here('store.json'), 'utf8'));
   expect(released.log.entries.at(-1).command.plan.id).toBe('kept-plan');
-  expect(JSON.parse(JSON.stringify(await recoveredFrom(path)))).toEqual(released);
+  expect(JSON.parse(JSON.stringify(await recoverStore(path)))).toEqual(released);
 });
 
 test.skipIf(!hasReleases).each(RELEASES)(
   'the six stores of $release open with all $entries log entries',
   async ({ release, entries, plan }) => {
-    const path = folder();
+    const path = createTempFolder();
     execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', path]);
     const nodes = readdirSync(join(path, 'store')).filter((name) => /^n\d$/.test(name));
     expect(nodes).toHaveLength(6);
     for (const node of nodes) {
-      const { log } = await recoveredFrom(join(path, 'store', node));
+      const { log } = await recoverStore(join(path, 'store', node));
       const plans = log.entries.flatMap(({ command }) =>
         command.kind === 'plan.adopt' ? [command.plan.id] : [],
       );

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type Crash, LastLines, writeReport } from '../../runtime/crash-report.ts';
+import { type Crash, RecentLines, writeReport } from '../../runtime/crash-report.ts';
 import { REPORTS_MAX } from '../../runtime/io/disk-job.ts';
 import { VERSION } from '../../runtime/version.ts';
 
@@ -55,8 +55,8 @@ test.each<[unknown, object]>([
   ['a string', { name: 'string', message: 'a string' }],
   [undefined, { name: 'undefined', message: 'undefined' }],
   [new TypeError('wrong'), { name: 'TypeError', message: 'wrong' }],
-])('any thrown value is reported: %s', async (error, told) => {
-  expect(read(await writeReport(folder, crash({ error }))).error).toMatchObject(told);
+])('any thrown value is reported: %s', async (error, expected) => {
+  expect(read(await writeReport(folder, crash({ error }))).error).toMatchObject(expected);
 });
 
 test('only the newest reports are retained, and other files are not deleted', async () => {
@@ -64,18 +64,18 @@ test('only the newest reports are retained, and other files are not deleted', as
   for (let k = 0; k < REPORTS_MAX + 5; k += 1) {
     await writeReport(folder, crash({ atMs: 1e12 + k * 1000 }));
   }
-  const kept = readdirSync(folder).filter((name) => name.startsWith('crash-'));
-  expect(kept).toHaveLength(REPORTS_MAX);
-  const first = read(join(folder, kept.sort()[0] ?? ''));
+  const reports = readdirSync(folder).filter((name) => name.startsWith('crash-'));
+  expect(reports).toHaveLength(REPORTS_MAX);
+  const first = read(join(folder, reports.sort()[0] ?? ''));
   expect(first.time).toBe(new Date(1e12 + 5_000).toISOString());
   expect(readdirSync(folder)).toContain('notes.json');
 });
 
 test('a report contains the last 200 journal lines, up to a million characters', () => {
-  const lines = new LastLines();
-  for (let t = 0; t < 1_000; t += 1) lines.keep(line(t));
+  const lines = new RecentLines();
+  for (let t = 0; t < 1_000; t += 1) lines.add(line(t));
   expect(lines.last().map(({ t }) => t)).toEqual(Array.from({ length: 200 }, (_, k) => 800 + k));
-  for (let t = 0; t < 200; t += 1) lines.keep(line(t, 'x'.repeat(90_000)));
+  for (let t = 0; t < 200; t += 1) lines.add(line(t, 'x'.repeat(90_000)));
   expect(lines.last().map(({ t }) => t)).toEqual(Array.from({ length: 11 }, (_, k) => 189 + k));
 });
 

@@ -4,13 +4,13 @@ import type { Clock } from '../../actors/bus/clock.ts';
 import { SkewedClock } from '../../runtime/fault-injection.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
-const skewed = () => {
+const createSkewedClock = () => {
   const reference = new VirtualClock(1_000);
   return { reference, clock: new SkewedClock(reference as unknown as Clock) };
 };
 
 test('the clock drifts at the configured rate, and stays continuous and monotonic when the rate changes', () => {
-  const { reference, clock } = skewed();
+  const { reference, clock } = createSkewedClock();
   expect(clock.now()).toBe(1_000);
   clock.drift(2_000);
   expect(clock.now()).toBe(1_000);
@@ -22,7 +22,7 @@ test('the clock drifts at the configured rate, and stays continuous and monotoni
 });
 
 test('timers follow the skewed time even if the drift changes, and cleared timers do not fire', () => {
-  const { reference, clock } = skewed();
+  const { reference, clock } = createSkewedClock();
   const fired: number[] = [];
   clock.drift(5_000);
   clock.setTimeout(() => fired.push(clock.now()), 10_000);

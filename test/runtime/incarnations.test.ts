@@ -10,8 +10,8 @@ import type { OpenLamps } from '../../actors/lamps.ts';
 import { createNode } from '../../actors/node.ts';
 import type { Store } from '../../actors/storage.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { live, storesIn } from '../../runtime/incarnations.ts';
-import { Town } from '../actors/town.ts';
+import { runIncarnations, createStoreOpener } from '../../runtime/incarnations.ts';
+import { TestDistrict } from '../actors/town.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -20,11 +20,11 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** An incarnation one hour in the future, as if the clock had been set back since it started. */
-const FORMER = Date.now() + 3_600_000;
+const FUTURE_INCARNATION = Date.now() + 3_600_000;
 
 /** Starts a node whose lamp driver has already seen the incarnation that `known` returns. */
-const begun = async (data: string | undefined, known: () => number) => {
-  const town = new Town(1);
+const startNode = async (data: string | undefined, known: () => number) => {
+  const town = new TestDistrict(1);
   const stores: Store[] = [];
   const reports: string[] = [];
   const lamps: OpenLamps = (who, { ready, outlived }) => {
@@ -33,10 +33,10 @@ const begun = async (data: string | undefined, known: () => number) => {
     town.clock.setTimeout(enter, 1);
     return { show: () => {}, leave: () => {}, close: () => {} };
   };
-  const open = storesIn(data, (message) => reports.push(message));
-  const stop = live(await open(), {
+  const open = createStoreOpener(data, (message) => reports.push(message));
+  const stop = runIncarnations(await open(), {
     open,
-    failed: (error) => reports.push(String(error)),
+    onError: (error) => reports.push(String(error)),
     create: (store, next) => {
       stores.push(store);
       const { district, clock } = town;
@@ -66,33 +66,33 @@ const begun = async (data: string | undefined, known: () => number) => {
 };
 
 test('a node with a store keeps the store and persists the higher incarnation', async () => {
-  const { stores, reports, until, end } = await begun(folder, () => FORMER);
+  const { stores, reports, until, end } = await startNode(folder, () => FUTURE_INCARNATION);
   await until(() => expect(stores).toHaveLength(2));
   const [first, second] = stores as [Store, Store];
-  expect(first.incarnation).toBeLessThan(FORMER);
-  expect(second.incarnation).toBeGreaterThan(FORMER);
+  expect(first.incarnation).toBeLessThan(FUTURE_INCARNATION);
+  expect(second.incarnation).toBeGreaterThan(FUTURE_INCARNATION);
   expect(second.id).toBe(first.id);
   await end();
   expect(reports).toEqual([]);
-  const third = await storesIn(folder, expect.fail)();
+  const third = await createStoreOpener(folder, expect.fail)();
   // The wall clock is an hour behind, so only the store can supply the second incarnation.
   expect(third.incarnation).toBeGreaterThan(second.incarnation);
   await third.close();
 });
 
 test('a node without a store restarts with empty state and a higher incarnation', async () => {
-  const { stores, reports, until, end } = await begun(undefined, () => FORMER);
+  const { stores, reports, until, end } = await startNode(undefined, () => FUTURE_INCARNATION);
   await until(() => expect(stores).toHaveLength(2));
   const [first, second] = stores as [Store, Store];
-  expect(second.incarnation).toBeGreaterThan(FORMER);
+  expect(second.incarnation).toBeGreaterThan(FUTURE_INCARNATION);
   expect(second.id).not.toBe(first.id);
   await end();
   expect(reports).toEqual([]);
 });
 
 test('a node that is repeatedly superseded restarts three times, then reports a duplicate id', async () => {
-  let known = FORMER;
-  const { stores, reports, until, end } = await begun(undefined, () => {
+  let known = FUTURE_INCARNATION;
+  const { stores, reports, until, end } = await startNode(undefined, () => {
     known += 2 ** 21;
     return known;
   });
@@ -103,19 +103,19 @@ test('a node that is repeatedly superseded restarts three times, then reports a 
 });
 
 test('a failure to start the next incarnation is reported', async () => {
-  const taken = await storesIn(folder, expect.fail)();
+  const taken = await createStoreOpener(folder, expect.fail)();
   const reports: unknown[] = [];
-  const town = new Town(1);
+  const town = new TestDistrict(1);
   // Simulate another process that locks the store between two incarnations.
-  live(
+  runIncarnations(
     { ...taken, close: async () => {} },
     {
-      open: storesIn(folder, expect.fail),
-      failed: (error) => reports.push(error),
+      open: createStoreOpener(folder, expect.fail),
+      onError: (error) => reports.push(error),
       create: (store, next) => {
         const { district, clock } = town;
         const lamps: OpenLamps = (_, { outlived }) => {
-          clock.setTimeout(() => outlived(FORMER), 1);
+          clock.setTimeout(() => outlived(FUTURE_INCARNATION), 1);
           return { show: () => {}, leave: () => {}, close: () => {} };
         };
         const transport = town.network.transport('n1');

@@ -4,14 +4,14 @@
  */
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hostClock, hostStamp } from '../../cabinet/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type CabinetOptions, openCabinet } from '../../cabinet/server.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { lampsAt } from '../../runtime/lamp-driver-client.ts';
 import { quickCrossing, temporaryFolder } from '../cabinet/quick-district.ts';
 
-interface Bench {
+interface SandboxOptions {
   /** An incarnation that the driver has already seen, and whether it has left. */
   readonly former?: { readonly incarnation: number; readonly hasLeft?: boolean };
   /** Amount by which the node's clock advances on each read, until the first event is reported. */
@@ -21,13 +21,13 @@ interface Bench {
 const openOptions: CabinetOptions = {
   intersections: [quickCrossing()],
   clock: hostClock,
-  stamp: hostStamp,
+  timestamp: hostTimestamp,
   latchOf: () => memoryLatch(),
   show: () => {},
   report: () => {},
 };
 
-const bench = async ({ former, slowMs = 0 }: Bench = {}) => {
+const createSandbox = async ({ former, slowMs = 0 }: SandboxOptions = {}) => {
   const path = join(temporaryFolder(), 's');
   const cabinet = await openCabinet({ path }, openOptions);
   if (former) {
@@ -64,7 +64,7 @@ const bench = async ({ former, slowMs = 0 }: Bench = {}) => {
   );
   onTestFinished(async () => {
     port.close();
-    for (const driver of cabinet.drivers.values()) driver.end(() => {});
+    for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
   await vi.waitFor(() => expect(events).not.toEqual([]), 4_000);
@@ -86,7 +86,7 @@ const bench = async ({ former, slowMs = 0 }: Bench = {}) => {
 };
 
 test('a node receives the error bound of its driver’s clock, including a margin for load', async () => {
-  const { events, bounds, show } = await bench();
+  const { events, bounds, show } = await createSandbox();
   expect(bounds[0]).toBeGreaterThanOrEqual(10);
   expect(bounds[0]).toBeLessThan(200);
   show();
@@ -94,7 +94,7 @@ test('a node receives the error bound of its driver’s clock, including a margi
 });
 
 test('a sequence that requires a tighter clock bound is not sent, and the node receives the current bound', async () => {
-  const { events, bounds, show, age } = await bench();
+  const { events, bounds, show, age } = await createSandbox();
   age(2_000_000);
   show({ boundMs: 200, ticket: 1 });
   expect(bounds.at(-1)).toBeGreaterThan(200);
@@ -102,14 +102,14 @@ test('a sequence that requires a tighter clock bound is not sent, and the node r
 });
 
 test('a sequence that requires no clock bound is always sent', async () => {
-  const { events, show } = await bench();
+  const { events, show } = await createSandbox();
   show({ boundMs: 0, ticket: 1 });
   show({ ticket: 2 });
   await vi.waitFor(() => expect(events).toEqual(['ready', 'accepted 2']), 4_000);
 });
 
 test('a node that connected on a busy host is notified when the clock bound improves', async () => {
-  const { events, bounds } = await bench({ slowMs: 600 });
+  const { events, bounds } = await createSandbox({ slowMs: 600 });
   expect(bounds[0]).toBeGreaterThan(300);
   await vi.waitFor(() => expect(bounds.at(-1)).toBeLessThan(200), 4_000);
   expect(new Set(events)).toEqual(new Set(['ready']));
@@ -122,7 +122,7 @@ test.each([
 ])(
   'a node whose driver has seen %s is reported as superseded and never becomes ready',
   async (_, former) => {
-    const { events, bounds } = await bench({ former });
+    const { events, bounds } = await createSandbox({ former });
     const { incarnation } = former;
     await vi.waitFor(() => expect(events).toHaveLength(2), 4_000);
     expect(events).toEqual([
@@ -134,12 +134,12 @@ test.each([
 );
 
 test('a node whose driver has seen an older incarnation connects normally', async () => {
-  const { events } = await bench({ former: { incarnation: 0 } });
+  const { events } = await createSandbox({ former: { incarnation: 0 } });
   expect(events).toEqual(['ready']);
 });
 
 test('a connected node is notified when a newer incarnation supersedes it', async () => {
-  const { events, show, cabinet } = await bench();
+  const { events, show, cabinet } = await createSandbox();
   const red = [{ lamp: 'red' as const, untilMs: hostClock.now() + 1_000 }];
   const timelines = { north: red, south: red, left: red, east: red };
   const command = { incarnation: 2, counter: 1, timelines, notAfterMs: 1e15 };
@@ -149,12 +149,12 @@ test('a connected node is notified when a newer incarnation supersedes it', asyn
 });
 
 test('a node that has left is not reported as superseded by its own leave command', async () => {
-  const { events, show, port } = await bench();
+  const { events, show, port } = await createSandbox();
   show();
   port.leave();
   show();
   await vi.waitFor(() => expect(events).toContain('the lamp driver is not connected'), 4_000);
-  expect(events.filter((word) => word.startsWith('outlived'))).toEqual([]);
+  expect(events.filter((event) => event.startsWith('outlived'))).toEqual([]);
 });
 
 test('a driver that starts later with a different description is distinguished from an absent driver', async () => {
@@ -178,7 +178,7 @@ test('a driver that starts later with a different description is distinguished f
   const cabinet = await openCabinet({ path }, openOptions);
   onTestFinished(async () => {
     port.close();
-    for (const driver of cabinet.drivers.values()) driver.end(() => {});
+    for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
   await vi.waitFor(() => expect(events).toHaveLength(2), 8_000);
@@ -204,7 +204,7 @@ test('a latched driver rejects commands with the prefix that release 0.1 matches
   );
   onTestFinished(async () => {
     port.close();
-    for (const driver of cabinet.drivers.values()) driver.end(() => {});
+    for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
   await vi.waitFor(() => expect(ready).toHaveBeenCalled(), 4_000);

@@ -6,7 +6,7 @@ import { MissingNodes } from '../../runtime/missing-nodes.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 
-const watched = (count: number, more: { interface?: string; expect?: number } = {}) => {
+const createMonitor = (count: number, more: { interface?: string; expect?: number } = {}) => {
   const { interface: address = '10.77.0.1', expect: expected } = more;
   const clock = new VirtualClock();
   const reports: string[] = [];
@@ -30,7 +30,7 @@ const elected: Emitted = { type: 'election.elected', leader: 'n1', term: 1 };
 const left: Emitted = { type: 'membership.left', peer: 'n2', how: 'failed', reason: 'silent' };
 
 test('after ten seconds without peers, a node logs the missing nodes and multicast advice once', () => {
-  const { clock, reports } = watched(2, { expect: 2 });
+  const { clock, reports } = createMonitor(2, { expect: 2 });
   clock.run(9_000);
   expect(reports).toEqual([]);
   clock.run(600_000);
@@ -40,8 +40,8 @@ test('after ten seconds without peers, a node logs the missing nodes and multica
 });
 
 test('without a majority, a node lists the peers that it has found', () => {
-  const { clock, reports, node, sighted } = watched(5, { expect: 5 });
-  node.see(sighted('n3'));
+  const { clock, reports, node, sighted } = createMonitor(5, { expect: 5 });
+  node.record(sighted('n3'));
   clock.run(29_000);
   expect(reports).toEqual([]);
   clock.run(60_000);
@@ -51,30 +51,30 @@ test('without a majority, a node lists the peers that it has found', () => {
 });
 
 test('a later loss of multicast is reported, and is reported again after each recovery', () => {
-  const { clock, reports, node, sighted } = watched(2);
-  node.see(sighted('n2'));
-  node.see(elected);
+  const { clock, reports, node, sighted } = createMonitor(2);
+  node.record(sighted('n2'));
+  node.record(elected);
   clock.run(240_000);
   expect(reports).toEqual([]);
   for (const count of [1, 2]) {
-    node.see(left);
+    node.record(left);
     clock.run(clock.now() + 60_000);
     expect(reports).toHaveLength(count);
-    node.see(sighted('n2'));
+    node.record(sighted('n2'));
     clock.run(clock.now() + 60_000);
   }
   expect(reports[0]).toMatch(/^running alone: found no peers, missing n2\. Check that the network/);
 });
 
 test('on loopback, a node warns that other hosts are unreachable', () => {
-  const { clock, reports } = watched(2, { interface: '127.0.0.1' });
+  const { clock, reports } = createMonitor(2, { interface: '127.0.0.1' });
   clock.run(20_000);
   expect(reports[0]).toContain('127.0.0.1 reaches only this host');
 });
 
 test('the node of a single-node district logs no warning', () => {
-  const { clock, reports, node } = watched(1);
-  node.see(elected);
+  const { clock, reports, node } = createMonitor(1);
+  node.record(elected);
   clock.run(60_000);
   expect(reports).toEqual([]);
 });

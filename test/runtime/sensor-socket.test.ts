@@ -2,29 +2,29 @@
 import { connect, createServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sensorSocket } from '../../cabinet/address.ts';
-import type { Read } from '../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { SensorSockets, sensorsAt } from '../../runtime/sensor-socket.ts';
-import { town } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/town.ts';
 
 /** Creates a district with a unique name, so that no other test uses its sockets. */
 const district = () => ({
-  ...town(2, { name: `sensors-${process.pid}-${Math.random()}` }),
+  ...createDistrict(2, { name: `sensors-${process.pid}-${Math.random()}` }),
   discovery: discoveryDefault,
 });
 
-const read: Read = { sensing: 'vehicles', stepS: 1, readings: [] };
+const read: SensorFrame = { sensing: 'vehicles', stepS: 1, readings: [] };
 const who = { node: 'n1', intersection: 'x1' };
 
-const opened = async (one: ReturnType<typeof district>) => {
-  const doors = new SensorSockets(one, () => {});
-  await doors.open();
-  onTestFinished(() => doors.close());
-  return doors;
+const openSockets = async (one: ReturnType<typeof district>) => {
+  const sockets = new SensorSockets(one, () => {});
+  await sockets.open();
+  onTestFinished(() => sockets.close());
+  return sockets;
 };
 
 const listener = (one: ReturnType<typeof district>) => {
-  const received: Read[] = [];
+  const received: SensorFrame[] = [];
   const refused: string[] = [];
   const open = sensorsAt(sensorSocket(one, 'x1'), (reason) => refused.push(reason));
   const port = open(who, (one) => received.push(one));
@@ -34,11 +34,11 @@ const listener = (one: ReturnType<typeof district>) => {
 
 test('a node receives only the readings of its own intersection', async () => {
   const one = district();
-  const doors = await opened(one);
+  const sockets = await openSockets(one);
   const { received, refused, port } = listener(one);
   await vi.waitFor(() => {
-    doors.tell('x2', { ...read, stepS: 9 });
-    doors.tell('x1', read);
+    sockets.publish('x2', { ...read, stepS: 9 });
+    sockets.publish('x1', read);
     expect(received.length).toBeGreaterThan(0);
   }, 5000);
   expect(received[0]).toEqual(read);
@@ -50,16 +50,16 @@ test('a node receives only the readings of its own intersection', async () => {
 test('a node connects to sensors that start after it', async () => {
   const one = district();
   const { received } = listener(one);
-  const doors = await opened(one);
+  const sockets = await openSockets(one);
   await vi.waitFor(() => {
-    doors.tell('x1', read);
+    sockets.publish('x1', read);
     expect(received.length).toBeGreaterThan(0);
   }, 10_000);
 });
 
 test('a second sensor process for the same intersections is rejected', async () => {
   const one = district();
-  await opened(one);
+  await openSockets(one);
   await expect(new SensorSockets(one, () => {}).open()).rejects.toThrow('the sensors of x1');
   expect(
     await new Promise((done) => connect({ path: sensorSocket(one, 'x1') }, () => done('in'))),
@@ -68,8 +68,8 @@ test('a second sensor process for the same intersections is rejected', async () 
 
 test('malformed readings are reported once and ignored', async () => {
   const one = district();
-  const doors = await opened(one);
-  doors.close();
+  const sockets = await openSockets(one);
+  sockets.close();
   const server = createServer((socket) => socket.write('{"sensing":"eyes"}\nrubbish\n'));
   server.listen(sensorSocket(one, 'x1'));
   onTestFinished(() => void server.close());

@@ -5,19 +5,19 @@
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { checkTiming } from '../../protocol/district/timing.ts';
-import { brisk, lampDistrict } from '../../tools/bench/lamp-district.ts';
+import { fastTiming, createLampDistrict } from '../../tools/bench/lamp-district.ts';
 import {
   callSamples,
-  KINDS,
+  LATENCY_KINDS,
   planSamples,
-  type Sample,
-  samplesOf,
-  victimOf,
+  type LatencySample,
+  selectLatencies,
+  chooseVictim,
 } from '../../tools/bench/lamp-samples.ts';
-import { spreadOf } from '../../tools/bench/statistics.ts';
+import { summariseSamples } from '../../tools/bench/statistics.ts';
 
 const isShared = (intersection: string) => intersection.startsWith('s');
-const [planWhole, planShared, callWhole, callReached, callKilled] = KINDS;
+const [planWhole, planShared, callWhole, callReached, callKilled] = LATENCY_KINDS;
 
 describe('a plan', () => {
   const node = (intersection: string, litMs: number | null) => ({ intersection, litMs });
@@ -62,22 +62,22 @@ describe('a preemption', () => {
   });
 
   test('benchmark kills the node that shows green, or the other node if the first is protected', () => {
-    expect(victimOf({ a: 'red', b: 'green' }, () => false)).toBe('b');
-    expect(victimOf({ a: 'green', b: 'red' }, () => false)).toBe('a');
-    expect(victimOf({ a: 'green', b: 'red' }, (group) => group === 'a')).toBe('b');
-    expect(victimOf({ a: 'green', b: 'red' }, () => true)).toBeUndefined();
+    expect(chooseVictim({ a: 'red', b: 'green' }, () => false)).toBe('b');
+    expect(chooseVictim({ a: 'green', b: 'red' }, () => false)).toBe('a');
+    expect(chooseVictim({ a: 'green', b: 'red' }, (group) => group === 'a')).toBe('b');
+    expect(chooseVictim({ a: 'green', b: 'red' }, () => true)).toBeUndefined();
   });
 });
 
 test('a timeout is counted separately and excluded from the percentiles', () => {
-  const samples: Sample[] = [1, 2, null, 3].map((ms) => ({ kind: callWhole, ms }));
-  const { values, missed } = samplesOf([...samples, { kind: planWhole, ms: 99 }], callWhole);
+  const samples: LatencySample[] = [1, 2, null, 3].map((ms) => ({ kind: callWhole, ms }));
+  const { values, missed } = selectLatencies([...samples, { kind: planWhole, ms: 99 }], callWhole);
   expect({ values, missed }).toEqual({ values: [1, 2, 3], missed: 1 });
-  expect(spreadOf(values)).toEqual({ n: 3, median: 2, p99: 3, max: 3 });
+  expect(summariseSamples(values)).toEqual({ n: 3, median: 2, p99: 3, max: 3 });
 });
 
 test('the benchmark’s district and cluster configuration are valid', () => {
-  expect(checkTiming(brisk)).toEqual([]);
-  const checked = checkDistrict(lampDistrict({ name: 'd', port: 40_000, shared: 2, whole: 2 }));
+  expect(checkTiming(fastTiming)).toEqual([]);
+  const checked = checkDistrict(createLampDistrict({ name: 'd', port: 40_000, shared: 2, singleNode: 2 }));
   expect('district' in checked ? checked.district.intersections : checked.problems).toHaveLength(4);
 });

@@ -7,20 +7,20 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { FigureTable } from '../../tools/bench/figure-table.ts';
-import { bytesSentIn } from '../../tools/bench/peers/etcd.ts';
-import { isInstalled, missingText } from '../../tools/bench/peers/installed-peers.ts';
-import { bytesSentSince } from '../../tools/bench/peers/serf.ts';
-import { cpuMsIn, residentMBIn } from '../../tools/bench/processes/measured-process.ts';
+import { parseEtcdBytesSent } from '../../tools/bench/peers/etcd.ts';
+import { isInstalled, formatInstallHint } from '../../tools/bench/peers/installed-peers.ts';
+import { parseSerfBytesSent } from '../../tools/bench/peers/serf.ts';
+import { parseCpuMs, parseResidentMB } from '../../tools/bench/processes/measured-process.ts';
 
 describe('process statistics', () => {
   test('CPU time includes kernel time and is parsed correctly for any process name', () => {
     const stat =
       '71 (a) b (c) S 1 71 71 0 -1 4194560 3187 0 12 0 250 31 7 9 20 0 11 0 3050 1265 1992 184';
-    expect(cpuMsIn(stat)).toBe(2810);
+    expect(parseCpuMs(stat)).toBe(2810);
   });
 
   test('memory is the current resident set size, not the peak', () => {
-    expect(residentMBIn('VmHWM:\t   90000 kB\nVmRSS:\t   50000 kB\nRssAnon:\t 400 kB\n')).toBe(
+    expect(parseResidentMB('VmHWM:\t   90000 kB\nVmRSS:\t   50000 kB\nRssAnon:\t 400 kB\n')).toBe(
       51.2,
     );
   });
@@ -32,7 +32,7 @@ etcd_network_peer_received_bytes_total{From="a"} 7
 etcd_network_peer_sent_bytes_total{To="a"} 1200
 etcd_network_peer_sent_bytes_total{To="b"} 1.5e+06
 `;
-  expect(bytesSentIn(metrics)).toBe(1_501_200);
+  expect(parseEtcdBytesSent(metrics)).toBe(1_501_200);
 });
 
 test('the bytes that Serf received, or sent before the measurement, are not counted', () => {
@@ -46,7 +46,7 @@ test('the bytes that Serf received, or sent before the measurement, are not coun
     line('08:57:10', 'udp.sent', '900.000'),
     line('08:57:10', 'tcp.sent', '212.000'),
   ];
-  expect(bytesSentSince(Date.parse('2026-12-24T08:57:00Z'), lines)).toBe(2157);
+  expect(parseSerfBytesSent(Date.parse('2026-12-24T08:57:00Z'), lines)).toBe(2157);
 });
 
 describe('the result table', () => {
@@ -74,7 +74,7 @@ describe('the result table', () => {
 
   test('ends with installation instructions for missing systems', () => {
     const table = new FigureTable();
-    table.note(missingText('Serf'));
+    table.note(formatInstallHint('Serf'));
     expect(table.text()).toContain(
       'Serf is not installed: apt-get install --no-install-recommends serf',
     );

@@ -10,7 +10,7 @@ import {
   type Port,
   type Transport,
 } from '../../transport/transport.ts';
-import { bytesOf, Ear } from './recording-handlers.ts';
+import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 
 /** An isolated network for one test. */
 export interface Network {
@@ -19,7 +19,7 @@ export interface Network {
 }
 
 interface Node {
-  readonly ear: Ear;
+  readonly recorder: RecordingHandlers;
   readonly port: Port;
 }
 
@@ -31,10 +31,10 @@ export const transportContract = (name: string, networkOf: () => Network) => {
     });
 
     const open = async (network: Network): Promise<Node> => {
-      const ear = new Ear();
-      const port = await network.join().open(ear);
+      const recorder = new RecordingHandlers();
+      const port = await network.join().open(recorder);
       opened.push(port);
-      return { ear, port };
+      return { recorder, port };
     };
     const nodes = async (count: number): Promise<Node[]> => {
       const network = networkOf();
@@ -49,36 +49,36 @@ export const transportContract = (name: string, networkOf: () => Network) => {
     test('a broadcast reaches every open port', async () => {
       const all = await nodes(4);
       all[0]!.port.sendAll(bytesOf('to all'));
-      await Promise.all(all.slice(1).map(({ ear }) => ear.untilHeard('to all')));
+      await Promise.all(all.slice(1).map(({ recorder }) => recorder.untilReceived('to all')));
       const { host } = all[0]!.port.address;
-      for (const { ear } of all.slice(1)) {
-        expect(ear.all).toEqual([{ text: 'to all', via: 'all', host }]);
+      for (const { recorder } of all.slice(1)) {
+        expect(recorder.all).toEqual([{ text: 'to all', via: 'all', host }]);
       }
     });
 
     test('unicast messages reach only their recipient, in order', async () => {
-      const [sender, hearer, other] = await nodes(3);
-      const words = Array.from({ length: 200 }, (_, index) => `word ${index}`);
-      for (const word of words) sender!.port.sendOne(hearer!.port.address, bytesOf(word));
-      await hearer!.ear.untilHeard('word 199');
-      expect(hearer!.ear.texts).toEqual(words);
-      expect(hearer!.ear.all[0]).toMatchObject({ via: 'one', host: sender!.port.address.host });
+      const [sender, receiver, other] = await nodes(3);
+      const messages = Array.from({ length: 200 }, (_, index) => `word ${index}`);
+      for (const content of messages) sender!.port.sendOne(receiver!.port.address, bytesOf(content));
+      await receiver!.recorder.untilReceived('word 199');
+      expect(receiver!.recorder.texts).toEqual(messages);
+      expect(receiver!.recorder.all[0]).toMatchObject({ via: 'one', host: sender!.port.address.host });
       sender!.port.sendOne(other!.port.address, bytesOf('end'));
-      await other!.ear.untilHeard('end');
-      expect(other!.ear.texts).toEqual(['end']);
+      await other!.recorder.untilReceived('end');
+      expect(other!.recorder.texts).toEqual(['end']);
     });
 
     test('two nodes that send to each other simultaneously both receive the message', async () => {
       const { one, other } = await pair();
       one.port.sendOne(other.port.address, bytesOf('from one'));
       other.port.sendOne(one.port.address, bytesOf('from the other'));
-      await Promise.all([other.ear.untilHeard('from one'), one.ear.untilHeard('from the other')]);
+      await Promise.all([other.recorder.untilReceived('from one'), one.recorder.untilReceived('from the other')]);
     });
 
     test('a node can send to itself', async () => {
       const [node] = await nodes(1);
       node!.port.sendOne(node!.port.address, bytesOf('self'));
-      await node!.ear.untilHeard('self');
+      await node!.recorder.untilReceived('self');
     });
 
     test('a datagram and a frame of the maximum size arrive intact', async () => {
@@ -88,9 +88,9 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       one.port.sendAll(bytesOf(datagram));
       one.port.sendOne(other.port.address, bytesOf(frame));
       one.port.sendOne(other.port.address, bytesOf('after'));
-      await other.ear.untilHeard(datagram);
-      await other.ear.untilHeard('after');
-      expect(other.ear.texts.filter((text) => text !== datagram)).toEqual([frame, 'after']);
+      await other.recorder.untilReceived(datagram);
+      await other.recorder.untilReceived('after');
+      expect(other.recorder.texts.filter((text) => text !== datagram)).toEqual([frame, 'after']);
     });
 
     test('sending an oversized message or a frame with a newline fails an assertion', async () => {
@@ -109,22 +109,22 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       one.port.sendOne(one.port.address, bytesOf('self'));
       one.port.sendOne(other.port.address, bytesOf('one'));
       one.port.sendOne({ host: 'not an address', port: -1 }, bytesOf('nowhere'));
-      expect([...one.ear.all, ...one.ear.losses, ...other.ear.all]).toEqual([]);
-      await one.ear.untilHeard('self');
+      expect([...one.recorder.all, ...one.recorder.losses, ...other.recorder.all]).toEqual([]);
+      await one.recorder.untilReceived('self');
     });
 
     test('a closed port receives nothing and reports nothing', async () => {
       const [sender, closed, witness] = await nodes(3);
       sender!.port.sendOne(closed!.port.address, bytesOf('before'));
-      await closed!.ear.untilHeard('before');
+      await closed!.recorder.untilReceived('before');
       closed!.port.sendOne({ host: sender!.port.address.host, port: 1 }, bytesOf('refused'));
       await closed!.port.close();
       sender!.port.sendOne(closed!.port.address, bytesOf('after'));
       sender!.port.sendAll(bytesOf('all'));
-      await witness!.ear.untilHeard('all');
-      await sender!.ear.untilLost(closed!.port.address, 'reset');
-      expect(closed!.ear.texts).toEqual(['before']);
-      expect(closed!.ear.losses).toEqual([]);
+      await witness!.recorder.untilReceived('all');
+      await sender!.recorder.untilLost(closed!.port.address, 'reset');
+      expect(closed!.recorder.texts).toEqual(['before']);
+      expect(closed!.recorder.losses).toEqual([]);
     });
 
     test('a closed port sends nothing, and closing is idempotent', async () => {
@@ -134,8 +134,8 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       closed!.port.sendAll(bytesOf('from a closed port'));
       closed!.port.sendOne(witness!.port.address, bytesOf('from a closed port'));
       sender!.port.sendAll(bytesOf('fence'));
-      await witness!.ear.untilHeard('fence');
-      expect(witness!.ear.texts).toEqual(['fence']);
+      await witness!.recorder.untilReceived('fence');
+      expect(witness!.recorder.texts).toEqual(['fence']);
     });
 
     test('close flushes queued messages', async () => {
@@ -144,26 +144,26 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       for (const frame of frames) one.port.sendOne(other.port.address, bytesOf(frame));
       one.port.sendAll(bytesOf('goodbye'));
       await one.port.close();
-      await other.ear.untilHeard(frames[7]!);
-      await other.ear.untilHeard('goodbye');
-      expect(other.ear.texts.filter((text) => text !== 'goodbye')).toEqual(frames);
+      await other.recorder.untilReceived(frames[7]!);
+      await other.recorder.untilReceived('goodbye');
+      expect(other.recorder.texts.filter((text) => text !== 'goodbye')).toEqual(frames);
     });
 
     test('a peer that closes is reported as reset, even to an idle node', async () => {
       const { one, other } = await pair();
       one.port.sendOne(other.port.address, bytesOf('hello'));
-      await other.ear.untilHeard('hello');
+      await other.recorder.untilReceived('hello');
       await other.port.close();
-      await one.ear.untilLost(other.port.address, 'reset');
-      expect(one.ear.losses).toHaveLength(1);
+      await one.recorder.untilLost(other.port.address, 'reset');
+      expect(one.recorder.losses).toHaveLength(1);
     });
 
     test('an address without a listener is reported once as refused', async () => {
       const { one, other } = await pair();
       await other.port.close();
-      for (const word of ['a', 'b', 'c']) one.port.sendOne(other.port.address, bytesOf(word));
-      await one.ear.untilLost(other.port.address, 'refused');
-      expect(one.ear.losses).toHaveLength(1);
+      for (const content of ['a', 'b', 'c']) one.port.sendOne(other.port.address, bytesOf(content));
+      await one.recorder.untilLost(other.port.address, 'refused');
+      expect(one.recorder.losses).toHaveLength(1);
     });
 
     test('after a lost connection, the next send reconnects', async () => {
@@ -172,35 +172,35 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       const gone = await open(network);
       await gone.port.close();
       one.port.sendOne(gone.port.address, bytesOf('a'));
-      await one.ear.untilLost(gone.port.address, 'refused');
+      await one.recorder.untilLost(gone.port.address, 'refused');
       one.port.sendOne(gone.port.address, bytesOf('b'));
-      await one.ear.until('a second refusal', () => one.ear.losses.length === 2);
+      await one.recorder.until('a second refusal', () => one.recorder.losses.length === 2);
       one.port.sendOne(other.port.address, bytesOf('still works'));
-      await other.ear.untilHeard('still works');
+      await other.recorder.untilReceived('still works');
     });
 
     test('a queue that grows too long is dropped and reported as overflow', async () => {
       const { one, other } = await pair();
       const frame = new Uint8Array(FRAME_BYTES_MAX).fill(0x20);
       for (let count = 0; count < 40; count += 1) one.port.sendOne(other.port.address, frame);
-      await one.ear.untilLost(other.port.address, 'overflow');
-      expect(one.ear.losses).toHaveLength(1);
+      await one.recorder.untilLost(other.port.address, 'overflow');
+      expect(one.recorder.losses).toHaveLength(1);
     });
 
     test('droppable messages use at most half of a queue and never cause an overflow', async () => {
       const { one, other } = await pair();
-      const frame = (word: string) => bytesOf(word.padEnd(FRAME_BYTES_MAX / 2, ' '));
+      const frame = (content: string) => bytesOf(content.padEnd(FRAME_BYTES_MAX / 2, ' '));
       for (let k = 0; k < 200; k += 1)
         one.port.sendOne(other.port.address, frame(`chat ${k}`), true);
       for (let k = 0; k < 20; k += 1) one.port.sendOne(other.port.address, frame(`vote ${k}`));
       one.port.sendOne(other.port.address, bytesOf('the last vote'));
-      await other.ear.untilHeard('the last vote');
-      const words = other.ear.texts.map((text) => text.trim());
-      expect(words.filter((word) => word.startsWith('vote'))).toHaveLength(20);
-      const chats = words.filter((word) => word.startsWith('chat'));
+      await other.recorder.untilReceived('the last vote');
+      const messages = other.recorder.texts.map((text) => text.trim());
+      expect(messages.filter((content) => content.startsWith('vote'))).toHaveLength(20);
+      const chats = messages.filter((content) => content.startsWith('chat'));
       expect(chats.length).toBeGreaterThan(20);
       expect(chats.length).toBeLessThan(40);
-      expect(one.ear.losses).toEqual([]);
+      expect(one.recorder.losses).toEqual([]);
     });
   });
 };

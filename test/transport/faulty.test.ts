@@ -12,7 +12,7 @@ import {
 } from '../../transport/faulty.ts';
 import { MemoryNetwork } from '../../transport/memory.ts';
 import { transportContract } from './contract.ts';
-import { bytesOf, Ear } from './recording-handlers.ts';
+import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 import { seeded } from './seeded-random.ts';
 
 /** In these tests, each message starts with the id of its sender. */
@@ -37,8 +37,8 @@ const district = async () => {
   const open = async (node: string) => {
     const options = { node, senderOf, random: seeded(3), clock: clock as never };
     const transport = new FaultyTransport(network.transport(node), options);
-    const ear = new Ear();
-    return { node, transport, ear, port: await transport.open(ear) };
+    const recorder = new RecordingHandlers();
+    return { node, transport, recorder, port: await transport.open(recorder) };
   };
   const [a, b, c] = [await open('a'), await open('b'), await open('c')];
   /**
@@ -49,95 +49,95 @@ const district = async () => {
     while (clock.step(untilMs)) await undefined;
     await undefined;
   };
-  const link = ({ node, port }: typeof a, what: Partial<PeerFaults>): LinkFaults => ({
+  const link = ({ node, port }: typeof a, faults: Partial<PeerFaults>): LinkFaults => ({
     ...noFaults,
-    peers: [{ node, address: port.address, isCut: false, slowMs: 0, ...what }],
+    peers: [{ node, address: port.address, isCut: false, slowMs: 0, ...faults }],
   });
   /** Applies the same faults to both ends of the link between a and b. */
-  const hurt = (what: Partial<PeerFaults>) => {
-    a.transport.setFaults(link(b, what));
-    b.transport.setFaults(link(a, what));
+  const setLinkFaults = (faults: Partial<PeerFaults>) => {
+    a.transport.setFaults(link(b, faults));
+    b.transport.setFaults(link(a, faults));
   };
-  return { network, run, a, b, c, hurt };
+  return { network, run, a, b, c, setLinkFaults };
 };
 
 test('a cut link drops all datagrams in both directions, and other nodes still receive them', async () => {
-  const { a, b, c, run, hurt } = await district();
-  hurt({ isCut: true });
+  const { a, b, c, run, setLinkFaults } = await district();
+  setLinkFaults({ isCut: true });
   a.port.sendAll(bytesOf('a all'));
   b.port.sendAll(bytesOf('b all'));
   await run(100);
-  expect(a.ear.texts).toEqual(['a all']);
-  expect(b.ear.texts).toEqual(['b all']);
-  expect(c.ear.texts.sort()).toEqual(['a all', 'b all']);
+  expect(a.recorder.texts).toEqual(['a all']);
+  expect(b.recorder.texts).toEqual(['b all']);
+  expect(c.recorder.texts.sort()).toEqual(['a all', 'b all']);
 });
 
 test('a cut delays unicast messages, which arrive in order if the link is restored in time', async () => {
-  const { a, b, run, hurt } = await district();
-  hurt({ isCut: true });
-  for (const word of ['a 1', 'a 2', 'a 3']) a.port.sendOne(b.port.address, bytesOf(word));
+  const { a, b, run, setLinkFaults } = await district();
+  setLinkFaults({ isCut: true });
+  for (const message of ['a 1', 'a 2', 'a 3']) a.port.sendOne(b.port.address, bytesOf(message));
   await run(2_900);
-  expect(b.ear.texts).toEqual([]);
-  hurt({});
+  expect(b.recorder.texts).toEqual([]);
+  setLinkFaults({});
   a.port.sendOne(b.port.address, bytesOf('a 4'));
   await run(100);
-  expect(b.ear.texts).toEqual(['a 1', 'a 2', 'a 3', 'a 4']);
-  expect(a.ear.losses).toEqual([]);
+  expect(b.recorder.texts).toEqual(['a 1', 'a 2', 'a 3', 'a 4']);
+  expect(a.recorder.losses).toEqual([]);
 });
 
 test('a peer is reported once as unreachable if messages are delayed too long, and later messages arrive', async () => {
-  const { a, b, run, hurt } = await district();
-  hurt({ isCut: true });
+  const { a, b, run, setLinkFaults } = await district();
+  setLinkFaults({ isCut: true });
   a.port.sendOne(b.port.address, bytesOf('a 1'));
   a.port.sendOne(b.port.address, bytesOf('a 2'));
   await run(3_100);
-  expect(a.ear.losses).toEqual([{ to: b.port.address, why: 'unreachable' }]);
-  hurt({});
+  expect(a.recorder.losses).toEqual([{ to: b.port.address, why: 'unreachable' }]);
+  setLinkFaults({});
   a.port.sendOne(b.port.address, bytesOf('a 3'));
   await run(100);
-  expect(b.ear.texts).toEqual(['a 3']);
+  expect(b.recorder.texts).toEqual(['a 3']);
 });
 
 test('a node does not see the crash of a peer across a cut link', async () => {
-  const { network, a, b, run, hurt } = await district();
+  const { network, a, b, run, setLinkFaults } = await district();
   a.port.sendOne(b.port.address, bytesOf('a 1'));
   await run(10);
-  hurt({ isCut: true });
+  setLinkFaults({ isCut: true });
   network.crash('b');
   await run(2_900);
-  expect(a.ear.losses).toEqual([]);
+  expect(a.recorder.losses).toEqual([]);
   await run(200);
-  expect(a.ear.losses).toEqual([{ to: b.port.address, why: 'unreachable' }]);
+  expect(a.recorder.losses).toEqual([{ to: b.port.address, why: 'unreachable' }]);
 });
 
 test('a slow link delays datagrams and unicast messages equally and preserves their order', async () => {
-  const { a, b, c, run, hurt } = await district();
-  hurt({ slowMs: 300 });
+  const { a, b, c, run, setLinkFaults } = await district();
+  setLinkFaults({ slowMs: 300 });
   a.port.sendAll(bytesOf('a all'));
   a.port.sendOne(b.port.address, bytesOf('a 1'));
   a.port.sendOne(b.port.address, bytesOf('a 2'));
   await run(295);
-  expect(b.ear.texts).toEqual([]);
-  expect(c.ear.texts).toEqual(['a all']);
+  expect(b.recorder.texts).toEqual([]);
+  expect(c.recorder.texts).toEqual(['a all']);
   await run(20);
-  expect(b.ear.texts.filter((text) => text !== 'a all')).toEqual(['a 1', 'a 2']);
-  expect(b.ear.texts).toContain('a all');
+  expect(b.recorder.texts.filter((text) => text !== 'a all')).toEqual(['a 1', 'a 2']);
+  expect(b.recorder.texts).toContain('a all');
 });
 
 test('datagrams are lost at approximately the configured rate, and connections lose nothing', async () => {
   const { a, b, run } = await district();
   b.transport.setFaults({ ...noFaults, lossRatio: 0.3 });
   a.transport.setFaults({ ...noFaults, lossRatio: 0.3, latencyMsMax: 20 });
-  const words = Array.from({ length: 1000 }, (_, k) => `a ${k}`);
-  for (const word of words) a.port.sendAll(bytesOf(word));
+  const messages = Array.from({ length: 1000 }, (_, k) => `a ${k}`);
+  for (const message of messages) a.port.sendAll(bytesOf(message));
   await run(100);
-  expect(b.ear.texts.length / words.length).toBeCloseTo(0.7, 1);
-  b.ear.all.length = 0;
-  for (const word of words.slice(0, 100)) a.port.sendOne(b.port.address, bytesOf(word));
+  expect(b.recorder.texts.length / messages.length).toBeCloseTo(0.7, 1);
+  b.recorder.all.length = 0;
+  for (const message of messages.slice(0, 100)) a.port.sendOne(b.port.address, bytesOf(message));
   await run(100);
-  expect(b.ear.texts.length).toBeLessThan(100);
+  expect(b.recorder.texts.length).toBeLessThan(100);
   await run(1_000);
-  expect(b.ear.texts).toEqual(words.slice(0, 100));
+  expect(b.recorder.texts).toEqual(messages.slice(0, 100));
 });
 
 test('closing the port flushes messages on slow links and drops those on cut links', async () => {
@@ -154,7 +154,7 @@ test('closing the port flushes messages on slow links and drops those on cut lin
   a.port.sendOne(c.port.address, bytesOf('a cut'));
   await a.port.close();
   await run(5_000);
-  expect(b.ear.texts).toEqual(['a slow']);
-  expect(c.ear.texts).toEqual([]);
-  expect(a.ear.losses).toEqual([]);
+  expect(b.recorder.texts).toEqual(['a slow']);
+  expect(c.recorder.texts).toEqual([]);
+  expect(a.recorder.losses).toEqual([]);
 });

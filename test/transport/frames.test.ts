@@ -1,14 +1,14 @@
 /** Tests that frames are reassembled from a stream, however it is split into chunks. */
 import { expect, test } from 'vitest';
-import { FrameReader, framed } from '../../transport/frames.ts';
+import { FrameReader, encodeFrame } from '../../transport/frames.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
 import { bytesOf } from './recording-handlers.ts';
 
 const read = (chunks: readonly Uint8Array[]) => {
   const reader = new FrameReader();
   const frames: string[] = [];
-  const hear = (frame: Uint8Array) => void frames.push(new TextDecoder().decode(frame));
-  return { isReadable: chunks.every((chunk) => reader.read(chunk, hear)), frames };
+  const onFrame = (frame: Uint8Array) => void frames.push(new TextDecoder().decode(frame));
+  return { isReadable: chunks.every((chunk) => reader.read(chunk, onFrame)), frames };
 };
 
 test.each([
@@ -23,7 +23,7 @@ test.each([
 });
 
 test('a frame that is split at any byte is reassembled', () => {
-  const stream = framed(bytesOf('{"type":"wave ≥ 48 km/h"}'));
+  const stream = encodeFrame(bytesOf('{"type":"wave ≥ 48 km/h"}'));
   for (let cut = 0; cut <= stream.length; cut += 1) {
     const { frames } = read([stream.subarray(0, cut), stream.subarray(cut)]);
     expect(frames).toEqual(['{"type":"wave ≥ 48 km/h"}']);
@@ -32,8 +32,8 @@ test('a frame that is split at any byte is reassembled', () => {
 
 test('a frame of the maximum size is read; a longer one is rejected, with or without a delimiter', () => {
   const largest = new Uint8Array(FRAME_BYTES_MAX).fill(0x61);
-  expect(read([framed(largest)]).isReadable).toBe(true);
+  expect(read([encodeFrame(largest)]).isReadable).toBe(true);
   expect(read([largest, bytesOf('b\n')]).isReadable).toBe(false);
   expect(read([largest, bytesOf('b')]).isReadable).toBe(false);
-  expect(read([framed(new Uint8Array(FRAME_BYTES_MAX + 1))]).isReadable).toBe(false);
+  expect(read([encodeFrame(new Uint8Array(FRAME_BYTES_MAX + 1))]).isReadable).toBe(false);
 });

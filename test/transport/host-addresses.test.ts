@@ -1,6 +1,6 @@
 /** Tests which multicast datagrams a node accepts on a host with several interfaces. */
 import { expect, test } from 'vitest';
-import { addressList, type HostAddress, SenderFilter } from '../../transport/host-addresses.ts';
+import { formatAddresses, type HostAddress, SenderFilter } from '../../transport/host-addresses.ts';
 
 const addresses: HostAddress[] = [
   { address: '127.0.0.1', name: 'lo', isLoopback: true },
@@ -24,8 +24,8 @@ test.each([
   ['a node on loopback ignores another host', '127.0.0.1', '10.0.0.9', false],
   ['a node on loopback accepts another loopback sender', '127.0.0.1', '127.0.0.2', true],
   ['a node on another loopback address accepts a loopback sender', '127.0.0.3', '127.0.0.1', true],
-])('%s', (_, own, sender, isHeard) => {
-  expect(new SenderFilter(own, () => addresses).accepts(sender)).toBe(isHeard);
+])('%s', (_, own, sender, isAccepted) => {
+  expect(new SenderFilter(own, () => addresses).accepts(sender)).toBe(isAccepted);
 });
 
 test('a node accepts its own address while its link is down, and the whole interface once it is up again', () => {
@@ -38,5 +38,5 @@ test('a node accepts its own address while its link is down, and the whole inter
 });
 
 test('addresses are listed with their interfaces, loopback last', () => {
-  expect(addressList(addresses.slice(0, 2))).toBe('10.0.0.1 (eth0), 127.0.0.1 (lo)');
+  expect(formatAddresses(addresses.slice(0, 2))).toBe('10.0.0.1 (eth0), 127.0.0.1 (lo)');
 });

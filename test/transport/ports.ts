@@ -12,7 +12,7 @@ let taken = 0;
  * depends on the process id, which separates parallel processes.
  */
 export const ownDiscovery = (): Discovery => {
-  const place = (process.pid % 200) * PORTS_PER_PROCESS + (taken % PORTS_PER_PROCESS);
+  const offset = (process.pid % 200) * PORTS_PER_PROCESS + (taken % PORTS_PER_PROCESS);
   taken += 1;
-  return { address: '239.255.255.250', port: 20_000 + place, tcpPort: 20_000 + place };
+  return { address: '239.255.255.250', port: 20_000 + offset, tcpPort: 20_000 + offset };
 };

@@ -7,29 +7,29 @@ import type { Address, Handlers, Loss, Origin } from '../../transport/transport.
 /** Timeout that is long enough for a busy machine. Only a broken transport reaches it. */
 const WAIT_MS_MAX = 8000;
 
-export interface Heard extends Origin {
+export interface ReceivedMessage extends Origin {
   readonly text: string;
 }
 
-export class Ear implements Handlers {
-  readonly all: Heard[] = [];
+export class RecordingHandlers implements Handlers {
+  readonly all: ReceivedMessage[] = [];
   readonly losses: { to: Address; why: Loss }[] = [];
-  readonly troubles: string[] = [];
-  #told = () => {};
+  readonly errors: string[] = [];
+  #onEvent = () => {};
 
   heard(bytes: Uint8Array, origin: Origin) {
     this.all.push({ ...origin, text: textOf(bytes) });
-    this.#told();
+    this.#onEvent();
   }
 
   lost(to: Address, why: Loss) {
     this.losses.push({ to, why });
-    this.#told();
+    this.#onEvent();
   }
 
   troubled(message: string) {
-    this.troubles.push(message);
-    this.#told();
+    this.errors.push(message);
+    this.#onEvent();
   }
 
   /** The received messages, in order. */
@@ -41,24 +41,24 @@ export class Ear implements Handlers {
    * Resolves as soon as `holds` returns true. The predicate is evaluated again after every event
    * from the port.
    */
-  until(what: string, holds: () => boolean): Promise<void> {
+  until(description: string, holds: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
-      const giveUp = () =>
-        reject(new Error(`timed out waiting for ${what}. Recorded: ${this.#summary()}`));
-      const timer = setTimeout(giveUp, WAIT_MS_MAX);
-      this.#told = () => {
+      const onTimeout = () =>
+        reject(new Error(`timed out waiting for ${description}. Recorded: ${this.#summary()}`));
+      const timer = setTimeout(onTimeout, WAIT_MS_MAX);
+      this.#onEvent = () => {
         if (!holds()) return;
         clearTimeout(timer);
-        this.#told = () => {};
+        this.#onEvent = () => {};
         resolve();
       };
-      this.#told();
+      this.#onEvent();
     });
   }
 
-  async untilHeard(text: string): Promise<void> {
+  async untilReceived(text: string): Promise<void> {
     await this.until(`the message ${text.slice(0, 40)}`, () =>
-      this.all.some((heard) => heard.text === text),
+      this.all.some((message) => message.text === text),
     );
   }
 
@@ -72,9 +72,9 @@ export class Ear implements Handlers {
   }
 
   #summary(): string {
-    const { losses, troubles } = this;
+    const { losses, errors } = this;
     const texts = this.texts.map((text) => text.slice(0, 40));
-    return JSON.stringify({ texts: texts.slice(-5), count: texts.length, losses, troubles });
+    return JSON.stringify({ texts: texts.slice(-5), count: texts.length, losses, troubles: errors });
   }
 }
 

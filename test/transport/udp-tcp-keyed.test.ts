@@ -11,7 +11,7 @@ import { udpTcp } from '../../transport/udp-tcp.ts';
 import { transportContract } from './contract.ts';
 import { keyring } from './keys.ts';
 import { ownDiscovery } from './ports.ts';
-import { bytesOf, Ear } from './recording-handlers.ts';
+import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 
 transportContract('UDP and TCP with keys', () => {
   const discovery = ownDiscovery();
@@ -24,10 +24,10 @@ afterEach(async () => {
 });
 
 const open = async (keys: ReturnType<typeof keyring> | undefined) => {
-  const ear = new Ear();
-  const port = await udpTcp({ discovery: ownDiscovery(), keys }).open(ear);
+  const recorder = new RecordingHandlers();
+  const port = await udpTcp({ discovery: ownDiscovery(), keys }).open(recorder);
   closing.push(() => port.close());
-  return { ear, port };
+  return { recorder, port };
 };
 
 describe('a node with a key', () => {
@@ -37,20 +37,20 @@ describe('a node with a key', () => {
   ])('receives no frames from a node %s, and reports the failed handshake', async (_, keys) => {
     const [one, other] = [await open(keyring(1)), await open(keys)];
     other.port.sendOne(one.port.address, bytesOf('{"let me":"in"}'));
-    await one.ear.until('an error', () => one.ear.troubles.length > 0);
-    expect(one.ear.troubles[0]).toMatch(
+    await one.recorder.until('an error', () => one.recorder.errors.length > 0);
+    expect(one.recorder.errors[0]).toMatch(
       /disconnected 127\.0\.0\.1: TLS handshake with the district key failed/,
     );
-    await other.ear.until('a loss', () => other.ear.losses.length > 0);
-    expect(one.ear.texts).toEqual([]);
+    await other.recorder.until('a loss', () => other.recorder.losses.length > 0);
+    expect(one.recorder.texts).toEqual([]);
   });
 
   test('receives frames from a node that uses another key in its keyring', async () => {
     const [one, other] = [await open(keyring(1, 2)), await open(keyring(2, 1))];
     other.port.sendOne(one.port.address, bytesOf('a word'));
-    await one.ear.untilHeard('a word');
+    await one.recorder.untilReceived('a word');
     one.port.sendOne(other.port.address, bytesOf('an answer'));
-    await other.ear.untilHeard('an answer');
+    await other.recorder.untilReceived('an answer');
   });
 
   test('rejects versions before TLS 1.3 and peers without the key', async () => {
@@ -69,13 +69,13 @@ describe('a node with a key', () => {
   });
 
   test('sends no plaintext to a listener without the key', async () => {
-    const { ear, port } = await open(keyring());
-    let heard = '';
+    const { recorder, port } = await open(keyring());
+    let received = '';
     const server = createServer((socket) => {
       socket
         .on('error', () => {})
         .on('data', (data) => {
-          heard += String(data);
+          received += String(data);
           socket.end('HTTP/1.1 400 Bad Request\r\n\r\n');
         });
     }).listen(0, '127.0.0.1');
@@ -83,18 +83,18 @@ describe('a node with a key', () => {
     await once(server, 'listening');
     const to = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
     port.sendOne(to, bytesOf('a secret word'));
-    await ear.until('a loss', () => ear.losses.length > 0);
-    expect(heard.length).toBeGreaterThan(0);
-    expect(heard).not.toContain('secret');
+    await recorder.until('a loss', () => recorder.losses.length > 0);
+    expect(received.length).toBeGreaterThan(0);
+    expect(received).not.toContain('secret');
   });
 
   test('disconnects a peer that never starts the handshake', async () => {
-    const { ear, port } = await open(keyring());
+    const { recorder, port } = await open(keyring());
     const socket = connect(port.address.port, port.address.host);
     closing.push(() => socket.destroy());
     socket.on('error', () => {}).resume();
     await once(socket, 'close');
-    expect(ear.troubles[0]).toMatch(
+    expect(recorder.errors[0]).toMatch(
       /TLS handshake with the district key failed \(ERR_TLS_HANDSHAKE_TIMEOUT\)/,
     );
   });

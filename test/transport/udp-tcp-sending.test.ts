@@ -1,7 +1,7 @@
 /** Tests how datagrams are handled while the kernel accepts none. The socket's `send` is mocked. */
 import { Socket } from 'node:dgram';
 import { afterEach, expect, test, vi } from 'vitest';
-import { SENDING_MAX, SENDING_SPARE_MAX } from '../../transport/limits.ts';
+import { PENDING_DATAGRAMS_MAX, PENDING_DROPPABLE_DATAGRAMS_MAX } from '../../transport/limits.ts';
 import { Multicast } from '../../transport/multicast.ts';
 import { ownDiscovery } from './ports.ts';
 
@@ -16,14 +16,14 @@ afterEach(async () => {
 /**
  * Opens a multicast group whose sends stay pending until the test calls the callbacks in `waiting`.
  */
-const standing = async () => {
+const openStalled = async () => {
   const { address: host, port } = ownDiscovery();
   const multicast = await Multicast.open({
     group: { host, port },
     interface: '127.0.0.1',
     ttl: 1,
-    heard: () => {},
-    troubled: () => {},
+    onMessage: () => {},
+    onStatusChange: () => {},
   });
   opened = multicast;
   const waiting: Sent[] = [];
@@ -37,19 +37,19 @@ const standing = async () => {
 };
 
 test('the number of pending datagrams is limited, and part of the limit is reserved for votes', async () => {
-  const { send, waiting } = await standing();
-  send(SENDING_SPARE_MAX + 1_000, true);
-  expect(waiting).toHaveLength(SENDING_SPARE_MAX);
-  send(SENDING_MAX, false);
-  expect(waiting).toHaveLength(SENDING_MAX);
+  const { send, waiting } = await openStalled();
+  send(PENDING_DROPPABLE_DATAGRAMS_MAX + 1_000, true);
+  expect(waiting).toHaveLength(PENDING_DROPPABLE_DATAGRAMS_MAX);
+  send(PENDING_DATAGRAMS_MAX, false);
+  expect(waiting).toHaveLength(PENDING_DATAGRAMS_MAX);
 });
 
 test('every completed send frees a slot, whether or not it succeeded', async () => {
-  const { send, waiting } = await standing();
-  send(SENDING_MAX, false);
+  const { send, waiting } = await openStalled();
+  send(PENDING_DATAGRAMS_MAX, false);
   const noRoom = Object.assign(new Error('no room'), { code: 'ENOBUFS' });
   for (const [k, sent] of waiting.splice(0, 7).entries()) sent(k % 2 === 0 ? null : noRoom);
   send(10, false);
-  expect(waiting).toHaveLength(SENDING_MAX);
+  expect(waiting).toHaveLength(PENDING_DATAGRAMS_MAX);
   for (const sent of waiting.splice(0)) sent(null);
 });

@@ -12,7 +12,7 @@ import { Multicast } from '../../transport/multicast.ts';
 import { type Address, FRAME_BYTES_MAX } from '../../transport/transport.ts';
 import { type UdpTcpOptions, udpTcp } from '../../transport/udp-tcp.ts';
 import { ownDiscovery } from './ports.ts';
-import { bytesOf, Ear } from './recording-handlers.ts';
+import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 
 const closing: (() => unknown)[] = [];
 afterEach(async () => {
@@ -20,25 +20,25 @@ afterEach(async () => {
 });
 
 const open = async (options: Partial<UdpTcpOptions> = {}) => {
-  const ear = new Ear();
-  const port = await udpTcp({ discovery: ownDiscovery(), ...options }).open(ear);
+  const recorder = new RecordingHandlers();
+  const port = await udpTcp({ discovery: ownDiscovery(), ...options }).open(recorder);
   closing.push(() => port.close());
-  return { ear, port };
+  return { recorder, port };
 };
 
 /** Starts a plain TCP server that does not implement the transport protocol. */
-const stranger = async (accepted: (socket: Socket) => void): Promise<Address> => {
+const startRawServer = async (onConnection: (socket: Socket) => void): Promise<Address> => {
   const server = createServer((socket) => {
     closing.push(() => socket.destroy());
     socket.on('error', () => {});
-    accepted(socket);
+    onConnection(socket);
   }).listen(0, '127.0.0.1');
   closing.push(() => server.close());
   await once(server, 'listening');
   return { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
 };
 
-const connected = async ({ host, port }: Address): Promise<Socket> => {
+const connectRaw = async ({ host, port }: Address): Promise<Socket> => {
   const socket = connect(port, host);
   closing.push(() => socket.destroy());
   socket.on('error', () => {}).resume();
@@ -63,13 +63,13 @@ test('nodes on different addresses of one machine can use the same TCP port', as
   expect(other.port.address).toEqual({ host: '127.0.0.8', port: one.port.address.port });
   one.port.sendOne(other.port.address, bytesOf('one'));
   one.port.sendAll(bytesOf('all'));
-  await other.ear.untilHeard('one');
-  await other.ear.untilHeard('all');
-  expect(other.ear.all.map(({ host }) => host)).toEqual(['127.0.0.7', '127.0.0.7']);
+  await other.recorder.untilReceived('one');
+  await other.recorder.untilReceived('all');
+  expect(other.recorder.all.map(({ host }) => host)).toEqual(['127.0.0.7', '127.0.0.7']);
 });
 
 test('an unknown interface is rejected with a list of the available addresses', async () => {
-  const opening = udpTcp({ discovery: ownDiscovery(), interface: '192.0.2.1' }).open(new Ear());
+  const opening = udpTcp({ discovery: ownDiscovery(), interface: '192.0.2.1' }).open(new RecordingHandlers());
   await expect(opening).rejects.toThrow(
     /no interface .* 192\.0\.2\.1; available addresses: .*127\.0\.0\.1/,
   );
@@ -77,81 +77,81 @@ test('an unknown interface is rejected with a list of the available addresses', 
 
 test('a 64 kB datagram is delivered, because the wire layer checks the length', async () => {
   const discovery = ownDiscovery();
-  const { ear } = await open({ discovery });
+  const { recorder } = await open({ discovery });
   const socket = createSocket('udp4').bind(0, '127.0.0.1');
   await once(socket, 'listening');
   socket.setMulticastInterface('127.0.0.1');
   const text = 'x'.repeat(65_507);
   socket.send(bytesOf(text), discovery.port, discovery.address, () => socket.close());
-  await ear.untilHeard(text);
+  await recorder.untilReceived(text);
 });
 
 test('malformed frames are delivered, but an oversized frame closes the connection', async () => {
-  const { ear, port } = await open();
-  const [good, bad] = [await connected(port.address), await connected(port.address)];
+  const { recorder, port } = await open();
+  const [good, bad] = [await connectRaw(port.address), await connectRaw(port.address)];
   good.write('{"half":');
   bad.write(new Uint8Array(FRAME_BYTES_MAX + 1).fill(0x80));
   await once(bad, 'close');
-  await ear.until('an error', () => ear.troubles.length === 1);
-  expect(ear.troubles[0]).toMatch(/disconnected 127\.0\.0\.1: frame exceeds/);
+  await recorder.until('an error', () => recorder.errors.length === 1);
+  expect(recorder.errors[0]).toMatch(/disconnected 127\.0\.0\.1: frame exceeds/);
   good.write('"whole"}\n\u0000\uffff\n');
-  await ear.untilHeard('\u0000\uffff');
-  expect(ear.texts).toEqual(['{"half":"whole"}', '\u0000\uffff']);
+  await recorder.untilReceived('\u0000\uffff');
+  expect(recorder.texts).toEqual(['{"half":"whole"}', '\u0000\uffff']);
 });
 
 test('every frame is acknowledged with a newline', async () => {
   const { port } = await open();
-  const socket = await connected(port.address);
+  const socket = await connectRaw(port.address);
   socket.write('a\nb\nc');
   const [answers] = await once(socket, 'data');
   expect(String(answers)).toBe('\n\n');
 });
 
 test('the queue for a peer that does not read is limited, and an overflow is reported', async () => {
-  const { ear, port } = await open();
-  const to = await stranger((socket) => socket.pause());
+  const { recorder, port } = await open();
+  const to = await startRawServer((socket) => socket.pause());
   const frame = new Uint8Array(FRAME_BYTES_MAX).fill(0x20);
   let sentBytes = 0;
-  while (ear.losses.length === 0 && sentBytes < QUEUE_BYTES_MAX * 8) {
+  while (recorder.losses.length === 0 && sentBytes < QUEUE_BYTES_MAX * 8) {
     port.sendOne(to, frame);
     sentBytes += frame.length;
     await new Promise(setImmediate);
   }
-  await ear.untilLost(to, 'overflow');
+  await recorder.untilLost(to, 'overflow');
   expect(sentBytes).toBeGreaterThan(QUEUE_BYTES_MAX);
 });
 
 test('a peer that accepts frames but never acknowledges them is reported as unreachable', async () => {
-  const { ear, port } = await open();
-  const to = await stranger((socket) => socket.resume());
+  const { recorder, port } = await open();
+  const to = await startRawServer((socket) => socket.resume());
   port.sendOne(to, bytesOf('anybody there?'));
-  await ear.untilLost(to, 'unreachable');
+  await recorder.untilLost(to, 'unreachable');
 });
 
 test('an invalid address is reported as unreachable without a DNS lookup', async () => {
-  const { ear, port } = await open();
+  const { recorder, port } = await open();
   for (const to of [
     { host: 'localhost', port: 6000 },
     { host: '127.0.0.1', port: 65_536 },
     { host: '127.0.0.1', port: 0 },
   ]) {
     port.sendOne(to, bytesOf('hello'));
-    await ear.untilLost(to, 'unreachable');
+    await recorder.untilLost(to, 'unreachable');
   }
 });
 
 test('reconnects back off if a peer resets every connection immediately', async () => {
-  const { ear, port } = await open();
+  const { recorder, port } = await open();
   let connections = 0;
-  const to = await stranger((socket) => {
+  const to = await startRawServer((socket) => {
     connections += 1;
     socket.resetAndDestroy();
   });
   const sendsUntil = performance.now() + 1_000;
   while (performance.now() < sendsUntil) {
-    const losses = ear.losses.length;
+    const losses = recorder.losses.length;
     port.sendOne(to, bytesOf('hello'));
-    await ear.until('one more loss', () => ear.losses.length > losses);
+    await recorder.until('one more loss', () => recorder.losses.length > losses);
   }
   expect(connections).toBeGreaterThan(3);
   expect(connections).toBeLessThan(12);
@@ -176,32 +176,32 @@ const listeningProcess = async (): Promise<{
 };
 
 test('a killed peer is immediately reported as reset, then as refused', async () => {
-  const { ear, port } = await open();
+  const { recorder, port } = await open();
   const { child, address } = await listeningProcess();
   port.sendOne(address, bytesOf('hello'));
   await once(child.stdout, 'data'); // The process has received the frame.
   child.kill('SIGKILL');
-  await ear.untilLost(address, 'reset');
+  await recorder.untilLost(address, 'reset');
   // While the kernel cleans up after the process, it may accept and reset another connection.
-  for (let losses = 1; ear.losses.at(-1)?.why === 'reset'; losses += 1) {
+  for (let losses = 1; recorder.losses.at(-1)?.why === 'reset'; losses += 1) {
     port.sendOne(address, bytesOf('still there?'));
-    await ear.until('one more loss', () => ear.losses.length > losses);
+    await recorder.until('one more loss', () => recorder.losses.length > losses);
   }
-  expect(ear.losses.at(-1)).toEqual({ to: address, why: 'refused' });
+  expect(recorder.losses.at(-1)).toEqual({ to: address, why: 'refused' });
 });
 
 test('a missing interface is reported once and has no other effect', async () => {
-  const ear = new Ear();
+  const recorder = new RecordingHandlers();
   const { address, port } = ownDiscovery();
   const multicast = await Multicast.open({
     group: { host: address, port },
     interface: '192.0.2.1',
     ttl: 1,
-    heard: (bytes, host) => ear.heard(bytes, { via: 'all', host }),
-    troubled: (message) => ear.troubled(message),
+    onMessage: (bytes, host) => recorder.heard(bytes, { via: 'all', host }),
+    onStatusChange: (message) => recorder.troubled(message),
   });
   closing.push(() => multicast.close());
-  expect(ear.troubles).toEqual([]);
-  await ear.until('an error', () => ear.troubles.length > 0);
-  expect(ear.troubles).toEqual([expect.stringMatching(/from 192\.0\.2\.1 failed \(.*ENODEV/)]);
+  expect(recorder.errors).toEqual([]);
+  await recorder.until('an error', () => recorder.errors.length > 0);
+  expect(recorder.errors).toEqual([expect.stringMatching(/from 192\.0\.2\.1 failed \(.*ENODEV/)]);
 });

@@ -5,8 +5,8 @@ export class VirtualTime {
 
   readonly later = (fn: () => void, ms: number) => {
     const atMs = this.#nowMs + ms;
-    const place = this.#timers.findIndex((timer) => timer.atMs > atMs);
-    this.#timers.splice(place < 0 ? this.#timers.length : place, 0, { atMs, fn });
+    const index = this.#timers.findIndex((timer) => timer.atMs > atMs);
+    this.#timers.splice(index < 0 ? this.#timers.length : index, 0, { atMs, fn });
   };
 
   /** Advances the clock by `ms` and runs all timers that are due. */

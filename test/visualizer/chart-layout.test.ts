@@ -7,24 +7,24 @@ import Engine from 'elkjs/lib/elk.bundled.js';
 import type { ElkNode } from 'elkjs/lib/elk-api.js';
 import { describe, expect, test } from 'vitest';
 import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
-import { type Chart, statesIn } from '../../visualizer/views/statecharts/chart.ts';
-import { graphOf, idOf, LAYOUT } from '../../visualizer/views/statecharts/graph.ts';
-import { pathThrough } from '../../visualizer/views/statecharts/path.ts';
-import { wrapped } from '../../visualizer/views/statecharts/text-size.ts';
-import { fitted, panned, readable, zoomed } from '../../visualizer/views/statecharts/viewport.ts';
+import { type Chart, flattenStates } from '../../visualizer/views/statecharts/chart.ts';
+import { buildChartGraph, idOf, LAYOUT_OPTIONS } from '../../visualizer/views/statecharts/graph.ts';
+import { buildRoundedPath } from '../../visualizer/views/statecharts/path.ts';
+import { wrapText } from '../../visualizer/views/statecharts/text-size.ts';
+import { fitViewport, panViewport, computeInitialViewport, zoomViewport } from '../../visualizer/views/statecharts/viewport.ts';
 
-const within = (node: ElkNode): ElkNode[] =>
-  (node.children ?? []).flatMap((child) => [child, ...within(child)]);
+const descendantsOf = (node: ElkNode): ElkNode[] =>
+  (node.children ?? []).flatMap((child) => [child, ...descendantsOf(child)]);
 const chartNamed = (name: string): Chart => charts.find((one) => one.name === name) as Chart;
 
 describe('the graph of a statechart', () => {
   test.each(charts.map((chart) => [chart.name, chart] as const))(
     '%s has a node for every state, and exactly one edge for every transition between states',
     (_, chart) => {
-      const { root, edges } = graphOf(chart, { isFull: true });
-      const ids = within(root).map(({ id }) => id);
+      const { root, edges } = buildChartGraph(chart, { showsDetails: true });
+      const ids = descendantsOf(root).map(({ id }) => id);
       expect(ids).toEqual(
-        expect.arrayContaining(statesIn(chart.root).map(({ path }) => idOf(path))),
+        expect.arrayContaining(flattenStates(chart.root).map(({ path }) => idOf(path))),
       );
       expect(new Set(ids).size).toBe(ids.length);
       const moves = chart.transitions.filter(({ from, to }) => to !== undefined && to !== from);
@@ -38,7 +38,7 @@ describe('the graph of a statechart', () => {
   );
 
   test('lists targetless transitions in the state’s box, and starts transitions to a child state at an inner node', () => {
-    const { nodes, edges } = graphOf(chartNamed('election'), { isFull: true });
+    const { nodes, edges } = buildChartGraph(chartNamed('election'), { showsDetails: true });
     const face = nodes.get('leader');
     const lines = face?.kind === 'state' ? face.lines.map(({ text }) => text) : [];
     expect(lines).toContain('entry / lead, scheduleQuorumCheck');
@@ -52,7 +52,7 @@ describe('the graph of a statechart', () => {
   });
 
   test('labels edges with only their triggers when details are hidden', () => {
-    const { edges } = graphOf(chartNamed('election'), { isFull: false });
+    const { edges } = buildChartGraph(chartNamed('election'), { showsDetails: false });
     const texts = [...edges.values()].flatMap(({ lines }) => lines);
     expect(new Set(texts.map(({ kind }) => kind))).toEqual(new Set(['trigger']));
   });
@@ -62,15 +62,15 @@ test.each(charts.map((chart) => [chart.name, chart] as const))(
   'the layout of %s places states inside their parents, and no two boxes overlap',
   async (_, chart) => {
     const engine = new Engine.default();
-    const { root } = graphOf(chart, { isFull: true });
-    const layoutOptions = { ...LAYOUT, 'elk.direction': 'RIGHT' };
-    const placed: ElkNode = await engine.layout(root, { layoutOptions });
+    const { root } = buildChartGraph(chart, { showsDetails: true });
+    const layoutOptions = { ...LAYOUT_OPTIONS, 'elk.direction': 'RIGHT' };
+    const layout: ElkNode = await engine.layout(root, { layoutOptions });
     const isApart = (a: Required<Box>, b: Required<Box>) =>
       a.x + a.width <= b.x ||
       b.x + b.width <= a.x ||
       a.y + a.height <= b.y ||
       b.y + b.height <= a.y;
-    for (const node of within(placed)) {
+    for (const node of descendantsOf(layout)) {
       const box = boxOf(node);
       const children = (node.children ?? []).map(boxOf);
       for (const [k, child] of children.entries()) {
@@ -81,7 +81,7 @@ test.each(charts.map((chart) => [chart.name, chart] as const))(
         expect(children.slice(k + 1).every((other) => isApart(child, other))).toBe(true);
       }
     }
-    const labels = (placed.edges ?? []).flatMap((edge) => edge.labels ?? []).map(boxOf);
+    const labels = (layout.edges ?? []).flatMap((edge) => edge.labels ?? []).map(boxOf);
     for (const [k, label] of labels.entries()) {
       expect(labels.slice(k + 1).every((other) => isApart(label, other))).toBe(true);
     }
@@ -93,10 +93,10 @@ const boxOf = ({ x = 0, y = 0, width = 0, height = 0 }: Box) => ({ x, y, width, 
 
 describe('the viewport of a statechart', () => {
   const pane = { width: 800, height: 600 };
-  const nowhere = { x: 0, y: 0, width: 0, height: 0 };
+  const emptyBox = { x: 0, y: 0, width: 0, height: 0 };
 
   test('centres the whole chart if it fits at a readable scale', () => {
-    const { x, y, scale } = readable({ width: 400, height: 300 }, pane, nowhere);
+    const { x, y, scale } = computeInitialViewport({ width: 400, height: 300 }, pane, emptyBox);
     expect(scale).toBe(1.25);
     expect([x, y]).toEqual([150, 112.5]);
   });
@@ -104,16 +104,16 @@ describe('the viewport of a statechart', () => {
   test('shows a large chart around the active state, at a readable scale and within the chart’s edges', () => {
     const chart = { width: 4000, height: 500 };
     const around = { x: 1900, y: 100, width: 200, height: 50 };
-    const { x, scale } = readable(chart, pane, around);
+    const { x, scale } = computeInitialViewport(chart, pane, around);
     expect(x + 2000 * scale).toBeCloseTo(400);
-    expect(readable(chart, pane, nowhere).x).toBeGreaterThanOrEqual(0);
-    expect(fitted(chart, pane).scale).toBeLessThan(scale);
+    expect(computeInitialViewport(chart, pane, emptyBox).x).toBeGreaterThanOrEqual(0);
+    expect(fitViewport(chart, pane).scale).toBeLessThan(scale);
   });
 
   test('keeps the point under the pointer fixed while zooming', () => {
-    const view = zoomed({ x: 10, y: 20, scale: 1 }, { x: 110, y: 220 }, 2);
+    const view = zoomViewport({ x: 10, y: 20, scale: 1 }, { x: 110, y: 220 }, 2);
     expect(view).toEqual({ x: -90, y: -180, scale: 2 });
-    expect(panned(view, 5, -5)).toEqual({ x: -85, y: -185, scale: 2 });
+    expect(panViewport(view, 5, -5)).toEqual({ x: -85, y: -185, scale: 2 });
   });
 });
 
@@ -123,11 +123,11 @@ test('an edge is straight between bends, and each bend is rounded over at most h
     { x: 100, y: 0 },
     { x: 100, y: 6 },
   ];
-  expect(pathThrough(points)).toBe('M0 0 L93 0 Q100 0 100 3 L100 6');
-  expect(pathThrough([])).toBe('');
+  expect(buildRoundedPath(points)).toBe('M0 0 L93 0 Q100 0 100 3 L100 6');
+  expect(buildRoundedPath([])).toBe('');
 });
 
 test('a long text is wrapped at spaces, and a long word is not broken', () => {
-  expect(wrapped('[isA and isB and isC]', 10, '  ')).toEqual(['[isA and', '  isB and', '  isC]']);
-  expect(wrapped('election.somethingLong', 5)).toEqual(['election.somethingLong']);
+  expect(wrapText('[isA and isB and isC]', 10, '  ')).toEqual(['[isA and', '  isB and', '  isC]']);
+  expect(wrapText('election.somethingLong', 5)).toEqual(['election.somethingLong']);
 });

@@ -6,12 +6,12 @@ import { describe, expect, test } from 'vitest';
 import { and, assign, emit, not, setup, stateIn } from 'xstate';
 import { concerns } from '../../machines/node.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { activeIn, takenBetween } from '../../visualizer/views/statecharts/activity.ts';
+import { listActiveStates, inferTransitions } from '../../visualizer/views/statecharts/activity.ts';
 import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
-import { type Chart, eventsOf, statesIn } from '../../visualizer/views/statecharts/chart.ts';
-import { valueText } from '../../visualizer/views/statecharts/implementation-names.ts';
-import { causeIn } from '../../visualizer/views/statecharts/last-step.ts';
-import { chartOf } from '../../visualizer/views/statecharts/read-chart.ts';
+import { type Chart, listHandledEvents, flattenStates } from '../../visualizer/views/statecharts/chart.ts';
+import { formatStateValue } from '../../visualizer/views/statecharts/implementation-names.ts';
+import { findTriggeringEvent } from '../../visualizer/views/statecharts/last-step.ts';
+import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 
 const chartNamed = (name: string): Chart => charts.find((one) => one.name === name) as Chart;
 
@@ -50,24 +50,24 @@ const everything = setup({
 });
 
 describe('a statechart', () => {
-  const chart = chartOf('everything', everything);
+  const chart = readChart('everything', everything);
 
   test('uses the machine’s names for guards, actions, delays and eventless transitions', () => {
-    const told = chart.transitions.map(({ from, to, trigger, guard, actions }) =>
+    const rows = chart.transitions.map(({ from, to, trigger, guard, actions }) =>
       [from, to ?? '–', trigger, guard ?? '', ...actions].join(' | '),
     );
-    expect(told).toContain('first | both | go | isReady and not (isOpen and in last)');
-    expect(told).toContain('first | – | stay |  | assign count | emit told');
-    expect(told).toContain('first | both | patience | ');
-    expect(told).toContain('first | first | 20 ms | ');
-    expect(told).toContain('both.left.idle | both.left.done | always | isReady');
-    expect(told).toContain(' | last | end | ');
-    expect(told).toHaveLength(6);
+    expect(rows).toContain('first | both | go | isReady and not (isOpen and in last)');
+    expect(rows).toContain('first | – | stay |  | assign count | emit told');
+    expect(rows).toContain('first | both | patience | ');
+    expect(rows).toContain('first | first | 20 ms | ');
+    expect(rows).toContain('both.left.idle | both.left.done | always | isReady');
+    expect(rows).toContain(' | last | end | ');
+    expect(rows).toHaveLength(6);
   });
 
   test('nests each state in its parent, and records the initial states', () => {
-    const told = statesIn(chart.root).map(({ path, kind, initial = '' }) => [path, kind, initial]);
-    expect(told).toEqual([
+    const rows = flattenStates(chart.root).map(({ path, kind, initial = '' }) => [path, kind, initial]);
+    expect(rows).toEqual([
       ['', 'compound', 'first'],
       ['first', 'atomic', ''],
       ['both', 'parallel', ''],
@@ -89,8 +89,8 @@ describe('a statechart', () => {
   test.each(Object.entries(concerns))(
     'of %s lists the events that the machine handles',
     (name, machine) => {
-      const heard = machine.events.filter((type) => !type.startsWith('xstate.'));
-      expect(eventsOf(chartNamed(name))).toEqual([...heard].sort());
+      const received = machine.events.filter((type) => !type.startsWith('xstate.'));
+      expect(listHandledEvents(chartNamed(name))).toEqual([...received].sort());
     },
   );
 });
@@ -105,7 +105,7 @@ describe('a state value', () => {
     ],
     [undefined, []],
   ])('%j is expanded to the paths of its active states', (value, paths) => {
-    expect([...activeIn(value)]).toEqual(paths);
+    expect([...listActiveStates(value)]).toEqual(paths);
   });
 
   test.each([
@@ -114,7 +114,7 @@ describe('a state value', () => {
     [{ both: { left: 'idle', right: {} } }, 'both(left.idle right)'],
     [undefined, ''],
   ])('%j is formatted as %s', (value, text) => {
-    expect(valueText(value)).toBe(text);
+    expect(formatStateValue(value)).toBe(text);
   });
 });
 
@@ -157,8 +157,8 @@ describe('the last transition', () => {
     ['demand', 'alone', 'alone', undefined, []],
   ])(
     'of %s is inferred from state %j, next state %j and event %s',
-    (name, before, after, heard, expected) => {
-      const taken = takenBetween(chartNamed(name), before, after, heard);
+    (name, before, after, received, expected) => {
+      const taken = inferTransitions(chartNamed(name), before, after, received);
       expect(taken.map(({ from, trigger, to }) => `${from} ${trigger} ${to}`)).toEqual(expected);
     },
   );
@@ -166,7 +166,7 @@ describe('the last transition', () => {
   test('includes eventless transitions, whose intermediate states are not in the journal', () => {
     const chart: Chart = {
       name: 'chain',
-      root: chartOf('everything', everything).root,
+      root: readChart('everything', everything).root,
       transitions: [
         { from: 'first', to: 'both', kind: 'event', trigger: 'go', actions: [], isReentry: false },
         { from: 'first', to: 'last', kind: 'event', trigger: 'end', actions: [], isReentry: false },
@@ -188,14 +188,14 @@ describe('the last transition', () => {
         } as const,
       ],
     };
-    const steps = (after: unknown, heard: string) =>
-      takenBetween(chart, 'first', after, heard).map(({ trigger }) => trigger);
+    const steps = (after: unknown, received: string) =>
+      inferTransitions(chart, 'first', after, received).map(({ trigger }) => trigger);
     expect(steps({ both: { left: 'done', right: {} } }, 'go')).toEqual(['go', 'always']);
     expect(steps('last', 'end')).toEqual(['end']);
   });
 
   test('is attributed to the latest preceding message that the node received and the machine handles', () => {
-    const heard = (node: string, type: string): JournalLine =>
+    const received = (node: string, type: string): JournalLine =>
       ({
         t: 1,
         node,
@@ -215,15 +215,15 @@ describe('the last transition', () => {
       }) as const;
     const chart = chartNamed('election');
     const lines = [
-      heard('n1', 'election.poll'),
-      heard('n1', 'election.claim'),
-      heard('n2', 'election.vote'),
-      heard('n1', 'demand.tell'),
+      received('n1', 'election.poll'),
+      received('n1', 'election.claim'),
+      received('n2', 'election.vote'),
+      received('n1', 'demand.tell'),
       state('replica', 'backup'),
       state('election', 'leader'),
-      heard('n1', 'election.lean'),
+      received('n1', 'election.lean'),
     ];
-    expect(causeIn(lines, chart, 'n1')).toBe('election.claim');
-    expect(causeIn([state('election', 'leader')], chart, 'n1')).toBeUndefined();
+    expect(findTriggeringEvent(lines, chart, 'n1')).toBe('election.claim');
+    expect(findTriggeringEvent([state('election', 'leader')], chart, 'n1')).toBeUndefined();
   });
 });

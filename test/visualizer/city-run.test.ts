@@ -3,28 +3,28 @@
  * a link.
  */
 import { expect, test } from 'vitest';
-import { town } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/town.ts';
 import type { Action, ActionKind } from '../../visualizer/model/actions.ts';
 import { actionTable } from '../../visualizer/model/actions.ts';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { cityPlan, cityQuery } from '../../visualizer/sources/city-link.ts';
-import { CityRun } from '../../visualizer/sources/city-run.ts';
-import { districtNamed, districts, isDistrictName } from '../../visualizer/sources/districts.ts';
+import { parseSimulationQuery, formatSimulationQuery } from '../../visualizer/sources/city-link.ts';
+import { SimulationRun } from '../../visualizer/sources/city-run.ts';
+import { createDemoDistrict, districts, isDistrictName } from '../../visualizer/sources/districts.ts';
 
-const plan = { seed: 11, district: town(9) };
+const plan = { seed: 11, district: createDistrict(9) };
 
-const played = async (
+const simulate = async (
   steps: readonly number[],
   done: readonly { atMs: number; deed: Action }[],
 ) => {
-  const run = new CityRun(plan);
+  const run = new SimulationRun(plan);
   for (const { atMs, deed } of done) {
     await run.run(atMs);
     run.act(deed);
   }
   for (const untilMs of steps) await run.run(untilMs);
-  return run.take().map((line) => JSON.stringify(line));
+  return run.takeLines().map((line) => JSON.stringify(line));
 };
 
 test('the same seed, district and actions produce the same journal, regardless of the time step', async () => {
@@ -32,15 +32,15 @@ test('the same seed, district and actions produce the same journal, regardless o
     { atMs: 6_000, deed: { kind: 'kill', node: 'n1' } },
     { atMs: 7_500, deed: { kind: 'weather', lossRatio: 0.1, latencyMsMax: 20 } },
   ] satisfies { atMs: number; deed: Action }[];
-  const once = await played([12_000], done);
+  const once = await simulate([12_000], done);
   const frames = Array.from({ length: 250 }, (_, k) => 7_500 + 18 * (k + 1));
-  expect(await played([...frames, 12_000], done)).toEqual(once);
+  expect(await simulate([...frames, 12_000], done)).toEqual(once);
 });
 
 test('the simulation starts with vehicles queued at the signals, so that the streets are not empty', async () => {
-  const run = new CityRun(plan);
+  const run = new SimulationRun(plan);
   await run.run(6_000);
-  const [first] = run.take().filter((line) => line.kind === 'traffic');
+  const [first] = run.takeLines().filter((line) => line.kind === 'traffic');
   expect(first).toMatchObject({ came: expect.any(Number), left: 0 });
   if (first?.kind !== 'traffic') throw new Error('the journal has no traffic line');
   expect(first.inside).toBeGreaterThan(15);
@@ -49,7 +49,7 @@ test('the simulation starts with vehicles queued at the signals, so that the str
 });
 
 test('the context of a machine can be read while its node runs', async () => {
-  const run = new CityRun(plan);
+  const run = new SimulationRun(plan);
   await run.run(4_000);
   const context = run.contextOf('n1', 'election');
   expect(context).toMatchObject({ id: 'n1', leader: expect.any(String) });
@@ -60,7 +60,7 @@ test('the context of a machine can be read while its node runs', async () => {
 });
 
 /** One action of each kind. */
-const DEEDS: { [K in ActionKind]: Action } = {
+const ACTIONS: { [K in ActionKind]: Action } = {
   kill: { kind: 'kill', node: 'n1' },
   restart: { kind: 'restart', node: 'n1' },
   stop: { kind: 'stop', node: 'n2' },
@@ -77,14 +77,14 @@ const DEEDS: { [K in ActionKind]: Action } = {
 };
 
 test('every web UI action appears in the journal of the simulation', async () => {
-  const run = new CityRun(plan);
+  const run = new SimulationRun(plan);
   await run.run(8_000);
   for (const kind of Object.keys(actionTable) as ActionKind[]) {
-    run.take();
-    run.act(DEEDS[kind]);
+    run.takeLines();
+    run.act(ACTIONS[kind]);
     if (kind === 'preempt') await run.run(run.nowMs + 3_000);
     const traces = run
-      .take()
+      .takeLines()
       .filter((line) =>
         kind === 'preempt'
           ? line.kind === 'fact' &&
@@ -99,28 +99,28 @@ test('every web UI action appears in the journal of the simulation', async () =>
 });
 
 test('an action on an unknown node is rejected', () => {
-  expect(() => new CityRun(plan).act({ kind: 'kill', node: 'n77' })).toThrow('unknown node n77');
+  expect(() => new SimulationRun(plan).act({ kind: 'kill', node: 'n77' })).toThrow('unknown node n77');
 });
 
 test.each(Object.keys(districts).filter((name) => !/\d\d/.test(name)))(
   'the district %s elects a leader within seconds',
   async (name) => {
     if (!isDistrictName(name)) throw new Error(name);
-    const district = districtNamed(name);
-    const run = new CityRun({ seed: 11, district });
-    const history = new History(run.opening);
+    const district = createDemoDistrict(name);
+    const run = new SimulationRun({ seed: 11, district });
+    const history = new History(run.snapshot);
     await run.run(8_000);
-    history.append(run.take());
+    history.append(run.takeLines());
     expect(leaderOf(history.at(8_000))).toBeDefined();
-    expect(run.opening.streets.intersections).toHaveLength(district.intersections.length);
+    expect(run.snapshot.streets.intersections).toHaveLength(district.intersections.length);
   },
 );
 
 test('a link contains seed, district, time and actions, and invalid parts are ignored', () => {
   const done = [{ atMs: 5, deed: { kind: 'kill' as const, node: 'n1' } }];
   const given = { seed: 5, district: 'arterial', untilMs: 9_000, done } as const;
-  expect(cityPlan(new URLSearchParams(cityQuery(given)))).toEqual(given);
+  expect(parseSimulationQuery(new URLSearchParams(formatSimulationQuery(given)))).toEqual(given);
   const wrong = new URLSearchParams({ seed: '-1', district: 'toString', t: 'x', done: '{' });
-  expect(cityPlan(wrong)).toEqual({ seed: 7, district: 'town9', untilMs: 0, done: [] });
-  expect(cityPlan(new URLSearchParams({ t: '9e99' })).untilMs).toBeLessThan(4_000_000);
+  expect(parseSimulationQuery(wrong)).toEqual({ seed: 7, district: 'town9', untilMs: 0, done: [] });
+  expect(parseSimulationQuery(new URLSearchParams({ t: '9e99' })).untilMs).toBeLessThan(4_000_000);
 });

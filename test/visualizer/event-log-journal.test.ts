@@ -5,10 +5,10 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
-import { greensOf, shownStrip } from '../../simulation/traffic/lamp-strip.ts';
+import { findGreenPeriods, buildShownStrip } from '../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { measuresOf } from '../../visualizer/model/measures/approach-measures.ts';
-import type { Opening } from '../../visualizer/model/snapshot.ts';
+import { computeApproachMeasures } from '../../visualizer/model/measures/approach-measures.ts';
+import type { JournalSnapshot } from '../../visualizer/model/snapshot.ts';
 import { openEventLogs } from '../../visualizer/sources/event-log-source.ts';
 import type { FileSource } from '../../visualizer/sources/file-source.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';
@@ -17,15 +17,15 @@ const file = async (path: string) => new File([await readFile(path)], basename(p
 const log = () => file('examples/event-log/main-street.csv');
 const detectors = () => file('examples/event-log/detectors.csv');
 
-const openingOf = (source: FileSource): Opening => {
-  const found: Opening[] = [];
+const openingOf = (source: FileSource): JournalSnapshot => {
+  const found: JournalSnapshot[] = [];
   source.open({
-    lines: () => {},
-    reached: () => {},
-    link: () => {},
-    began: (opening) => found.push(opening),
+    onLines: () => {},
+    onTimeAdvanced: () => {},
+    onConnectionState: () => {},
+    onSnapshot: (opening) => found.push(opening),
   });
-  return found[0] as Opening;
+  return found[0] as JournalSnapshot;
 };
 
 test('the web UI computes the same arrivals on green as greenwave measures', async () => {
@@ -36,7 +36,7 @@ test('the web UI computes the same arrivals on green as greenwave measures', asy
   const changes = new LampRecording().read(history, span).get('12') ?? [];
   const arrivals = source.logged?.get('12')?.get('2')?.arrivals ?? [];
   const passages = arrivals.map((arrivalMs) => ({ arrivalMs, leftMs: undefined }));
-  const measures = measuresOf(greensOf(shownStrip(changes, ['2'], span)), passages, span);
+  const measures = computeApproachMeasures(findGreenPeriods(buildShownStrip(changes, ['2'], span)), passages, span);
   const inQuarter = measures.arrivals.filter(({ atMs }) => atMs >= fromMs && atMs <= span.toMs);
   expect(inQuarter).toHaveLength(81);
   expect(inQuarter.filter(({ isOnGreen }) => isOnGreen).length / 81).toBeCloseTo(0.877, 3);
@@ -53,6 +53,6 @@ test('an event log without a detector table still lists each cabinet and phase',
 test.each([
   ['is not an event log', 'hello', /TimeStamp/],
   ['has no events', 'TimeStamp,DeviceId,EventId,Parameter\n', /no events found/],
-])('a file that %s is rejected with a reason', async (_, text, why) => {
-  await expect(openEventLogs([new File([text], 'x.csv')])).rejects.toThrow(why);
+])('a file that %s is rejected with a reason', async (_, text, reason) => {
+  await expect(openEventLogs([new File([text], 'x.csv')])).rejects.toThrow(reason);
 });

@@ -3,19 +3,19 @@
  * line number.
  */
 import { expect, test } from 'vitest';
-import { town } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/town.ts';
 import { roleOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { CityRun } from '../../visualizer/sources/city-run.ts';
-import { decodeJournal, journalText, readJournal } from '../../visualizer/sources/file-source.ts';
+import { SimulationRun } from '../../visualizer/sources/city-run.ts';
+import { decodeJournal, serialiseJournal, parseJournal } from '../../visualizer/sources/file-source.ts';
 import { simulateJournal } from './simulated-journal.ts';
 
-const story = await simulateJournal(3, 5_000);
+const journal = await simulateJournal(3, 5_000);
 
 test('a saved journal produces the same views as the original', () => {
-  const history = new History(story.opening, { linesMax: 300, segmentLines: 50 });
-  history.append(story.lines);
-  const read = new History(readJournal(journalText(history.opening()), 'saved'));
+  const history = new History(journal.opening, { linesMax: 300, segmentLines: 50 });
+  history.append(journal.lines);
+  const read = new History(parseJournal(serialiseJournal(history.toSnapshot()), 'saved'));
   expect(read.count).toBe(history.count);
   for (const atMs of [history.firstMs, 4_000, 4_500, 5_000]) {
     expect(read.at(atMs)).toEqual(history.at(atMs));
@@ -23,23 +23,23 @@ test('a saved journal produces the same views as the original', () => {
 });
 
 test('the saved journal of a simulation includes the message contents', async () => {
-  const run = new CityRun({ seed: 3, district: town(3) });
+  const run = new SimulationRun({ seed: 3, district: createDistrict(3) });
   await run.run(5_000);
-  const lines = run.take();
+  const lines = run.takeLines();
   expect(lines.some((line) => line.kind === 'said' && line.contents !== undefined)).toBe(false);
-  const text = journalText({ ...run.opening, lines }, new Map(run.allContents()));
-  const read = readJournal(text, 'saved').lines ?? [];
-  const said = read.filter((line) => line.kind === 'said');
-  expect(said.length).toBeGreaterThan(100);
-  for (const { node, id, contents } of said) {
+  const text = serialiseJournal({ ...run.snapshot, lines }, new Map(run.allContents()));
+  const read = parseJournal(text, 'saved').lines ?? [];
+  const sent = read.filter((line) => line.kind === 'said');
+  expect(sent.length).toBeGreaterThan(100);
+  for (const { node, id, contents } of sent) {
     expect(contents).toEqual(run.contentsOf(`${node} ${id}`));
     expect(contents).toBeDefined();
   }
 });
 
 test('a journal printed by the CLI gets its streets from the replicated log', () => {
-  const text = story.lines.map((line) => JSON.stringify(line)).join('\n');
-  const district = new History(readJournal(text, 'printed')).at(5_000);
+  const text = journal.lines.map((line) => JSON.stringify(line)).join('\n');
+  const district = new History(parseJournal(text, 'printed')).at(5_000);
   expect(district.streets.intersections.map(({ id }) => id).sort()).toEqual(['x1', 'x2', 'x3']);
   expect([...district.nodes.values()].map(roleOf).sort()).toEqual(['backup', 'backup', 'leader']);
 });
@@ -49,8 +49,8 @@ test.each([
   ['{"t":1}', 'line 1 is not a journal line'],
   ['null', 'line 1 is not a journal line'],
   ['\n\n', 'the journal is empty'],
-])('%j is rejected: %s', (text, why) => {
-  expect(() => readJournal(text, 'file')).toThrow(why);
+])('%j is rejected: %s', (text, reason) => {
+  expect(() => parseJournal(text, 'file')).toThrow(reason);
 });
 
 test('a journal can be UTF-8 or UTF-16, and a truncated last line is ignored', () => {
@@ -64,6 +64,6 @@ test('a journal can be UTF-8 or UTF-16, and a truncated last line is ignored', (
     Buffer.concat([utf8, Buffer.from('{"t":2,"node":"ä').subarray(0, -1)]),
   ];
   for (const bytes of saved) {
-    expect(readJournal(decodeJournal(bytes), 'saved').lines).toEqual(lines);
+    expect(parseJournal(decodeJournal(bytes), 'saved').lines).toEqual(lines);
   }
 });

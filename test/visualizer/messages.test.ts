@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
-import { emptyView } from '../../visualizer/model/district-view.ts';
-import { cameOf, chainOf, effectsOf } from '../../visualizer/views/messages/chain.ts';
-import { countsOf, type Exchange, exchangesOf } from '../../visualizer/views/messages/exchange.ts';
-import { heardKey, rowsOf } from '../../visualizer/views/messages/rows.ts';
+import { createEmptyView } from '../../visualizer/model/district-view.ts';
+import { findDirectEffects, findCausalChain, indexEffects } from '../../visualizer/views/messages/chain.ts';
+import { countMessagesByType, type Exchange, collectExchanges } from '../../visualizer/views/messages/exchange.ts';
+import { deliveryKey, layOutRows } from '../../visualizer/views/messages/rows.ts';
 import { type SimulatedJournal, simulateJournal, viewAt } from './simulated-journal.ts';
 
 const UNTIL_MS = 14_000;
-const story = await simulateJournal(4, UNTIL_MS, (city) => {
+const journal = await simulateJournal(4, UNTIL_MS, (city) => {
   city.at(7_000, () => city.weather({ lossRatio: 0.3, duplicationRatio: 0.2 }));
   city.at(9_000, () => city.weather({ lossRatio: 0, duplicationRatio: 0 }));
   city.at(10_000, () => city.kill('n2'));
@@ -28,12 +28,12 @@ const read = ({
   toMs: number;
   untilMs?: number;
 }) =>
-  exchangesOf({
-    district: viewAt(story, fromMs),
-    lines: story.lines.filter(({ t }) => t > fromMs && t <= untilMs),
+  collectExchanges({
+    district: viewAt(journal, fromMs),
+    lines: journal.lines.filter(({ t }) => t > fromMs && t <= untilMs),
     untilMs,
-    wants: () => true,
-  }).filter(({ saidMs }) => saidMs <= toMs);
+    includesType: () => true,
+  }).filter(({ sentAtMs: saidMs }) => saidMs <= toMs);
 
 const all = read({ fromMs: 0, toMs: UNTIL_MS });
 const rankOf = ({ kind }: JournalLine) => (kind === 'said' ? 1 : 0);
@@ -41,36 +41,36 @@ const toAll = (exchanges: readonly Exchange[]) => exchanges.filter(({ to }) => t
 
 test('each message appears once, with all its receivers', () => {
   expect(new Set(all.map(({ key }) => key)).size).toBe(all.length);
-  const heard = story.lines.filter(({ kind }) => kind === 'heard').length;
-  expect(all.reduce((sum, { taken }) => sum + taken.length, 0)).toBe(heard);
+  const received = journal.lines.filter(({ kind }) => kind === 'heard').length;
+  expect(all.reduce((sum, { deliveries: taken }) => sum + taken.length, 0)).toBe(received);
 });
 
 test('a message is reconstructed identically if its receivers’ lines precede its sender’s line', () => {
-  const hearersFirst = story.lines.toSorted((a, b) => rankOf(a) - rankOf(b));
-  const district = viewAt(story, 0);
-  const told = exchangesOf({ district, lines: hearersFirst, untilMs: UNTIL_MS, wants: () => true });
+  const receiversFirst = journal.lines.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const district = viewAt(journal, 0);
+  const exchanges = collectExchanges({ district, lines: receiversFirst, untilMs: UNTIL_MS, includesType: () => true });
   const byKey = new Map(all.map((exchange) => [exchange.key, exchange]));
-  expect(told.length).toBe(all.length);
-  for (const { key, isTold, saidMs, taken } of told) {
-    const { saidMs: atMs, taken: by } = byKey.get(key) as Exchange;
+  expect(exchanges.length).toBe(all.length);
+  for (const { key, hasSendLine: isTold, sentAtMs: saidMs, deliveries: taken } of exchanges) {
+    const { sentAtMs: atMs, deliveries: by } = byKey.get(key) as Exchange;
     expect({ key, isTold, saidMs, taken }).toEqual({ key, isTold: true, saidMs: atMs, taken: by });
   }
 });
 
 test('without faults, every running node receives every multicast message', () => {
-  const calm = toAll(read({ fromMs: 4_000, toMs: 6_500 }));
-  expect(calm.length).toBeGreaterThan(20);
-  for (const { from, taken, missed } of calm) {
+  const faultFree = toAll(read({ fromMs: 4_000, toMs: 6_500 }));
+  expect(faultFree.length).toBeGreaterThan(20);
+  for (const { from, deliveries: taken, missed } of faultFree) {
     expect({ missed, count: taken.length, from }).toEqual({ missed: [], count: 3, from });
   }
 });
 
 test('lost messages are marked as missed, and duplicates are marked as repeated', () => {
-  const stormy = toAll(read({ fromMs: 7_000, toMs: 8_900, untilMs: 9_900 }));
-  const missed = stormy.filter((exchange) => exchange.missed.length > 0);
-  expect(missed.length).toBeGreaterThan(stormy.length * 0.4);
-  expect(stormy.some(({ repeated }) => repeated.length > 0)).toBe(true);
-  for (const { from, taken, missed: lost } of stormy) {
+  const lossy = toAll(read({ fromMs: 7_000, toMs: 8_900, untilMs: 9_900 }));
+  const missed = lossy.filter((exchange) => exchange.missed.length > 0);
+  expect(missed.length).toBeGreaterThan(lossy.length * 0.4);
+  expect(lossy.some(({ repeated }) => repeated.length > 0)).toBe(true);
+  for (const { from, deliveries: taken, missed: lost } of lossy) {
     expect([...taken.map(({ node }) => node), ...lost, from].toSorted()).toEqual([
       'n1',
       'n2',
@@ -81,8 +81,8 @@ test('lost messages are marked as missed, and duplicates are marked as repeated'
 });
 
 test('dead nodes are not listed as missing a message, and no message crosses a partition', () => {
-  const parted = toAll(read({ fromMs: 12_000, toMs: 12_800, untilMs: UNTIL_MS }));
-  for (const { from, missed, isOver } of parted) {
+  const partitioned = toAll(read({ fromMs: 12_000, toMs: 12_800, untilMs: UNTIL_MS }));
+  for (const { from, missed, isOver } of partitioned) {
     expect({ from, missed, isOver }).toEqual({
       from,
       isOver: true,
@@ -98,32 +98,32 @@ test('a recently sent message is not yet considered lost', () => {
 });
 
 test('an observer’s journal shows the messages that it received', () => {
-  const lines: JournalLine[] = story.lines.flatMap((line) =>
+  const lines: JournalLine[] = journal.lines.flatMap((line) =>
     line.kind === 'heard' && line.node === 'n1' ? [{ ...line, node: 'watch' }] : [],
   );
-  const district = emptyView(story.opening.name, story.opening.streets);
-  const heard = exchangesOf({ district, lines, untilMs: UNTIL_MS, wants: () => true });
-  expect(heard).toHaveLength(lines.length);
-  expect(heard.every(({ taken, isTold }) => taken[0]?.node === 'watch' && !isTold)).toBe(true);
-  expect(countsOf(lines).get('detector.beat')).toBeGreaterThan(10);
+  const district = createEmptyView(journal.opening.name, journal.opening.streets);
+  const received = collectExchanges({ district, lines, untilMs: UNTIL_MS, includesType: () => true });
+  expect(received).toHaveLength(lines.length);
+  expect(received.every(({ deliveries: taken, hasSendLine: isTold }) => taken[0]?.node === 'watch' && !isTold)).toBe(true);
+  expect(countMessagesByType(lines).get('detector.beat')).toBeGreaterThan(10);
 });
 
 test('messages of hidden types are counted but not shown', () => {
-  const lines = story.lines;
-  const district = viewAt(story, -1);
+  const lines = journal.lines;
+  const district = viewAt(journal, -1);
   const wants = (type: string) => type.startsWith('election.');
-  const some = exchangesOf({ district, lines, untilMs: UNTIL_MS, wants });
+  const some = collectExchanges({ district, lines, untilMs: UNTIL_MS, includesType: wants });
   expect(new Set(some.map(({ type }) => type.split('.')[0]))).toEqual(new Set(['election']));
-  const said = lines.filter((line) => line.kind === 'said' && line.type === 'election.claim');
-  expect(countsOf(lines).get('election.claim')).toBe(said.length);
+  const sent = lines.filter((line) => line.kind === 'said' && line.type === 'election.claim');
+  expect(countMessagesByType(lines).get('election.claim')).toBe(sent.length);
 });
 
 test('later events are drawn lower: receivers below senders, and responses below requests', () => {
-  const { said, heard, instants } = rowsOf(all);
-  for (const { key, from, cause, taken } of all) {
-    const y = said.get(key) ?? Number.NaN;
-    for (const { node } of taken) expect(heard.get(heardKey(key, node))).toBeGreaterThan(y);
-    const before = cause === undefined ? undefined : heard.get(heardKey(cause, from));
+  const { sendY: sent, receiveY: received, instants } = layOutRows(all);
+  for (const { key, from, cause, deliveries: taken } of all) {
+    const y = sent.get(key) ?? Number.NaN;
+    for (const { node } of taken) expect(received.get(deliveryKey(key, node))).toBeGreaterThan(y);
+    const before = cause === undefined ? undefined : received.get(deliveryKey(cause, from));
     if (before !== undefined) expect(y).toBeGreaterThan(before);
   }
   const heights = instants.map(({ y }) => y);
@@ -136,24 +136,24 @@ const electedLine = ({ lines }: SimulatedJournal) =>
   );
 
 test('the pre-votes, votes and result of an election form one causal chain', () => {
-  const elected = electedLine(story);
+  const elected = electedLine(journal);
   const vote = elected && 'cause' in elected ? (elected.cause ?? '') : '';
-  const effects = effectsOf(story.lines);
+  const effects = indexEffects(journal.lines);
   const causes = new Map(all.map(({ key, cause }) => [key, cause]));
-  const chain = chainOf(vote, causes, effects);
+  const chain = findCausalChain(vote, causes, effects);
   const types = new Set(all.filter(({ key }) => chain.has(key)).map(({ type }) => type));
   for (const type of ['election.poll', 'election.lean', 'election.claim', 'election.vote']) {
     expect(types).toContain(type);
   }
-  expect(cameOf(vote, story.lines)).toContain(elected);
+  expect(findDirectEffects(vote, journal.lines)).toContain(elected);
 });
 
 test('a journal from an earlier version without message ids can be opened', () => {
-  const lines = story.lines.map((line) => {
+  const lines = journal.lines.map((line) => {
     const { id: _, ...rest } = line as JournalLine & { id?: string };
     return rest as JournalLine;
   });
-  const district = emptyView(story.opening.name, story.opening.streets);
+  const district = createEmptyView(journal.opening.name, journal.opening.streets);
   for (const line of lines) applyLine(district, line);
-  expect(exchangesOf({ district, lines, untilMs: UNTIL_MS, wants: () => true })).toEqual([]);
+  expect(collectExchanges({ district, lines, untilMs: UNTIL_MS, includesType: () => true })).toEqual([]);
 });

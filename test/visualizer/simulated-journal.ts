@@ -1,15 +1,15 @@
 /** Generates simulation journals for tests of the journal model and the views. */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type City, createCity } from '../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../simulation/district/city.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
-import { type DistrictView, emptyView } from '../../visualizer/model/district-view.ts';
-import type { Opening } from '../../visualizer/model/snapshot.ts';
+import { type DistrictView, createEmptyView } from '../../visualizer/model/district-view.ts';
+import type { JournalSnapshot } from '../../visualizer/model/snapshot.ts';
 
 export interface SimulatedJournal {
-  readonly city: City;
+  readonly city: Simulation;
   readonly lines: readonly JournalLine[];
-  readonly opening: Opening;
+  readonly opening: JournalSnapshot;
 }
 
 /**
@@ -19,12 +19,12 @@ export interface SimulatedJournal {
 export const simulateJournal = async (
   nodes: number,
   untilMs: number,
-  plot: (city: City) => void = () => {},
+  scheduleFaults: (city: Simulation) => void = () => {},
 ): Promise<SimulatedJournal> => {
   const lines: JournalLine[] = [];
-  const city = createCity({ seed: 3, district: nodes, journal: (line) => lines.push(line) });
+  const city = createSimulation({ seed: 3, district: nodes, journal: (line) => lines.push(line) });
   city.start();
-  plot(city);
+  scheduleFaults(city);
   await city.run(untilMs);
   const { name, intersections, links } = city.district;
   return { city, lines, opening: { name, streets: { intersections, links } } };
@@ -32,7 +32,7 @@ export const simulateJournal = async (
 
 /** Computes the view at a given time by applying all lines from the start, without keyframes. */
 export const viewAt = ({ opening, lines }: SimulatedJournal, untilMs: number): DistrictView => {
-  const district = emptyView(opening.name, opening.streets);
+  const district = createEmptyView(opening.name, opening.streets);
   for (const line of lines) if (line.t <= untilMs) applyLine(district, line);
   return district;
 };

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { suspicionLevelsAt } from '../../visualizer/views/cluster/suspicion-level.ts';
+import { computeSuspicionLevels } from '../../visualizer/views/cluster/suspicion-level.ts';
 import { simulateJournal } from './simulated-journal.ts';
 
 test('φ is low for a node that sends heartbeats, and rises above the threshold after it is killed', async () => {
@@ -10,7 +10,7 @@ test('φ is low for a node that sends heartbeats, and rises above the threshold 
     city.at(10_000, () => city.kill('n4', { silent: true }));
   });
   const history = new History({ ...opening, lines });
-  const at = (t: number) => suspicionLevelsAt({ t, district: history.at(t), history });
+  const at = (t: number) => computeSuspicionLevels({ t, district: history.at(t), history });
   expect(leaderOf(history.at(9_000))?.node).not.toBe('n4');
   const before = at(9_900);
   expect(before.size).toBe(3);

@@ -8,39 +8,39 @@ import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { town } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/town.ts';
 import {
-  greensOf,
-  type Interval,
-  plannedStrip,
-  type Span,
-  shownStrip,
+  findGreenPeriods,
+  type LampInterval,
+  buildPlannedStrip,
+  type TimeRange,
+  buildShownStrip,
   type Timetable,
 } from '../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../visualizer/model/history.ts';
 import {
   type Corridor,
-  corridorsOf,
-  type Way,
+  findCorridors,
+  type CorridorDirection,
 } from '../../visualizer/model/time-space/corridor.ts';
-import { bandsOf, plannedBand, reachOf } from '../../visualizer/model/time-space/green-band.ts';
-import { CityRun } from '../../visualizer/sources/city-run.ts';
-import { districtNamed } from '../../visualizer/sources/districts.ts';
+import { computeBands, computePlannedBand, findLongestBands } from '../../visualizer/model/time-space/green-band.ts';
+import { SimulationRun } from '../../visualizer/sources/city-run.ts';
+import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';
 import {
-  recordedFrom,
-  type Scene,
-  sceneOf,
-  scheduleOf,
-  spanOf,
+  computeRecordingStartMs,
+  type TimeSpaceScene,
+  buildTimeSpaceScene,
+  findSchedule,
+  computeDisplaySpan,
 } from '../../visualizer/views/time-space/scene.ts';
 
-const spans = (...pairs: [number, number][]): Span[] =>
+const spans = (...pairs: [number, number][]): TimeRange[] =>
   pairs.map(([fromMs, toMs]) => ({ fromMs, toMs }));
-const pairsOf = (some: readonly Span[]) => some.map(({ fromMs, toMs }) => [fromMs, toMs]);
+const pairsOf = (some: readonly TimeRange[]) => some.map(({ fromMs, toMs }) => [fromMs, toMs]);
 
 describe('a green band', () => {
-  const rows: [string, { greens: Span[]; travelMs: number }[], [number, number][]][] = [
+  const rows: [string, { greens: TimeRange[]; travelMs: number }[], [number, number][]][] = [
     [
       'of a single intersection equals its green',
       [{ greens: spans([5e3, 9e3]), travelMs: 0 }],
@@ -93,7 +93,7 @@ describe('a green band', () => {
     ['is empty if an intersection is never green', [{ greens: [], travelMs: 0 }], []],
   ];
   test.each(rows)('%s', (_, passages, bands) => {
-    expect(pairsOf(bandsOf(passages))).toEqual(bands);
+    expect(pairsOf(computeBands(passages))).toEqual(bands);
   });
 
   test('that does not pass through all intersections ends at the last one that it reaches', () => {
@@ -102,13 +102,13 @@ describe('a green band', () => {
       { greens: spans([10e3, 30e3]), travelMs: 10e3 },
       { greens: spans([60e3, 70e3]), travelMs: 20e3 },
     ];
-    expect(reachOf(passages)).toEqual({ stops: 2, bands: spans([0, 20e3]) });
-    expect(reachOf(passages.slice(2))).toEqual({ stops: 1, bands: [] });
+    expect(findLongestBands(passages)).toEqual({ stops: 2, bands: spans([0, 20e3]) });
+    expect(findLongestBands(passages.slice(2))).toEqual({ stops: 1, bands: [] });
   });
 });
 
 describe('a signal timing strip', () => {
-  const { intersections } = town(3, { shape: 'line' });
+  const { intersections } = createDistrict(3, { shape: 'line' });
   const crossing = intersections[1] as Intersection;
   const plan: Plan = {
     id: 'p',
@@ -124,8 +124,8 @@ describe('a signal timing strip', () => {
       },
     ],
   };
-  const strip = (groups: string[], aheadMs: number, span: Span) =>
-    plannedStrip(crossing, groups, { plan, aheadMs }, span).map((one) => [
+  const strip = (groups: string[], aheadMs: number, span: TimeRange) =>
+    buildPlannedStrip(crossing, groups, { plan, aheadMs }, span).map((one) => [
       one.fromMs / 1000,
       one.toMs / 1000,
       one.lamp,
@@ -167,7 +167,7 @@ describe('a signal timing strip', () => {
   test('is empty if the intersection is not in the plan', () => {
     const other = intersections[0] as Intersection;
     const span = { fromMs: 0, toMs: 60e3 };
-    expect(plannedStrip(other, ['NS'], { plan, aheadMs: 0 }, span)).toEqual([]);
+    expect(buildPlannedStrip(other, ['NS'], { plan, aheadMs: 0 }, span)).toEqual([]);
   });
 
   test('for recorded lamps merges consecutive reports in which the signal group did not change', () => {
@@ -180,15 +180,15 @@ describe('a signal timing strip', () => {
       { atMs: 20, lamps: lamps('amber', 'red') },
       { atMs: 23, lamps: lamps('red', 'greenPermissive') },
     ];
-    const shown = shownStrip(changes, ['NS'], { fromMs: 2, toMs: 30 });
+    const shown = buildShownStrip(changes, ['NS'], { fromMs: 2, toMs: 30 });
     expect(shown.map(({ fromMs, toMs, lamp }) => [fromMs, toMs, lamp])).toEqual([
       [5, 10, 'red'],
       [10, 20, 'green'],
       [20, 23, 'amber'],
       [23, 30, 'red'],
     ]);
-    const other = shownStrip(changes, ['EW'], { fromMs: 2, toMs: 30 });
-    expect(pairsOf(greensOf(other))).toEqual([[23, 30]]);
+    const other = buildShownStrip(changes, ['EW'], { fromMs: 2, toMs: 30 });
+    expect(pairsOf(findGreenPeriods(other))).toEqual([[23, 30]]);
   });
 });
 
@@ -196,8 +196,8 @@ describe('corridors', () => {
   const idsOf = ({ stops }: Corridor) => stops.map(({ intersection }) => intersection.id).join(' ');
 
   test('in a grid are its streets, each listed once, from west to east and from south to north', () => {
-    const { intersections, links } = town(9);
-    const found = corridorsOf({ intersections, links });
+    const { intersections, links } = createDistrict(9);
+    const found = findCorridors({ intersections, links });
     expect(found.map(idsOf).sort()).toEqual([
       'x1 x2 x3',
       'x1 x4 x7',
@@ -207,7 +207,7 @@ describe('corridors', () => {
       'x7 x8 x9',
     ]);
     const [row, column] = ['x4 x5 x6', 'x2 x5 x8'].map((id) => found.find((one) => one.id === id));
-    const groupsOf = (way?: Way) => way?.stops.map(({ groups }) => groups.join());
+    const groupsOf = (way?: CorridorDirection) => way?.stops.map(({ groups }) => groups.join());
     expect(row?.ways.map(({ name }) => name)).toEqual(['eastbound', 'westbound']);
     expect(column?.ways.map(({ name }) => name)).toEqual(['northbound', 'southbound']);
     expect(groupsOf(row?.ways[1])).toEqual(['EW', 'EW', 'EW']);
@@ -216,21 +216,21 @@ describe('corridors', () => {
 
   test('on a one-way street have one direction, and end at a sharp bend', () => {
     const at = (id: string, x: number, y: number): Intersection => ({
-      ...(town(1).intersections[0] as Intersection),
+      ...(createDistrict(1).intersections[0] as Intersection),
       id,
       position: [x, y],
     });
     const link = (from: string, to: string): Link => ({ from, to, lengthM: 100, speedMps: 10 });
     const intersections = [at('a', 0, 0), at('b', 100, 0), at('c', 190, 40), at('d', 190, 140)];
     const links = [link('b', 'a'), link('c', 'b'), link('c', 'd')];
-    const found = corridorsOf({ intersections, links });
+    const found = findCorridors({ intersections, links });
     expect(found.map(idsOf)).toEqual(['a b c', 'c d']);
     expect(found[0]?.ways.map(({ name }) => name)).toEqual(['westbound']);
   });
 
   test('are not found in a district without links', () => {
-    const { intersections } = town(4);
-    expect(corridorsOf({ intersections, links: [] })).toEqual([]);
+    const { intersections } = createDistrict(4);
+    expect(findCorridors({ intersections, links: [] })).toEqual([]);
   });
 });
 
@@ -249,7 +249,7 @@ test('lamp durations in the diagram are not distorted by a correction of the hos
   ];
   const span = { fromMs: 0, toMs: 100_000 };
   const history = new History({ name: 'town', streets: { intersections: [], links: [] }, lines });
-  const strip = shownStrip(new LampRecording().read(history, span).get('j') ?? [], ['main'], span);
+  const strip = buildShownStrip(new LampRecording().read(history, span).get('j') ?? [], ['main'], span);
   const lasted = strip.map(({ lamp, fromMs, toMs }) => `${lamp} ${toMs - fromMs}`);
   expect(lasted.slice(0, 5)).toEqual([
     'red 5000',
@@ -265,24 +265,24 @@ describe('the bundled arterial district', () => {
    * A time at which the plan from the district file has been active for a while and has not yet
    * been replaced.
    */
-  const FILED_MS = 330_000;
-  let scene: Scene;
+  const FILE_PLAN_ACTIVE_MS = 330_000;
+  let scene: TimeSpaceScene;
   let history: History;
   let corridor: Corridor;
   beforeAll(async () => {
-    const run = new CityRun({ seed: 5, district: districtNamed('arterial') });
-    history = new History(run.opening);
+    const run = new SimulationRun({ seed: 5, district: createDemoDistrict('arterial') });
+    history = new History(run.snapshot);
     await run.run(430_000);
-    history.append(run.take());
-    corridor = corridorsOf(history.at(FILED_MS).streets)[0] as Corridor;
-    scene = look(FILED_MS, new LampRecording());
+    history.append(run.takeLines());
+    corridor = findCorridors(history.at(FILE_PLAN_ACTIVE_MS).streets)[0] as Corridor;
+    scene = buildScene(FILE_PLAN_ACTIVE_MS, new LampRecording());
   });
-  const look = (nowMs: number, recording: LampRecording): Scene => {
+  const buildScene = (nowMs: number, recording: LampRecording): TimeSpaceScene => {
     const district = history.at(nowMs);
-    const span = spanOf(nowMs, 3, scheduleOf(district)?.plan);
-    const known = { fromMs: recordedFrom(span, corridor), toMs: nowMs };
+    const span = computeDisplaySpan(nowMs, 3, findSchedule(district)?.plan);
+    const known = { fromMs: computeRecordingStartMs(span, corridor), toMs: nowMs };
     const changes = recording.read(history, known);
-    return sceneOf({ corridor, changes, district, nowMs, lastMs: history.lastMs, cycles: 3 });
+    return buildTimeSpaceScene({ corridor, changes, district, nowMs, lastMs: history.lastMs, cycles: 3 });
   };
 
   test('forms one corridor, whose through groups are the signal groups of the straight lanes', () => {
@@ -295,15 +295,15 @@ describe('the bundled arterial district', () => {
   test('achieves the eastbound green band of its plan', () => {
     const [up] = scene.ways;
     const plan = scene.schedule?.plan as Plan;
-    expect(up && plannedBand(up.way, plan).stops).toBe(6);
+    expect(up && computePlannedBand(up.way, plan).stops).toBe(6);
     const widthMs = up?.planned?.widthMs ?? 0;
     expect(widthMs).toBeGreaterThan(20_000);
-    expect(Math.abs((up?.shownMs ?? 0) - widthMs)).toBeLessThan(500);
+    expect(Math.abs((up?.measuredMs ?? 0) - widthMs)).toBeLessThan(500);
     expect(up?.bands.filter(({ isWhole }) => isWhole).length).toBeGreaterThan(2);
   });
 
   test('has nodes that agree on cluster time, which is the time base of the plan', () => {
-    const { nodes, plan } = history.at(FILED_MS);
+    const { nodes, plan } = history.at(FILE_PLAN_ACTIVE_MS);
     const aheads = [...nodes.values()].map(({ groupAheadMs }) => groupAheadMs ?? Number.NaN);
     expect(aheads).toHaveLength(6);
     expect(Math.max(...aheads) - Math.min(...aheads)).toBeLessThan(20);
@@ -312,36 +312,36 @@ describe('the bundled arterial district', () => {
   });
 
   test('shows the planned lamp sequence for every signal group', () => {
-    const span = { fromMs: 220_000, toMs: FILED_MS };
+    const span = { fromMs: 220_000, toMs: FILE_PLAN_ACTIVE_MS };
     const changes = new LampRecording().read(history, span);
     const schedule = scene.schedule as Timetable;
-    const lampAt = (strip: readonly Interval[], ms: number) =>
+    const lampAt = (strip: readonly LampInterval[], ms: number) =>
       strip.find(({ fromMs, toMs }) => fromMs <= ms && ms < toMs)?.lamp;
     for (const { intersection } of corridor.stops) {
       for (const { id } of intersection.groups) {
-        const shown = shownStrip(changes.get(intersection.id) ?? [], [id], span);
-        const planned = plannedStrip(intersection, [id], schedule, span);
-        const strange: unknown[] = [];
+        const shown = buildShownStrip(changes.get(intersection.id) ?? [], [id], span);
+        const planned = buildPlannedStrip(intersection, [id], schedule, span);
+        const mismatches: unknown[] = [];
         for (let ms = span.fromMs; ms < span.toMs; ms += 500) {
           const lamp = lampAt(shown, ms);
           const near = [-300, 0, 300].map((by) => lampAt(planned, ms + by));
-          if (!near.includes(lamp)) strange.push([intersection.id, id, ms, lamp, near]);
+          if (!near.includes(lamp)) mismatches.push([intersection.id, id, ms, lamp, near]);
         }
-        expect(strange).toEqual([]);
+        expect(mismatches).toEqual([]);
       }
     }
   });
 
   test('produces the same diagram whether the journal is read incrementally or all at once', () => {
     const recording = new LampRecording();
-    for (const nowMs of [300_000, 300_200, 311_000, 360_000]) look(nowMs, recording);
+    for (const nowMs of [300_000, 300_200, 311_000, 360_000]) buildScene(nowMs, recording);
     for (const nowMs of [420_000, 250_000, 250_100]) {
-      expect(look(nowMs, recording)).toEqual(look(nowMs, new LampRecording()));
+      expect(buildScene(nowMs, recording)).toEqual(buildScene(nowMs, new LampRecording()));
     }
   });
 
   test('is read to the end of the journal, and reading continues when more lines arrive', () => {
-    const opening = history.opening();
+    const opening = history.toSnapshot();
     const { lines = [] } = opening;
     const arriving = new History({ ...opening, lines: lines.slice(0, lines.length >> 1) });
     const recording = new LampRecording();

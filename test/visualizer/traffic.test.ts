@@ -4,12 +4,12 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { corridorsOf } from '../../visualizer/model/time-space/corridor.ts';
-import { Trajectories } from '../../visualizer/model/time-space/trajectories.ts';
+import { findCorridors } from '../../visualizer/model/time-space/corridor.ts';
+import { TrajectoryReader } from '../../visualizer/model/time-space/trajectories.ts';
 import type { TrafficView } from '../../visualizer/model/traffic-view.ts';
-import { applyTraffic, driversAt } from '../../visualizer/model/traffic-view.ts';
-import { CityRun } from '../../visualizer/sources/city-run.ts';
-import { districtNamed } from '../../visualizer/sources/districts.ts';
+import { applyTraffic, interpolateVehicles } from '../../visualizer/model/traffic-view.ts';
+import { SimulationRun } from '../../visualizer/sources/city-run.ts';
+import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
 
 const roads: JournalLine = {
   t: 0,
@@ -21,7 +21,7 @@ const roads: JournalLine = {
     { from: 'b', to: 'c', lengthM: 90, lanes: [2] },
   ],
 };
-const told = (t: number, vehicles: number[]): JournalLine => ({
+const trafficLine = (t: number, vehicles: number[]): JournalLine => ({
   t,
   node: 'traffic',
   kind: 'traffic',
@@ -34,7 +34,7 @@ const told = (t: number, vehicles: number[]): JournalLine => ({
   vehicles,
 });
 
-const seen = (...lines: JournalLine[]): TrafficView => {
+const applyLines = (...lines: JournalLine[]): TrafficView => {
   let district: TrafficView | undefined;
   for (const line of lines) {
     if (line.kind === 'roads' || line.kind === 'traffic') district = applyTraffic(district, line);
@@ -44,12 +44,12 @@ const seen = (...lines: JournalLine[]): TrafficView => {
 };
 
 describe('between two traffic reports', () => {
-  const district = seen(
+  const district = applyLines(
     roads,
-    told(1000, [1, 0, 500, 2, 1, 900, 3, 1, 800]),
-    told(2000, [1, 0, 600, 2, 2, 40, 3, 1, 800, 4, 0, 100]),
+    trafficLine(1000, [1, 0, 500, 2, 1, 900, 3, 1, 800]),
+    trafficLine(2000, [1, 0, 600, 2, 2, 40, 3, 1, 800, 4, 0, 100]),
   );
-  const at = (ms: number) => driversAt(district, ms);
+  const at = (ms: number) => interpolateVehicles(district, ms);
 
   test('a moving vehicle is interpolated between its two positions', () => {
     expect(at(2500)[0]).toEqual({ lane: 0, from: undefined, m: 55, stands: false });
@@ -67,40 +67,40 @@ describe('between two traffic reports', () => {
   });
 
   test('a vehicle’s previous lane is retained only while it is near the start of its road', () => {
-    const later = applyTraffic(district, told(3000, [2, 2, 200]) as never);
+    const later = applyTraffic(district, trafficLine(3000, [2, 2, 200]) as never);
     expect(later?.cameFrom).toEqual({ 2: 1 });
-    const last = later && applyTraffic(later, told(4000, [2, 2, 400]) as never);
+    const last = later && applyTraffic(later, trafficLine(4000, [2, 2, 400]) as never);
     expect(last?.cameFrom).toEqual({});
   });
 });
 
 describe('in a simulation', () => {
-  let run: CityRun;
+  let run: SimulationRun;
   let history: History;
   beforeAll(async () => {
-    run = new CityRun({ seed: 5, district: districtNamed('arterial') });
-    history = new History(run.opening);
+    run = new SimulationRun({ seed: 5, district: createDemoDistrict('arterial') });
+    history = new History(run.snapshot);
     await run.run(150_000);
-    history.append(run.take());
+    history.append(run.takeLines());
   }, 120_000);
 
   test('vehicles enter and leave the network, and demand can be increased', async () => {
     const { traffic } = history.at(150_000);
     expect(traffic?.figures?.left).toBeGreaterThan(20);
-    expect(driversAt(traffic as TrafficView, 150_000).length).toBe(traffic?.figures?.inside);
+    expect(interpolateVehicles(traffic as TrafficView, 150_000).length).toBe(traffic?.figures?.inside);
     const perHour = (traffic?.ordinaryPerHour ?? 0) * 2;
     run.act({ kind: 'demand', perHour });
     await run.run(156_000);
-    history.append(run.take());
+    history.append(run.takeLines());
     expect(history.at(156_000).traffic?.figures?.perHour).toBe(perHour);
   });
 
   test('each direction of a corridor has trajectories of vehicles that move along it and stop at red', () => {
     const district = history.at(150_000);
-    const [corridor] = corridorsOf(district.streets);
+    const [corridor] = findCorridors(district.streets);
     if (!corridor || !district.traffic) throw new Error('no corridor');
     const span = { fromMs: 60_000, toMs: 150_000 };
-    const ways = new Trajectories().read(history, corridor, district.traffic, span);
+    const ways = new TrajectoryReader().read(history, corridor, district.traffic, span);
     expect(ways.length).toBe(2);
     ways.forEach((lines, way) => {
       expect(lines.length).toBeGreaterThan(5);
@@ -122,15 +122,15 @@ describe('in a simulation', () => {
 
   test('reading incrementally produces the same trajectories as reading all at once', () => {
     const district = history.at(150_000);
-    const [corridor] = corridorsOf(district.streets);
+    const [corridor] = findCorridors(district.streets);
     if (!corridor || !district.traffic) throw new Error('no corridor');
-    const steady = new Trajectories();
+    const steady = new TrajectoryReader();
     const { traffic } = district;
     for (let toMs = 120_000; toMs < 150_000; toMs += 700) {
       steady.read(history, corridor, traffic, { fromMs: 100_000, toMs });
     }
     const span = { fromMs: 100_000, toMs: 150_000 };
-    const once = new Trajectories().read(history, corridor, traffic, span);
+    const once = new TrajectoryReader().read(history, corridor, traffic, span);
     expect(steady.read(history, corridor, traffic, span)).toEqual(once);
   });
 });

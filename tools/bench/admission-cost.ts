@@ -4,7 +4,7 @@
  * ratios are comparable. The rejection log reports at most once per second.
  */
 
-import { nothingStored } from '../../actors/storage.ts';
+import { emptyStoredState } from '../../actors/storage.ts';
 import { Admission } from '../../actors/wire/admission.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { RejectionLog } from '../../actors/wire/rejection-log.ts';
@@ -19,10 +19,10 @@ import type { Origin } from '../../transport/transport.ts';
  * Number of datagrams per batch. Batches are small because a busy host preempts the process within
  * milliseconds.
  */
-const COUNT = 50;
-const TURNS = 600;
+const BATCH_SIZE = 50;
+const ROUNDS = 600;
 /** Number of initial rounds that warm up the JIT compiler and are not recorded. */
-const WARM = 150;
+const WARM_UP_ROUNDS = 150;
 
 /** Maximum cost of a rejected datagram, as a multiple of the cost of an accepted one. */
 const RATIO_MAX = 2;
@@ -32,7 +32,7 @@ const RATIO_MAX = 2;
 const UNPARSABLE_RATIO_MAX = 6;
 
 export interface AdmissionCost {
-  readonly what: string;
+  readonly description: string;
   readonly isRejected: boolean;
   readonly hasKeys: boolean;
   /** Maximum cost of a rejection, as a multiple of the cost of an accepted datagram. */
@@ -55,140 +55,140 @@ const input: NodeInput = {
   intersection: null,
   links: [],
   filedPlans: [],
-  stored: nothingStored,
+  stored: emptyStoredState,
 };
 
-const keySet = (byte: number): KeySet => ({
+const createKeySet = (byte: number): KeySet => ({
   district: [{ secret: new Uint8Array(SECRET_BYTES).fill(byte), isSealing: true }],
 });
-const ours = new Keyring('town', keySet(1));
-const theirs = new Keyring('town', keySet(2));
-const byConnection: Origin = { via: 'one', host: '10.0.0.2' };
-const byAll: Origin = { via: 'all', host: '10.0.0.2' };
+const keyring = new Keyring('town', createKeySet(1));
+const otherKeyring = new Keyring('town', createKeySet(2));
+const tcpOrigin: Origin = { via: 'one', host: '10.0.0.2' };
+const multicastOrigin: Origin = { via: 'all', host: '10.0.0.2' };
 
 let counter = 0;
-const bytesOf = (payload: object = {}): Uint8Array => {
+const encodeAck = (payload: object = {}): Uint8Array => {
   counter += 1;
   const sender = { id: 'n2', group: 'g', incarnation: 1, counter, timestamp: 1 };
   // Uses an acknowledgement because it is not rate-limited: other nodes wait for acknowledgements.
   const ack: Message = { type: 'replica.ack', term: 1, store: 's2', index: 0 };
   return encode({ ...ack, ...payload } as Message, sender);
 };
-const changed = (text: string, by: string) => {
-  const bytes = Buffer.from(bytesOf()).toString().replace(text, by);
+const replaceText = (text: string, replacement: string) => {
+  const bytes = Buffer.from(encodeAck()).toString().replace(text, replacement);
   return new TextEncoder().encode(bytes);
 };
-const forged = () => {
-  const bytes = ours.seal(bytesOf(), 'node');
+const forgeDatagram = () => {
+  const bytes = keyring.seal(encodeAck(), 'node');
   bytes[20] = 0x7a;
   return bytes;
 };
-const broken = (at: number, by: number) => {
-  const bytes = bytesOf();
-  bytes[at < 0 ? bytes.length + at : at] = by;
+const corruptByte = (offset: number, replacement: number) => {
+  const bytes = encodeAck();
+  bytes[offset < 0 ? bytes.length + offset : offset] = replacement;
   return bytes;
 };
-const again = ours.seal(bytesOf(), 'node');
+const replayed = keyring.seal(encodeAck(), 'node');
 
 const unparsable = { isRejected: true, hasKeys: false, ratioMax: UNPARSABLE_RATIO_MAX };
 
-interface Kind extends Omit<AdmissionCost, 'values' | 'ratioMax'> {
+interface DatagramKind extends Omit<AdmissionCost, 'values' | 'ratioMax'> {
   readonly ratioMax?: number;
-  readonly make: () => Uint8Array;
+  readonly generate: () => Uint8Array;
 }
 
 /** The kinds of datagram to measure. A new batch of each kind is generated in every round. */
-const kinds: readonly Kind[] = [
-  { what: 'accepted', isRejected: false, hasKeys: false, make: () => bytesOf() },
-  { what: 'invalid JSON', ...unparsable, make: () => bytesOf().fill(0x41, 3, 9) },
-  { what: 'invalid JSON at the end', ...unparsable, make: () => broken(-2, 0x41) },
-  { what: 'invalid UTF-8', ...unparsable, make: () => broken(12, 0xff) },
+const kinds: readonly DatagramKind[] = [
+  { description: 'accepted', isRejected: false, hasKeys: false, generate: () => encodeAck() },
+  { description: 'invalid JSON', ...unparsable, generate: () => encodeAck().fill(0x41, 3, 9) },
+  { description: 'invalid JSON at the end', ...unparsable, generate: () => corruptByte(-2, 0x41) },
+  { description: 'invalid UTF-8', ...unparsable, generate: () => corruptByte(12, 0xff) },
   {
-    what: 'nested too deeply',
+    description: 'nested too deeply',
     ...unparsable,
-    make: () => changed('"index":0', `"index":${'['.repeat(40)}${']'.repeat(40)}`),
+    generate: () => replaceText('"index":0', `"index":${'['.repeat(40)}${']'.repeat(40)}`),
   },
   {
-    what: 'prototype key',
+    description: 'prototype key',
     isRejected: true,
     hasKeys: false,
-    make: () => changed('"index":0', '"__proto__":{}'),
+    generate: () => replaceText('"index":0', '"__proto__":{}'),
   },
   {
-    what: 'malformed header',
+    description: 'malformed header',
     isRejected: true,
     hasKeys: false,
-    make: () => changed('"incarnation":1', '"incarnation":-1'),
+    generate: () => replaceText('"incarnation":1', '"incarnation":-1'),
   },
   {
-    what: 'unknown type',
+    description: 'unknown type',
     isRejected: true,
     hasKeys: false,
-    make: () => changed('replica.ack', 'xstate.stop'),
+    generate: () => replaceText('replica.ack', 'xstate.stop'),
   },
   {
-    what: 'malformed payload',
+    description: 'malformed payload',
     isRejected: true,
     hasKeys: false,
-    make: () => bytesOf({ term: -1 }),
+    generate: () => encodeAck({ term: -1 }),
   },
   {
-    what: 'term too far ahead',
+    description: 'term too far ahead',
     isRejected: true,
     hasKeys: false,
-    make: () => bytesOf({ term: 2 ** 50 }),
+    generate: () => encodeAck({ term: 2 ** 50 }),
   },
-  { what: 'accepted', isRejected: false, hasKeys: true, make: () => ours.seal(bytesOf(), 'node') },
-  { what: 'unauthenticated', isRejected: true, hasKeys: true, make: () => bytesOf() },
+  { description: 'accepted', isRejected: false, hasKeys: true, generate: () => keyring.seal(encodeAck(), 'node') },
+  { description: 'unauthenticated', isRejected: true, hasKeys: true, generate: () => encodeAck() },
   {
-    what: 'unknown key',
+    description: 'unknown key',
     isRejected: true,
     hasKeys: true,
-    make: () => theirs.seal(bytesOf(), 'node'),
+    generate: () => otherKeyring.seal(encodeAck(), 'node'),
   },
-  { what: 'forged', isRejected: true, hasKeys: true, make: forged },
-  { what: 'replayed', isRejected: true, hasKeys: true, make: () => again },
+  { description: 'forged', isRejected: true, hasKeys: true, generate: forgeDatagram },
+  { description: 'replayed', isRejected: true, hasKeys: true, generate: () => replayed },
 ];
 
-const admissionWith = (hasKeys: boolean): Admission => {
+const createAdmission = (hasKeys: boolean): Admission => {
   const clock = { now: () => performance.now(), setTimeout: () => 0, clearTimeout: () => {} };
   const rejections = new RejectionLog({ now: clock.now, report: () => {} });
   const proof = new FreshnessChallenge({
     district: 'town',
     clock,
-    nonce: () => ours.nonce(),
+    nonce: () => keyring.nonce(),
     send: () => {},
     announcement: () => undefined,
   });
-  const keyed = hasKeys ? { seal: ours, proof } : undefined;
+  const keyed = hasKeys ? { seal: keyring, proof } : undefined;
   const repeated = () => {};
   const { now } = clock;
   const logEnd = () => 0;
-  const gate = new Admission({ node: input, decode, rejections, keyed, now, logEnd, repeated });
-  gate.group = 'g';
+  const admission = new Admission({ node: input, decode, rejections, keyed, now, getLastLogIndex: logEnd, onDuplicate: repeated });
+  admission.group = 'g';
   // Registers the sender first, because multicast messages are accepted only from known peers.
-  gate.admit(hasKeys ? ours.seal(bytesOf(), 'node') : bytesOf(), byConnection);
-  gate.joined('n2', 1);
-  return gate;
+  admission.admit(hasKeys ? keyring.seal(encodeAck(), 'node') : encodeAck(), tcpOrigin);
+  admission.onPeerJoined('n2', 1);
+  return admission;
 };
 
-export const admissionCosts = (turns = TURNS): AdmissionCost[] => {
+export const measureAdmissionCosts = (rounds = ROUNDS): AdmissionCost[] => {
   const values = kinds.map((): number[] => []);
-  const gates = kinds.map(({ hasKeys }) => admissionWith(hasKeys));
-  for (let turn = 0; turn < WARM + turns; turn += 1) {
-    for (let place = 0; place < kinds.length; place += 1) {
+  const admissions = kinds.map(({ hasKeys }) => createAdmission(hasKeys));
+  for (let round = 0; round < WARM_UP_ROUNDS + rounds; round += 1) {
+    for (let position = 0; position < kinds.length; position += 1) {
       // Rotates the order in each round, so that periodic garbage collection does not always affect
       // the same kind of datagram.
-      const k = (place + turn * 7) % kinds.length;
-      const { make } = kinds[k] as Kind;
-      const gate = gates[k] as Admission;
-      const all = Array.from({ length: COUNT }, make);
+      const k = (position + round * 7) % kinds.length;
+      const { generate } = kinds[k] as DatagramKind;
+      const admission = admissions[k] as Admission;
+      const batch = Array.from({ length: BATCH_SIZE }, generate);
       const startMs = performance.now();
-      for (const bytes of all) gate.admit(bytes, byAll);
-      if (turn >= WARM) values[k]?.push(((performance.now() - startMs) * 1000) / COUNT);
+      for (const bytes of batch) admission.admit(bytes, multicastOrigin);
+      if (round >= WARM_UP_ROUNDS) values[k]?.push(((performance.now() - startMs) * 1000) / BATCH_SIZE);
     }
   }
-  return kinds.map(({ make: _, ...kind }, k) => ({
+  return kinds.map(({ generate: _, ...kind }, k) => ({
     ratioMax: RATIO_MAX,
     ...kind,
     values: values[k] ?? [],

@@ -25,7 +25,7 @@ export interface BenchNodeOptions {
 }
 
 /** IPC request from the benchmark to a node. */
-export type Order =
+export type BenchRequest =
   | {
       readonly kind: 'load';
       readonly plan: Plan;
@@ -35,7 +35,7 @@ export type Order =
   | { readonly kind: 'bytes' | 'cost' };
 
 /** IPC message from a node to the benchmark. */
-export type Report =
+export type BenchReport =
   | {
       readonly kind: 'elected';
       readonly id: string;
@@ -58,18 +58,18 @@ export type Report =
       readonly events: number;
     };
 
-interface Inspected {
+interface InspectorOptions {
   readonly url: string;
   readonly district: string;
   readonly node: string;
 }
 
 /** Creates a feed that streams to an inspector, like `greenwave node --inspect`. */
-const inspectorOn = ({ url, district, node }: Inspected): InspectorFeed => {
-  const trouble = (message: string) => void process.stderr.write(`${message}\n`);
-  const outlet = new InspectorStream({ url, name: `${district}/${node}`, trouble });
-  const inspector = new InspectorFeed({ district, node, outlet });
-  outlet.show(inspector);
+const createInspectorFeed = ({ url, district, node }: InspectorOptions): InspectorFeed => {
+  const onError = (message: string) => void process.stderr.write(`${message}\n`);
+  const stream = new InspectorStream({ url, name: `${district}/${node}`, report: onError });
+  const inspector = new InspectorFeed({ district, node, output: stream });
+  stream.attach(inspector);
   return inspector;
 };
 
@@ -77,8 +77,8 @@ const options = JSON.parse(process.argv[2] ?? '{}') as BenchNodeOptions;
 const checked = checkDistrict(options.district);
 if (!('district' in checked)) throw new Error(JSON.stringify(checked.problems));
 const { district } = checked;
-const tell = (report: Report) => process.send?.(report);
-let said = 0;
+const sendReport = (report: BenchReport) => process.send?.(report);
+let bytesSent = 0;
 let events = 0;
 
 const store =
@@ -90,7 +90,7 @@ const { id, inspect } = options;
 const inspector =
   inspect === undefined
     ? undefined
-    : inspectorOn({ url: inspect, district: district.name, node: id });
+    : createInspectorFeed({ url: inspect, district: district.name, node: id });
 
 const node = createNode({
   id: options.id,
@@ -102,84 +102,84 @@ const node = createNode({
     process.stderr.write(`${reason}\n`);
     process.exit(1);
   },
-  ...(inspector && { inspect: inspector.step }),
+  ...(inspector && { inspect: inspector.inspect }),
 });
 if (inspector) node.watch(inspector.observe);
 
 /** Proposal time of each uncommitted command of this node, by plan id. */
-const asked = new Map<string, number>();
-let loaded: (() => void) | undefined;
-let loads = 0;
+const pendingSinceMs = new Map<string, number>();
+let onLoadCommit: (() => void) | undefined;
+let loadCount = 0;
 const latenciesMs: number[] = [];
 /** Term and plan size of the last reported commit. */
-let told = '';
+let lastReportKey = '';
 
 /**
  * Reports a commit only if the term or the number of intersections in the plan has changed.
  * Reporting every commit would add overhead that the other benchmarked systems do not have.
  */
-const tellCommitted = (term: number, planned: number) => {
-  const news = `${term} ${planned}`;
-  if (news !== told) tell({ kind: 'committed', id, term, planned });
-  told = news;
+const reportCommit = (term: number, planned: number) => {
+  const reportKey = `${term} ${planned}`;
+  if (reportKey !== lastReportKey) sendReport({ kind: 'committed', id, term, planned });
+  lastReportKey = reportKey;
 };
 
 node.watch((event) => {
   events += 1;
-  if (event.type === 'wire.said') said += event.bytes;
+  if (event.type === 'wire.said') bytesSent += event.bytes;
   if (event.type === 'election.elected') {
-    tell({ kind: 'elected', id: options.id, leader: event.leader, term: event.term });
+    sendReport({ kind: 'elected', id: options.id, leader: event.leader, term: event.term });
   }
   if (event.type !== 'replica.committed') return;
   const { command, term } = event;
   const plan = command.kind === 'plan.adopt' ? command.plan : undefined;
-  const askedMs = plan && asked.get(plan.id);
-  if (plan && askedMs !== undefined) {
-    asked.delete(plan.id);
-    latenciesMs.push(performance.now() - askedMs);
-    loaded?.();
-  } else tellCommitted(term, plan?.intersections.length ?? 0);
+  const proposedMs = plan && pendingSinceMs.get(plan.id);
+  if (plan && proposedMs !== undefined) {
+    pendingSinceMs.delete(plan.id);
+    latenciesMs.push(performance.now() - proposedMs);
+    onLoadCommit?.();
+  } else reportCommit(term, plan?.intersections.length ?? 0);
 });
 
 /**
  * Delay before an uncommitted command is proposed again, for example after a leader change. The
  * delay counts towards the command's latency.
  */
-const AGAIN_MS = 2000;
+const RETRY_DELAY_MS = 2000;
 
 /** Keeps `inFlight` commands outstanding until `count` commands are committed. */
-const load = (plan: Plan, count: number, inFlight: number) => {
+const runLoad = (plan: Plan, count: number, inFlight: number) => {
   const startMs = performance.now();
   latenciesMs.length = 0;
-  loads += 1;
+  loadCount += 1;
   let sent = 0;
-  const ask = (id: string) => void node.propose({ kind: 'plan.adopt', plan: { ...plan, id } });
-  const again = setInterval(() => {
-    for (const [id, askedMs] of asked) if (performance.now() - askedMs > AGAIN_MS) ask(id);
-  }, AGAIN_MS);
-  const more = () => {
-    while (sent < count && asked.size < inFlight) {
+  const propose = (id: string) => void node.propose({ kind: 'plan.adopt', plan: { ...plan, id } });
+  const retryTimer = setInterval(() => {
+    for (const [id, proposedMs] of pendingSinceMs) if (performance.now() - proposedMs > RETRY_DELAY_MS) propose(id);
+  }, RETRY_DELAY_MS);
+  const proposeMore = () => {
+    while (sent < count && pendingSinceMs.size < inFlight) {
       sent += 1;
-      const id = `load.${loads}.${sent}`;
-      asked.set(id, performance.now());
-      ask(id);
+      const id = `load.${loadCount}.${sent}`;
+      pendingSinceMs.set(id, performance.now());
+      propose(id);
     }
-    if (latenciesMs.length < count || loaded === undefined) return;
-    loaded = undefined;
-    clearInterval(again);
-    tell({ kind: 'loaded', seconds: (performance.now() - startMs) / 1000, latenciesMs });
+    if (latenciesMs.length < count || onLoadCommit === undefined) return;
+    onLoadCommit = undefined;
+    clearInterval(retryTimer);
+    sendReport({ kind: 'loaded', seconds: (performance.now() - startMs) / 1000, latenciesMs });
   };
   // Defers the next proposal until the event bus has finished dispatching the commit event.
-  loaded = () => setImmediate(more);
-  more();
+  onLoadCommit = () => setImmediate(proposeMore);
+  proposeMore();
 };
 
-process.on('message', (order: Order) => {
-  if (order.kind === 'load') load(order.plan, order.count, order.inFlight);
-  else if (order.kind === 'bytes') tell({ kind: 'bytes', id, said });
+process.on('message', (request: BenchRequest) => {
+  if (request.kind === 'load') runLoad(request.plan, request.count, request.inFlight);
+  else if (request.kind === 'bytes') sendReport({ kind: 'bytes', id, said: bytesSent });
   else {
     const { user, system } = process.cpuUsage();
-    tell({ kind: 'cost', id, cpuMicros: user + system, events });
+    sendReport({ kind: 'cost', id, cpuMicros: user + system, events });
   }
 });
 process.on('disconnect', () => process.exit(0));

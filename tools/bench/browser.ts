@@ -9,9 +9,9 @@ import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 import chromium from '@sparticuz/chromium';
 import { type Browser, chromium as playwright } from 'playwright-core';
-import { installed } from '../../runtime/files/installation.ts';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
 
-export const launch = async (): Promise<Browser> =>
+export const launchBrowser = async (): Promise<Browser> =>
   playwright.launch({
     executablePath: await chromium.executablePath(),
     // Chromium's sandbox and the GPU are unavailable in containers.
@@ -19,21 +19,21 @@ export const launch = async (): Promise<Browser> =>
     headless: true,
   });
 
-const TYPES: Record<string, string> = {
+const CONTENT_TYPES: Record<string, string> = {
   '.html': 'text/html',
   '.js': 'text/javascript',
   '.css': 'text/css',
   '.svg': 'image/svg+xml',
 };
 
-export interface Site {
+export interface StaticSite {
   readonly url: string;
   readonly close: () => void;
 }
 
 /** Serves the built web UI as static files on a free port of 127.0.0.1. */
-export const serveStatic = async (): Promise<Site> => {
-  const folder = installed('dist/page');
+export const serveStatic = async (): Promise<StaticSite> => {
+  const folder = resolvePackagePath('dist/page');
   if (!existsSync(join(folder, 'index.html'))) {
     throw new Error('the web UI is not built; run "npm run build:page"');
   }
@@ -44,7 +44,7 @@ export const serveStatic = async (): Promise<Site> => {
       response.writeHead(404).end();
       return;
     }
-    response.writeHead(200, { 'content-type': TYPES[extname(file)] ?? 'application/octet-stream' });
+    response.writeHead(200, { 'content-type': CONTENT_TYPES[extname(file)] ?? 'application/octet-stream' });
     createReadStream(file).pipe(response);
   });
   server.listen(0, '127.0.0.1');

@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import type { BenchNodeOptions, Order, Report } from './bench-node.ts';
-import { benchDistrict } from './processes/bench-district.ts';
-import type { Load, MeasuredCluster, Rest, RestingCluster } from './processes/measured-cluster.ts';
-import { newFolder, removeFolder } from './processes/scratch.ts';
+import type { BenchNodeOptions, BenchRequest, BenchReport } from './bench-node.ts';
+import { createBenchDistrict } from './processes/bench-district.ts';
+import type { LoadResult, MeasuredCluster, IdleUsage, IdleCluster } from './processes/measured-cluster.ts';
+import { createTempFolder, removeTempFolder } from './processes/scratch.ts';
 import type { Revision } from './revision.ts';
 
-const WAIT_MS = 60_000;
+const REPORT_TIMEOUT_MS = 60_000;
 /** Time allowed for a restarted node to rejoin the cluster. */
 const REJOIN_MS = 1500;
 
@@ -32,7 +32,7 @@ export interface NodeCost {
   readonly events: number;
 }
 
-export class Cluster implements MeasuredCluster, RestingCluster {
+export class Cluster implements MeasuredCluster, IdleCluster {
   readonly #program: string;
   readonly #inspect: string | undefined;
   readonly #district: DistrictFile;
@@ -45,8 +45,8 @@ export class Cluster implements MeasuredCluster, RestingCluster {
   constructor(count: number, { port, isDurable, inspect, revision }: ClusterOptions) {
     this.#program = revision.benchNode;
     this.#inspect = inspect;
-    this.#district = benchDistrict(count, port);
-    this.#folder = isDurable ? newFolder(true) : undefined;
+    this.#district = createBenchDistrict(count, port);
+    this.#folder = isDurable ? createTempFolder(true) : undefined;
     this.#reports.setMaxListeners(0);
     for (const { node = '' } of this.#district.intersections) this.start(node);
   }
@@ -57,7 +57,7 @@ export class Cluster implements MeasuredCluster, RestingCluster {
     const options: BenchNodeOptions = { id, district: this.#district, ...data, ...inspect };
     const child = fork(this.#program, [JSON.stringify(options)]);
     this.#children.set(id, child);
-    child.on('message', (report: Report) => {
+    child.on('message', (report: BenchReport) => {
       if (report.kind === 'elected' && report.term >= this.term) {
         this.leader = report.leader;
         this.term = report.term;
@@ -67,22 +67,22 @@ export class Cluster implements MeasuredCluster, RestingCluster {
   }
 
   /** Resolves with the first report of the given kind that satisfies `predicate`. */
-  report<K extends Report['kind']>(
+  waitForReport<K extends BenchReport['kind']>(
     kind: K,
-    is: (report: Extract<Report, { kind: K }>) => boolean = () => true,
-  ): Promise<Extract<Report, { kind: K }>> {
+    predicate: (report: Extract<BenchReport, { kind: K }>) => boolean = () => true,
+  ): Promise<Extract<BenchReport, { kind: K }>> {
     return new Promise((resolve, reject) => {
-      const limit = setTimeout(
+      const timeout = setTimeout(
         () => reject(new Error(`timed out waiting for a "${kind}" report`)),
-        WAIT_MS,
+        REPORT_TIMEOUT_MS,
       );
-      const hear = (report: Report) => {
-        if (report.kind !== kind || !is(report as Extract<Report, { kind: K }>)) return;
-        clearTimeout(limit);
-        this.#reports.off('report', hear);
-        resolve(report as Extract<Report, { kind: K }>);
+      const onReport = (report: BenchReport) => {
+        if (report.kind !== kind || !predicate(report as Extract<BenchReport, { kind: K }>)) return;
+        clearTimeout(timeout);
+        this.#reports.off('report', onReport);
+        resolve(report as Extract<BenchReport, { kind: K }>);
       };
-      this.#reports.on('report', hear);
+      this.#reports.on('report', onReport);
     });
   }
 
@@ -90,9 +90,9 @@ export class Cluster implements MeasuredCluster, RestingCluster {
    * Waits until a plan that covers all intersections is committed, which implies that every node
    * has joined the cluster.
    */
-  async agreed(): Promise<void> {
+  async waitForFullPlan(): Promise<void> {
     const count = this.#district.intersections.length;
-    await this.report('committed', ({ planned }) => planned === count);
+    await this.waitForReport('committed', ({ planned }) => planned === count);
   }
 
   /** The plan that is proposed repeatedly to generate load. It covers every intersection. */
@@ -106,8 +106,8 @@ export class Cluster implements MeasuredCluster, RestingCluster {
     return { id: 'load', cycleS: 40, intersections };
   }
 
-  order(id: string, order: Order): void {
-    this.#children.get(id)?.send(order);
+  send(id: string, request: BenchRequest): void {
+    this.#children.get(id)?.send(request);
   }
 
   kill(id: string): void {
@@ -119,9 +119,9 @@ export class Cluster implements MeasuredCluster, RestingCluster {
     return [...this.#children.keys()];
   }
 
-  load(count: number, inFlight: number): Promise<Load> {
-    const loaded = this.report('loaded');
-    this.order(this.leader, { kind: 'load', plan: this.plan, count, inFlight });
+  load(count: number, inFlight: number): Promise<LoadResult> {
+    const loaded = this.waitForReport('loaded');
+    this.send(this.leader, { kind: 'load', plan: this.plan, count, inFlight });
     return loaded;
   }
 
@@ -129,8 +129,8 @@ export class Cluster implements MeasuredCluster, RestingCluster {
   async costs(): Promise<Map<string, NodeCost>> {
     const costs = new Map<string, NodeCost>();
     for (const id of this.ids) {
-      const report = this.report('cost', (cost) => cost.id === id);
-      this.order(id, { kind: 'cost' });
+      const report = this.waitForReport('cost', (cost) => cost.id === id);
+      this.send(id, { kind: 'cost' });
       costs.set(id, await report);
     }
     return costs;
@@ -142,24 +142,24 @@ export class Cluster implements MeasuredCluster, RestingCluster {
 
   async replaceLeader(): Promise<number> {
     const { leader: victim, term } = this;
-    const committed = this.report('committed', (report) => report.term > term);
+    const committed = this.waitForReport('committed', (report) => report.term > term);
     const startMs = performance.now();
     this.kill(victim);
     await committed;
     const gapMs = performance.now() - startMs;
     this.start(victim);
-    await this.report('committed', ({ id }) => id === victim);
+    await this.waitForReport('committed', ({ id }) => id === victim);
     await wait(REJOIN_MS);
     return gapMs;
   }
 
-  async rest(seconds: number): Promise<Rest[]> {
+  async measureIdle(seconds: number): Promise<IdleUsage[]> {
     const read = async () => ({ sent: await this.#bytesSent(), costs: await this.costs() });
     const before = await read();
     await wait(seconds * 1000);
     const after = await read();
-    const backups = this.ids.filter((id) => id !== this.leader);
-    return backups.map((id) => {
+    const followers = this.ids.filter((id) => id !== this.leader);
+    return followers.map((id) => {
       const sent = (after.sent.get(id) ?? 0) - (before.sent.get(id) ?? 0);
       const micros = (after.costs.get(id)?.cpuMicros ?? 0) - (before.costs.get(id)?.cpuMicros ?? 0);
       return { bytesPerS: sent / seconds, cpuMsPerS: micros / 1000 / seconds };
@@ -170,8 +170,8 @@ export class Cluster implements MeasuredCluster, RestingCluster {
   async #bytesSent(): Promise<Map<string, number>> {
     const sent = new Map<string, number>();
     for (const id of this.ids) {
-      const report = this.report('bytes', (bytes) => bytes.id === id);
-      this.order(id, { kind: 'bytes' });
+      const report = this.waitForReport('bytes', (bytes) => bytes.id === id);
+      this.send(id, { kind: 'bytes' });
       sent.set(id, (await report).said);
     }
     return sent;
@@ -183,6 +183,6 @@ export class Cluster implements MeasuredCluster, RestingCluster {
         (child) => new Promise((resolve) => child.on('exit', resolve).kill('SIGKILL')),
       ),
     );
-    if (this.#folder !== undefined) removeFolder(this.#folder);
+    if (this.#folder !== undefined) removeTempFolder(this.#folder);
   }
 }

@@ -1,6 +1,6 @@
 /** Formats the results of `npm run bench`: one row for each measurement and system. */
 import Table from 'cli-table3';
-import { percentile, spreadOf, twoDigits } from './statistics.ts';
+import { percentile, summariseSamples, formatTwoDigits } from './statistics.ts';
 
 /** Samples, keyed by the name of the revision or comparison system that produced them. */
 export type Samples<T> = ReadonlyMap<string, readonly T[]>;
@@ -28,7 +28,7 @@ export class FigureTable {
   readonly #notes = new Set<string>();
 
   add({ label, unit, limit = '' }: Measurement, values: readonly number[]): void {
-    const { n, median, max } = spreadOf(values);
+    const { n, median, max } = summariseSamples(values);
     const figures = [percentile(values, 0), median, percentile(values, 0.95), max];
     this.#rows.push([label, unit, n, ...figures.map(formatFigure), limit]);
   }
@@ -56,4 +56,4 @@ export class FigureTable {
  * would hide differences of 5 %.
  */
 const formatFigure = (value: number): string =>
-  value >= 10 && value < 100 ? value.toFixed(1) : twoDigits(value);
+  value >= 10 && value < 100 ? value.toFixed(1) : formatTwoDigits(value);

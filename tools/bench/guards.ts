@@ -4,7 +4,7 @@
  * absolute figures depend on the host and its load.
  */
 import { createTable } from './figure-table.ts';
-import { spreadOf } from './statistics.ts';
+import { summariseSamples } from './statistics.ts';
 
 export interface Guard {
   readonly label: string;
@@ -40,8 +40,8 @@ export const checkGuard = (
   guard: Guard,
   samples: { readonly current: readonly number[]; readonly baseline: readonly number[] },
 ): GuardResult => {
-  const current = spreadOf(samples.current).median;
-  const baseline = spreadOf(samples.baseline).median;
+  const current = summariseSamples(samples.current).median;
+  const baseline = summariseSamples(samples.baseline).median;
   const ratio = current / baseline;
   const increase = current - baseline;
   const hasPassed = {

@@ -4,27 +4,27 @@
  * linear regression.
  */
 import Table from 'cli-table3';
-import { startSoakCity } from '../../simulation/scenarios/soak-workload.ts';
+import { startSoakSimulation } from '../../simulation/scenarios/soak-workload.ts';
 import { Keyring, SECRET_BYTES } from '../../transport/keyring.ts';
 
-const HOUR = 3_600_000;
+const HOUR_MS = 3_600_000;
 const MIB = 1024 * 1024;
 const NODES = 6;
 /** Interval between proposed plans. */
-const PLAN_MS = 5_000;
+const PLAN_INTERVAL_MS = 5_000;
 /**
  * Number of initial hours that are excluded because logs, histories and compiled code are still
  * growing to their steady-state size.
  */
-const WARM_HOURS = 2;
+const WARM_UP_HOURS = 2;
 /** Maximum heap growth per month that is not considered a leak. */
-const MIB_A_MONTH_MAX = 64;
+const MIB_PER_MONTH_MAX = 64;
 
 /**
  * Creates a keyring with an all-zero key, which is safe because the messages never leave the
  * simulation.
  */
-const keysOf = () =>
+const createKeyring = () =>
   new Keyring('soak', { district: [{ secret: new Uint8Array(SECRET_BYTES), isSealing: true }] });
 
 /**
@@ -34,18 +34,18 @@ const keysOf = () =>
 export const soakHeap = async (hours: number, seed: number): Promise<boolean> => {
   const { gc } = globalThis;
   if (!gc) throw new Error('measuring the heap requires node --expose-gc');
-  const city = startSoakCity(seed, NODES, PLAN_MS, keysOf());
+  const simulation = startSoakSimulation(seed, NODES, PLAN_INTERVAL_MS, createKeyring());
   const heaps: { readonly hour: number; readonly mib: number }[] = [];
-  for (let hour = 1; hour <= WARM_HOURS + hours; hour += 1) {
-    await city.run(hour * HOUR);
-    if (city.violations.length > 0) throw new Error(JSON.stringify(city.violations[0]));
+  for (let hour = 1; hour <= WARM_UP_HOURS + hours; hour += 1) {
+    await simulation.run(hour * HOUR_MS);
+    if (simulation.violations.length > 0) throw new Error(JSON.stringify(simulation.violations[0]));
     gc();
     const mib = process.memoryUsage().heapUsed / MIB;
     process.stderr.write(`hour ${hour}: ${mib.toFixed(2)} MiB\n`);
-    if (hour > WARM_HOURS) heaps.push({ hour, mib });
+    if (hour > WARM_UP_HOURS) heaps.push({ hour, mib });
   }
-  const { slope, error } = lineThrough(heaps);
-  const [aMonth, sure] = [slope * 24 * 30, 2 * error * 24 * 30];
+  const { slope, error } = fitLine(heaps);
+  const [mibPerMonth, margin] = [slope * 24 * 30, 2 * error * 24 * 30];
   const mibs = heaps.map(({ mib }) => mib);
   const table = new Table({
     head: ['nodes', 'hours', 'min MiB', 'max MiB', 'MiB/month', '± 2 SE', 'crashes'],
@@ -56,30 +56,30 @@ export const soakHeap = async (hours: number, seed: number): Promise<boolean> =>
     hours,
     Math.min(...mibs).toFixed(2),
     Math.max(...mibs).toFixed(2),
-    aMonth.toFixed(1),
-    sure.toFixed(1),
-    city.counts.crashes,
+    mibPerMonth.toFixed(1),
+    margin.toFixed(1),
+    simulation.counts.crashes,
   ]);
   process.stdout.write(`${table}\n`);
-  if (aMonth + sure < MIB_A_MONTH_MAX) return true;
+  if (mibPerMonth + margin < MIB_PER_MONTH_MAX) return true;
   process.stdout.write(
-    aMonth - sure < MIB_A_MONTH_MAX
+    mibPerMonth - margin < MIB_PER_MONTH_MAX
       ? 'The run was too short to determine whether the heap grows; increase --heap-hours.\n'
-      : `The heap grows by more than ${MIB_A_MONTH_MAX} MiB per month.\n`,
+      : `The heap grows by more than ${MIB_PER_MONTH_MAX} MiB per month.\n`,
   );
   return false;
 };
 
 /** Fits a least-squares line to the points. Returns the slope and its standard error. */
-const lineThrough = (points: readonly { readonly hour: number; readonly mib: number }[]) => {
+const fitLine = (points: readonly { readonly hour: number; readonly mib: number }[]) => {
   const count = points.length;
-  const mean = (of: (point: (typeof points)[number]) => number) =>
-    points.reduce((sum, point) => sum + of(point), 0) / count;
+  const mean = (select: (point: (typeof points)[number]) => number) =>
+    points.reduce((sum, point) => sum + select(point), 0) / count;
   const [hourMean, mibMean] = [mean(({ hour }) => hour), mean(({ mib }) => mib)];
-  const spread = mean(({ hour }) => (hour - hourMean) ** 2) * count;
-  const slope = (mean(({ hour, mib }) => (hour - hourMean) * (mib - mibMean)) * count) / spread;
-  const left = ({ hour, mib }: (typeof points)[number]) =>
+  const sumOfSquares = mean(({ hour }) => (hour - hourMean) ** 2) * count;
+  const slope = (mean(({ hour, mib }) => (hour - hourMean) * (mib - mibMean)) * count) / sumOfSquares;
+  const squaredResidual = ({ hour, mib }: (typeof points)[number]) =>
     (mib - mibMean - slope * (hour - hourMean)) ** 2;
-  const error = Math.sqrt((mean(left) * count) / Math.max(1, count - 2) / spread);
+  const error = Math.sqrt((mean(squaredResidual) * count) / Math.max(1, count - 2) / sumOfSquares);
   return { slope, error };
 };

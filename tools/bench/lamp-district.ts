@@ -10,7 +10,7 @@ import { lan, type Timing } from '../../protocol/district/timing.ts';
  * Cluster timing that tolerates process pauses, because all nodes share one host. The other
  * timeouts are as short as that tolerance allows.
  */
-export const brisk: Timing = {
+export const fastTiming: Timing = {
   ...lan(),
   acceptablePauseMs: 800,
   leaderSilenceMs: 1_500,
@@ -19,7 +19,7 @@ export const brisk: Timing = {
   rightHorizonMs: 15_000,
 };
 
-const group = (id: string) => ({
+const createGroup = (id: string) => ({
   id,
   kind: 'vehicle' as const,
   minGreenS: 2,
@@ -29,8 +29,8 @@ const group = (id: string) => ({
 });
 
 /** Signal groups a and b conflict. Signal group c is green together with a. */
-const streets = (groups: readonly string[]): Omit<Intersection, 'id' | 'position'> => ({
-  groups: groups.map(group),
+const createLayout = (groups: readonly string[]): Omit<Intersection, 'id' | 'position'> => ({
+  groups: groups.map(createGroup),
   conflicts: groups.filter((id) => id !== 'b').map((id) => [id, 'b']),
   yields: [],
   stages: [
@@ -40,33 +40,33 @@ const streets = (groups: readonly string[]): Omit<Intersection, 'id' | 'position
 });
 
 /** Creates a shared intersection with one node per signal group, such as `s1a`, `s1b` and `s1c`. */
-const shared = (place: number): Intersection => ({
-  ...streets(['a', 'b', 'c']),
-  id: `s${place}`,
-  position: [place * 300, 0],
-  nodes: Object.fromEntries(['a', 'b', 'c'].map((id) => [id, `s${place}${id}`])),
+const createSharedIntersection = (index: number): Intersection => ({
+  ...createLayout(['a', 'b', 'c']),
+  id: `s${index}`,
+  position: [index * 300, 0],
+  nodes: Object.fromEntries(['a', 'b', 'c'].map((id) => [id, `s${index}${id}`])),
 });
 
-const whole = (place: number): Intersection => ({
-  ...streets(['a', 'b']),
-  id: `w${place}`,
-  position: [place * 300, 300],
-  node: `w${place}`,
+const createSingleNodeIntersection = (index: number): Intersection => ({
+  ...createLayout(['a', 'b']),
+  id: `w${index}`,
+  position: [index * 300, 300],
+  node: `w${index}`,
 });
 
-const upTo = (count: number) => Array.from({ length: count }, (_, k) => k + 1);
+const range = (count: number) => Array.from({ length: count }, (_, k) => k + 1);
 
-interface Size {
+interface LampDistrictOptions {
   readonly name: string;
   readonly port: number;
   readonly shared: number;
-  readonly whole: number;
+  readonly singleNode: number;
 }
 
-export const lampDistrict = ({ name, port, ...count }: Size): DistrictFile => ({
+export const createLampDistrict = ({ name, port, ...count }: LampDistrictOptions): DistrictFile => ({
   name,
-  expect: count.shared * 3 + count.whole,
-  intersections: [...upTo(count.shared).map(shared), ...upTo(count.whole).map(whole)],
-  timing: brisk,
+  expect: count.shared * 3 + count.singleNode,
+  intersections: [...range(count.shared).map(createSharedIntersection), ...range(count.singleNode).map(createSingleNodeIntersection)],
+  timing: fastTiming,
   discovery: { port },
 });

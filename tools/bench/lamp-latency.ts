@@ -11,58 +11,58 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { agreedLegs } from '../../runtime/operator/command-targets.ts';
-import { followCalls } from '../../runtime/operator/follow-preemption.ts';
+import { resolveLegs } from '../../runtime/operator/command-targets.ts';
+import { trackCalls } from '../../runtime/operator/follow-preemption.ts';
 import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
-import { adopt } from '../../runtime/operator/plan-adoption.ts';
-import { lampDistrict } from './lamp-district.ts';
+import { adoptPlan } from '../../runtime/operator/plan-adoption.ts';
+import { createLampDistrict } from './lamp-district.ts';
 import { LampProcesses } from './lamp-processes.ts';
-import { callSamples, planSamples, type Sample, victimOf } from './lamp-samples.ts';
+import { callSamples, planSamples, type LatencySample, chooseVictim } from './lamp-samples.ts';
 
 /**
  * Number of single-node intersections, and also of shared intersections. Every command applies to
  * all of them.
  */
-const EACH = 3;
-const START_MS_MAX = 180_000;
-const BACK_MS_MAX = 120_000;
-const FOR_S = 60;
+const INTERSECTIONS_PER_KIND = 3;
+const START_TIMEOUT_MS = 180_000;
+const RESTART_TIMEOUT_MS = 120_000;
+const PREEMPTION_DURATION_S = 60;
 /**
  * Increment of the pause between commands, so that each command arrives at a different point in the
  * cycle.
  */
-const STEP_MS = 370;
-const REST_MS = 1_000;
+const PAUSE_INCREMENT_MS = 370;
+const PAUSE_MS = 1_000;
 
 export interface LatencyOptions {
   readonly port: number;
   /** Minimum number of samples of each kind. */
   readonly count: number;
-  readonly note: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 export const measureLampLatency = async ({
   port,
   count,
-  note,
-}: LatencyOptions): Promise<Sample[]> => {
-  const size = { name: `lamps-${port}`, port, shared: EACH, whole: EACH };
-  const processes = new LampProcesses(lampDistrict(size));
+  log,
+}: LatencyOptions): Promise<LatencySample[]> => {
+  const size = { name: `lamps-${port}`, port, shared: INTERSECTIONS_PER_KIND, singleNode: INTERSECTIONS_PER_KIND };
+  const processes = new LampProcesses(createLampDistrict(size));
   try {
     const district = readDistrict(processes.file);
     // Waits for the lamp drivers first, because a node that finds no driver starts its own.
-    const isThere = () => district.intersections.every(({ id }) => processes.isShown(id));
-    await processes.until(() => 'the lamp drivers', isThere, START_MS_MAX);
+    const areDriversReady = () => district.intersections.every(({ id }) => processes.hasLampState(id));
+    await processes.waitUntil(() => 'the lamp drivers', areDriversReady, START_TIMEOUT_MS);
     for (const node of processes.nodes) processes.start(node);
-    note(
-      `${processes.nodes.length} nodes at ${2 * EACH} intersections: waiting for the first greens …`,
+    log(
+      `${processes.nodes.length} nodes at ${2 * INTERSECTIONS_PER_KIND} intersections: waiting for the first greens …`,
     );
     const isGreen = ({ id: intersection }: { id: string }) =>
       ['a', 'b'].every((group) => processes.wasGreen({ intersection, group }, 0));
-    const isLit = () => district.intersections.every(isGreen);
-    await processes.until(() => 'green at every intersection', isLit, START_MS_MAX);
+    const haveAllBeenGreen = () => district.intersections.every(isGreen);
+    await processes.waitUntil(() => 'green at every intersection', haveAllBeenGreen, START_TIMEOUT_MS);
     return await withObserver(district, { interface: '127.0.0.1' }, (observer) =>
-      new Rounds({ processes, district, observer, note }).all(Math.ceil(count / EACH)),
+      new LatencyRounds({ processes, district, observer, log }).run(Math.ceil(count / INTERSECTIONS_PER_KIND)),
     );
   } finally {
     processes.close();
@@ -73,32 +73,32 @@ interface Environment {
   readonly processes: LampProcesses;
   readonly district: District;
   readonly observer: Observer;
-  readonly note: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 /** No-op stop handler: the benchmark does not cancel commands on Ctrl-C. */
 const onStop = () => {};
 
-class Rounds {
+class LatencyRounds {
   readonly #environment: Environment;
   readonly #shared: ReadonlySet<string>;
   #commands = 0;
 
-  constructor(place: Environment) {
-    this.#environment = place;
-    const shared = place.district.intersections.filter(isShared);
+  constructor(environment: Environment) {
+    this.#environment = environment;
+    const shared = environment.district.intersections.filter(isShared);
     this.#shared = new Set(shared.map(({ id }) => id));
   }
 
-  async all(rounds: number): Promise<Sample[]> {
-    const { note } = this.#environment;
-    const samples: Sample[] = [];
+  async run(rounds: number): Promise<LatencySample[]> {
+    const { log } = this.#environment;
+    const samples: LatencySample[] = [];
     for (const part of ['plan', 'call', 'callWithKilledHolder'] as const) {
       for (let round = 1; round <= rounds; round += 1) {
-        note(`${TITLES[part]}, round ${round} of ${rounds} …`);
+        log(`${TITLES[part]}, round ${round} of ${rounds} …`);
         samples.push(...(await this[part]()));
         this.#commands += 1;
-        await wait(REST_MS + ((this.#commands * STEP_MS) % (2 * REST_MS)));
+        await wait(PAUSE_MS + ((this.#commands * PAUSE_INCREMENT_MS) % (2 * PAUSE_MS)));
       }
     }
     return samples;
@@ -107,16 +107,16 @@ class Rounds {
   /**
    * Adopts a plan for all intersections and measures when each intersection starts to follow it.
    */
-  private async plan(): Promise<Sample[]> {
+  private async plan(): Promise<LatencySample[]> {
     const { observer, district } = this.#environment;
-    const plan = planFor(district, this.#commands);
-    const refusal = () => new Error(`plan ${plan.id} was rejected`);
-    const { nodes } = await adopt(observer, plan, refusal, onStop);
+    const plan = createPlan(district, this.#commands);
+    const createRejection = () => new Error(`plan ${plan.id} was rejected`);
+    const { nodes } = await adoptPlan(observer, plan, createRejection, onStop);
     return planSamples(nodes, this.#isShared);
   }
 
   /** Requests a preemption at every intersection for a signal group that is not green. */
-  private async call(): Promise<Sample[]> {
+  private async call(): Promise<LatencySample[]> {
     const { district } = this.#environment;
     const stops = district.intersections.map(({ id }) => ({
       intersection: id,
@@ -129,14 +129,14 @@ class Rounds {
    * Kills a right-of-way holder at every shared intersection, then requests a preemption for a
    * conflicting signal group.
    */
-  private async callWithKilledHolder(): Promise<Sample[]> {
+  private async callWithKilledHolder(): Promise<LatencySample[]> {
     const { processes } = this.#environment;
     const killed = new Map<string, Stop>();
     const stops: Stop[] = [];
-    const isSpared = this.#spared();
+    const isProtected = this.#createProtectionCheck();
     for (const intersection of this.#shared) {
       const nodeOf = (group: string) => `${intersection}${group}`;
-      const group = victimOf(processes.shown(intersection), (one) => isSpared(nodeOf(one)));
+      const group = chooseVictim(processes.shown(intersection), (one) => isProtected(nodeOf(one)));
       if (!group) continue;
       killed.set(nodeOf(group), { intersection, group });
       stops.push({ intersection, group: group === 'a' ? 'b' : 'a' });
@@ -145,15 +145,15 @@ class Rounds {
     const calls = await this.#followCalls(stops);
     const sinceMs = performance.now();
     for (const node of killed.keys()) processes.start(node);
-    const gone = () =>
+    const pendingNodes = () =>
       [...killed.keys()].filter((node) => {
         const stop = killed.get(node);
         return stop && !processes.wasGreen(stop, sinceMs);
       });
-    await processes.until(
-      () => `a green from the restarted nodes ${gone().join(', ')}`,
-      () => gone().length === 0,
-      BACK_MS_MAX,
+    await processes.waitUntil(
+      () => `a green from the restarted nodes ${pendingNodes().join(', ')}`,
+      () => pendingNodes().length === 0,
+      RESTART_TIMEOUT_MS,
     );
     return callSamples(calls, this.#isShared, new Set(killed.keys()));
   }
@@ -162,17 +162,17 @@ class Rounds {
    * Returns a predicate that is true for nodes that must not be killed because the whole cluster
    * would be affected: the leader, and any voter whose loss would break the quorum.
    */
-  #spared() {
+  #createProtectionCheck() {
     const { observer } = this.#environment;
     const { voters } = observer.state();
     const leader = observer.leader();
-    let left = Math.floor((voters.length - 1) / 2);
+    let spareVoters = Math.floor((voters.length - 1) / 2);
     const isVoter = (node: string) => voters.some((voter) => voter.node === node);
     return (node: string): boolean => {
       if (node === leader) return true;
       if (!isVoter(node)) return false;
-      left -= 1;
-      return left < 0;
+      spareVoters -= 1;
+      return spareVoters < 0;
     };
   }
 
@@ -180,10 +180,10 @@ class Rounds {
     const { observer } = this.#environment;
     // Submits each stop as a separate call instead of as a route, so that all intersections are
     // preempted at the same time.
-    const legs = stops.flatMap((stop) => agreedLegs(observer.state(), [stop], FOR_S));
-    const calls = await followCalls(observer, legs, onStop);
-    const standing = calls.filter(({ isCleared }) => !isCleared);
-    await Promise.all(standing.map(({ id }) => observer.commit({ kind: 'preempt.clear', id })));
+    const legs = stops.flatMap((stop) => resolveLegs(observer.state(), [stop], PREEMPTION_DURATION_S));
+    const calls = await trackCalls(observer, legs, onStop);
+    const activeCalls = calls.filter(({ isCleared }) => !isCleared);
+    await Promise.all(activeCalls.map(({ id }) => observer.commit({ kind: 'preempt.clear', id })));
     return calls;
   }
 
@@ -196,15 +196,15 @@ const TITLES = {
   callWithKilledHolder: 'preemptions with a killed holder',
 } as const;
 
-const planFor = ({ intersections }: District, place: number): Plan => ({
-  id: `bench-${place + 1}`,
+const createPlan = ({ intersections }: District, index: number): Plan => ({
+  id: `bench-${index + 1}`,
   cycleS: 11,
   intersections: intersections.map(({ id }) => ({
     id,
     offsetS: 0,
     splits: [
-      { stage: 'across', splitS: 5 + (place % 2) },
-      { stage: 'along', splitS: 6 - (place % 2) },
+      { stage: 'across', splitS: 5 + (index % 2) },
+      { stage: 'along', splitS: 6 - (index % 2) },
     ],
   })),
 });

@@ -15,7 +15,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { startGreenwave } from '../../runtime/io/process-io.ts';
 
-const LOOK_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
 export class LampProcesses {
   readonly file: string;
@@ -25,7 +25,7 @@ export class LampProcesses {
   /** Current lamp states of each intersection. */
   readonly #shown = new Map<string, Readonly<Record<string, string>>>();
   /** Time at which each signal group was last reported green. */
-  readonly #greens = new Map<string, number>();
+  readonly #lastGreenMs = new Map<string, number>();
   readonly #close = () => this.close();
 
   constructor(district: DistrictFile) {
@@ -35,7 +35,7 @@ export class LampProcesses {
     const options = ['--json', '--latch', join(this.#folder, 'latches')];
     const lamps = this.#spawn('', ['lamps', this.file, ...options]);
     if (lamps.stdout)
-      createInterface({ input: lamps.stdout }).on('line', (text) => this.#hear(text));
+      createInterface({ input: lamps.stdout }).on('line', (text) => this.#onJournalLine(text));
     process.once('exit', this.#close);
   }
 
@@ -54,20 +54,20 @@ export class LampProcesses {
     return this.#shown.get(intersection) ?? {};
   }
 
-  isShown(intersection: string): boolean {
+  hasLampState(intersection: string): boolean {
     return this.#shown.has(intersection);
   }
 
   /** True if the signal group has been green since `sinceMs`, a `performance.now()` timestamp. */
   wasGreen({ intersection, group }: Stop, sinceMs: number): boolean {
-    return (this.#greens.get(`${intersection}/${group}`) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
+    return (this.#lastGreenMs.get(`${intersection}/${group}`) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
   /** Polls until the condition is true. Throws after `timeoutMs`. */
-  async until(what: () => string, is: () => boolean, limitMs: number): Promise<void> {
-    for (const endMs = performance.now() + limitMs; !is(); await wait(LOOK_MS)) {
-      if (performance.now() > endMs)
-        throw new Error(`timed out after ${limitMs} ms waiting for ${what()}`);
+  async waitUntil(describe: () => string, condition: () => boolean, timeoutMs: number): Promise<void> {
+    for (const deadlineMs = performance.now() + timeoutMs; !condition(); await wait(POLL_INTERVAL_MS)) {
+      if (performance.now() > deadlineMs)
+        throw new Error(`timed out after ${timeoutMs} ms waiting for ${describe()}`);
     }
   }
 
@@ -84,12 +84,12 @@ export class LampProcesses {
     return child;
   }
 
-  #hear(text: string): void {
+  #onJournalLine(text: string): void {
     const line = JSON.parse(text) as JournalLine;
     if (line.kind !== 'lamps') return;
     this.#shown.set(line.intersection, line.lamps);
     for (const [group, lamp] of Object.entries(line.lamps)) {
-      if (lamp === 'green') this.#greens.set(`${line.intersection}/${group}`, performance.now());
+      if (lamp === 'green') this.#lastGreenMs.set(`${line.intersection}/${group}`, performance.now());
     }
   }
 }

@@ -5,24 +5,24 @@
  * green was reachable.
  */
 
-export const KINDS = [
+export const LATENCY_KINDS = [
   'plan to last lamp, single-node intersection',
   'plan to last lamp, shared intersection',
   'preemption to green, single-node intersection',
   'preemption to green, shared intersection, all holders reachable',
   'preemption to green, shared intersection, one holder killed',
 ] as const;
-export type Kind = (typeof KINDS)[number];
+export type LatencyKind = (typeof LATENCY_KINDS)[number];
 
 /** A latency sample. `ms` is null if the command timed out. */
-export interface Sample {
-  readonly kind: Kind;
+export interface LatencySample {
+  readonly kind: LatencyKind;
   readonly ms: number | null;
 }
 
-const [PLAN_WHOLE, PLAN_SHARED, CALL_WHOLE, CALL_REACHED, CALL_KILLED] = KINDS;
+const [PLAN_SINGLE_NODE, PLAN_SHARED, CALL_SINGLE_NODE, CALL_REACHABLE, CALL_KILLED] = LATENCY_KINDS;
 
-interface Followed {
+interface PlanResult {
   readonly intersection: string;
   readonly litMs: number | null;
 }
@@ -32,17 +32,17 @@ interface Followed {
  * followed the plan.
  */
 export const planSamples = (
-  nodes: readonly Followed[],
+  nodes: readonly PlanResult[],
   isShared: (intersection: string) => boolean,
-): Sample[] =>
+): LatencySample[] =>
   [...new Set(nodes.map(({ intersection }) => intersection))].map((intersection) => {
-    const own = nodes.filter((node) => node.intersection === intersection);
-    const lit = own.flatMap(({ litMs }) => litMs ?? []);
-    const ms = lit.length === own.length ? Math.max(...lit) : null;
-    return { kind: isShared(intersection) ? PLAN_SHARED : PLAN_WHOLE, ms };
+    const matching = nodes.filter((node) => node.intersection === intersection);
+    const latencies = matching.flatMap(({ litMs }) => litMs ?? []);
+    const ms = latencies.length === matching.length ? Math.max(...latencies) : null;
+    return { kind: isShared(intersection) ? PLAN_SHARED : PLAN_SINGLE_NODE, ms };
   });
 
-interface Called {
+interface CallResult {
   readonly intersection: string;
   readonly greenMs: number | null;
   readonly waitedFor: readonly string[];
@@ -53,32 +53,32 @@ interface Called {
  * counts only if it waited for a killed holder or timed out.
  */
 export const callSamples = (
-  calls: readonly Called[],
+  calls: readonly CallResult[],
   isShared: (intersection: string) => boolean,
   killed: ReadonlySet<string> = new Set(),
-): Sample[] =>
-  calls.flatMap(({ intersection, greenMs, waitedFor }): Sample[] => {
-    if (!isShared(intersection)) return [{ kind: CALL_WHOLE, ms: greenMs }];
-    if (killed.size === 0) return [{ kind: CALL_REACHED, ms: greenMs }];
-    const isWaited = waitedFor.some((node) => killed.has(node));
-    return isWaited || greenMs === null ? [{ kind: CALL_KILLED, ms: greenMs }] : [];
+): LatencySample[] =>
+  calls.flatMap(({ intersection, greenMs, waitedFor }): LatencySample[] => {
+    if (!isShared(intersection)) return [{ kind: CALL_SINGLE_NODE, ms: greenMs }];
+    if (killed.size === 0) return [{ kind: CALL_REACHABLE, ms: greenMs }];
+    const hasWaited = waitedFor.some((node) => killed.has(node));
+    return hasWaited || greenMs === null ? [{ kind: CALL_KILLED, ms: greenMs }] : [];
   });
 
 /** Returns the latencies of one kind of sample, and the number of timeouts. */
-export const samplesOf = (samples: readonly Sample[], kind: Kind) => {
-  const own = samples.filter((sample) => sample.kind === kind);
-  const values = own.flatMap(({ ms }) => ms ?? []);
-  return { values, missed: own.length - values.length };
+export const selectLatencies = (samples: readonly LatencySample[], kind: LatencyKind) => {
+  const matching = samples.filter((sample) => sample.kind === kind);
+  const values = matching.flatMap(({ ms }) => ms ?? []);
+  return { values, missed: matching.length - values.length };
 };
 
 /**
  * Chooses the signal group whose node is killed: the green one of a and b, or the other if that
  * node is protected.
  */
-export const victimOf = (
+export const chooseVictim = (
   lamps: Readonly<Record<string, string>>,
-  isSpared: (group: string) => boolean,
+  isProtected: (group: string) => boolean,
 ): 'a' | 'b' | undefined => {
-  const wanted = lamps['b'] === 'green' ? (['b', 'a'] as const) : (['a', 'b'] as const);
-  return wanted.find((group) => !isSpared(group));
+  const candidates = lamps['b'] === 'green' ? (['b', 'a'] as const) : (['a', 'b'] as const);
+  return candidates.find((group) => !isProtected(group));
 };

@@ -15,8 +15,8 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import Table from 'cli-table3';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
-import { launch } from './browser.ts';
-import { heapOf, lookAtViews } from './page-soak.ts';
+import { launchBrowser } from './browser.ts';
+import { createHeapReader, cycleViews } from './page-soak.ts';
 
 /** Maximum memory per journal line, which holds only a few short strings and numbers. */
 const LINE_BYTES_MAX = 600;
@@ -27,7 +27,7 @@ const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url)
  * Writes a copy of the bundled district with different ports, so that it does not interfere with
  * other districts on this host.
  */
-const ownDistrict = (folder: string): string => {
+const writeDistrictCopy = (folder: string): string => {
   const port = 30_000 + (process.pid % 20_000);
   const { discovery, ...rest } = readDistrict(shippedDistrict);
   const file = join(folder, 'live.json');
@@ -39,7 +39,7 @@ const ownDistrict = (folder: string): string => {
 };
 
 /** Returns the resident memory of a process in MB, or NaN on systems other than Linux. */
-const residentMb = (pid: number): number => {
+const readResidentMb = (pid: number): number => {
   try {
     const [, kb] = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
     return Number(kb ?? Number.NaN) / 1e3;
@@ -55,38 +55,38 @@ const residentMb = (pid: number): number => {
 export const soakLive = async (minutes: number): Promise<boolean> => {
   process.stderr.write(`streaming a live district to the web UI for ${minutes} minutes …\n`);
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-soak-'));
-  const args = ['up', ownDistrict(folder), '--json', '--page-port', '0'];
+  const args = ['up', writeDistrictCopy(folder), '--json', '--page-port', '0'];
   const up = spawn(process.execPath, [program, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   let lines = 0;
   createInterface({ input: up.stdout }).on('line', () => {
     lines += 1;
   });
-  const ended = once(up, 'exit');
-  const browser = await launch();
+  const exited = once(up, 'exit');
+  const browser = await launchBrowser();
   try {
     const url = await new Promise<string>((resolve, reject) => {
       createInterface({ input: up.stderr }).on('line', (line) => {
         const [, found] = /(http:\/\/\S+)/.exec(line) ?? [];
         if (found) resolve(found);
       });
-      void ended.then(() =>
+      void exited.then(() =>
         reject(new Error('greenwave up exited before it printed the URL of the web UI')),
       );
     });
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     await page.goto(url);
     await page.locator('[data-leader]:not([data-leader=""])').waitFor();
-    const heapMb = await heapOf(page);
-    await lookAtViews(page);
-    const first = { lines, pageMb: await heapMb() };
+    const readHeapMb = await createHeapReader(page);
+    await cycleViews(page);
+    const first = { lines, pageMb: await readHeapMb() };
     let lineBytes = Number.NaN;
     const table = new Table({
       head: ['minute', 'lines', 'web UI MB', 'bytes per line', 'greenwave up MB'],
       style: { head: [], border: [], compact: true },
     });
     for (let minute = 1; minute <= minutes; minute += 1) {
-      await lookAtViews(page);
-      const [pageMb, upMb] = [await heapMb(), residentMb(up.pid ?? 0)];
+      await cycleViews(page);
+      const [pageMb, upMb] = [await readHeapMb(), readResidentMb(up.pid ?? 0)];
       lineBytes = ((pageMb - first.pageMb) * 1e6) / (lines - first.lines);
       table.push([minute, lines, pageMb.toFixed(1), lineBytes.toFixed(0), upMb.toFixed(0)]);
       process.stderr.write(`  ${minute} min, ${lines} lines, web UI ${pageMb.toFixed(1)} MB\n`);
@@ -96,7 +96,7 @@ export const soakLive = async (minutes: number): Promise<boolean> => {
   } finally {
     await browser.close();
     up.kill('SIGTERM');
-    await ended.catch(() => {});
+    await exited.catch(() => {});
     rmSync(folder, { recursive: true, force: true });
   }
 };

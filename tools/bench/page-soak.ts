@@ -11,34 +11,34 @@ import Table from 'cli-table3';
 import type { Page } from 'playwright-core';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createCity } from '../../simulation/district/city.ts';
-import { town } from '../../simulation/district/town.ts';
+import { createSimulation } from '../../simulation/district/city.ts';
+import { createDistrict } from '../../simulation/district/town.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
-import { launch, serveStatic } from './browser.ts';
-import { spreadOf } from './statistics.ts';
+import { launchBrowser, serveStatic } from './browser.ts';
+import { summariseSamples } from './statistics.ts';
 
 /** Duration of each frame rate measurement. */
-const FRAMES_MS = 20_000;
-const FRAMES_ROUNDS = 3;
+const FRAME_SAMPLE_MS = 20_000;
+const FRAME_ROUNDS = 3;
 /** Number of views that are opened in turn while memory is measured. */
-const VIEWS = 5;
+const VIEW_COUNT = 5;
 /** Relative increase in memory that is tolerated as noise. */
-const WAVER = 0.15;
+const MEMORY_TOLERANCE = 0.15;
 const NODES = 25;
 /** Duration of the recording, and the offset at which each repetition starts. */
 const RECORDED_MS = 30_000;
-const FOUNDED_MS = 10_000;
+const LOOP_START_MS = 10_000;
 /**
  * Replay speed factor, high enough for the web UI to reach its retention limits during the test.
  */
-const SPEED = 8;
+const REPLAY_SPEED = 8;
 /** Interval at which batches of journal lines are streamed. */
-const STEP_MS = 50;
+const STREAM_INTERVAL_MS = 50;
 /** Target frame rate, in frames per second. */
-export const FRAMES_AIM = 30;
+export const TARGET_FPS = 30;
 
-export interface Frames {
+export interface FrameStats {
   readonly perSecond: number;
   readonly medianMs: number;
   readonly p95Ms: number;
@@ -46,14 +46,14 @@ export interface Frames {
   readonly speed: number;
 }
 
-const CLOCK = '.clock';
+const CLOCK_SELECTOR = '.clock';
 
 /** Browser script that collects the timestamps of animation frames. */
 const FRAMES_SCRIPT = `new Promise((resolve) => {
   const times = [];
   const next = (t) => {
     times.push(t);
-    if (t - times[0] < ${FRAMES_MS}) requestAnimationFrame(next);
+    if (t - times[0] < ${FRAME_SAMPLE_MS}) requestAnimationFrame(next);
     else resolve(times);
   };
   requestAnimationFrame(next);
@@ -62,27 +62,27 @@ const FRAMES_SCRIPT = `new Promise((resolve) => {
 /**
  * Measures the frame rate of a map with 200 intersections while the simulation runs in the browser.
  */
-export const measureFrames = async (): Promise<Frames> => {
-  const [browser, site] = await Promise.all([launch(), serveStatic()]);
+export const measureFrames = async (): Promise<FrameStats> => {
+  const [browser, site] = await Promise.all([launchBrowser(), serveStatic()]);
   try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     page.setDefaultTimeout(600_000);
     await page.goto(`${site.url}?district=town200&seed=7`);
     await page.locator('[data-leader]:not([data-leader=""])').waitFor();
-    const fromS = await secondsShown(page);
+    const fromS = await readClockSeconds(page);
     const frames = await page.evaluate<number[]>(FRAMES_SCRIPT);
-    const passedS = (await secondsShown(page)) - fromS;
+    const elapsedS = (await readClockSeconds(page)) - fromS;
     const gaps = frames
       .slice(1)
       .map((t, k) => t - (frames[k] ?? t))
       .toSorted((a, b) => a - b);
-    const at = (share: number) => gaps[Math.floor(gaps.length * share)] ?? Number.NaN;
-    const perSecond = (gaps.length * 1000) / FRAMES_MS;
+    const gapAt = (quantile: number) => gaps[Math.floor(gaps.length * quantile)] ?? Number.NaN;
+    const perSecond = (gaps.length * 1000) / FRAME_SAMPLE_MS;
     return {
       perSecond,
-      medianMs: at(0.5),
-      p95Ms: at(0.95),
-      speed: (passedS * 1000) / FRAMES_MS,
+      medianMs: gapAt(0.5),
+      p95Ms: gapAt(0.95),
+      speed: (elapsedS * 1000) / FRAME_SAMPLE_MS,
     };
   } finally {
     await browser.close();
@@ -91,12 +91,12 @@ export const measureFrames = async (): Promise<Frames> => {
 };
 
 /** Reads the virtual time from the web UI's clock and returns it in seconds. */
-const secondsShown = async (page: Page): Promise<number> => {
-  const text = await page.locator(CLOCK).innerText();
+const readClockSeconds = async (page: Page): Promise<number> => {
+  const text = await page.locator(CLOCK_SELECTOR).innerText();
   return text.split(':').reduce((sum, part) => sum * 60 + Number(part), 0);
 };
 
-export interface Sample {
+export interface MemorySample {
   readonly minute: number;
   readonly lines: number;
   readonly pageMb: number;
@@ -109,25 +109,25 @@ export interface Sample {
  */
 export const measureMemory = async (
   minutes: number,
-  told: (sample: Sample) => void,
-): Promise<Sample[]> => {
-  const district = town(NODES);
+  onSample: (sample: MemorySample) => void,
+): Promise<MemorySample[]> => {
+  const district = createDistrict(NODES);
   const stream = new PageStream(district, 'actions are disabled during a benchmark');
-  const loop = endless(await record(district), stream);
+  const loop = createReplayLoop(await recordJournal(district), stream);
   const server = await servePage(stream, { port: 0 });
-  const browser = await launch();
-  const streaming = setInterval(loop.tell, STEP_MS);
+  const browser = await launchBrowser();
+  const streaming = setInterval(loop.sendDueLines, STREAM_INTERVAL_MS);
   try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     await page.goto(server.url);
-    const heapMb = await heapOf(page);
-    const samples: Sample[] = [];
+    const readHeapMb = await createHeapReader(page);
+    const samples: MemorySample[] = [];
     for (let minute = 1; minute <= minutes; minute += 1) {
-      await lookAtViews(page);
+      await cycleViews(page);
       const { lines } = loop;
-      const sample = { minute, lines, pageMb: await heapMb(), serverMb: ownMb() };
+      const sample = { minute, lines, pageMb: await readHeapMb(), serverMb: readOwnHeapMb() };
       samples.push(sample);
-      told(sample);
+      onSample(sample);
     }
     return samples;
   } finally {
@@ -138,37 +138,37 @@ export const measureMemory = async (
 };
 
 /** Simulates the district from start-up and returns its journal. */
-const record = async (district: District): Promise<JournalLine[]> => {
+const recordJournal = async (district: District): Promise<JournalLine[]> => {
   const lines: JournalLine[] = [];
   const journal = (line: JournalLine) => lines.push(line);
-  const city = createCity({ seed: 7, district, hasContents: true, journal });
-  city.start();
-  await city.run(RECORDED_MS);
+  const simulation = createSimulation({ seed: 7, district, hasContents: true, journal });
+  simulation.start();
+  await simulation.run(RECORDED_MS);
   return lines;
 };
 
 /** Streams the recording once, then repeats the part after the cluster bootstrap indefinitely. */
-const endless = (record: readonly JournalLine[], stream: PageStream) => {
-  const again = record.filter(({ t }) => t >= FOUNDED_MS);
+const createReplayLoop = (recording: readonly JournalLine[], stream: PageStream) => {
+  const repeatedPart = recording.filter(({ t }) => t >= LOOP_START_MS);
   const startMs = Date.now();
   let round = 0;
-  let place = 0;
+  let index = 0;
   let lines = 0;
-  const next = () => (round === 0 ? record : again)[place];
-  const dueMs = ({ t }: JournalLine) => (t + round * (RECORDED_MS - FOUNDED_MS)) / SPEED;
-  const tell = () => {
+  const next = () => (round === 0 ? recording : repeatedPart)[index];
+  const dueMs = ({ t }: JournalLine) => (t + round * (RECORDED_MS - LOOP_START_MS)) / REPLAY_SPEED;
+  const sendDueLines = () => {
     for (let line = next(); line; line = next()) {
       if (startMs + dueMs(line) > Date.now()) return;
-      stream.tell(renamed({ ...line, t: startMs + dueMs(line) }, round));
+      stream.append(withRoundIds({ ...line, t: startMs + dueMs(line) }, round));
       lines += 1;
-      place += 1;
+      index += 1;
       if (next()) continue;
       round += 1;
-      place = 0;
+      index = 0;
     }
   };
   return {
-    tell,
+    sendDueLines,
     get lines() {
       return lines;
     },
@@ -176,24 +176,24 @@ const endless = (record: readonly JournalLine[], stream: PageStream) => {
 };
 
 /** Appends the round number to message ids, so that they stay unique when the recording repeats. */
-const renamed = (line: JournalLine, round: number): JournalLine => ({
+const withRoundIds = (line: JournalLine, round: number): JournalLine => ({
   ...line,
   ...('id' in line && { id: `${line.id}${round}` }),
   ...('cause' in line && { cause: `${line.cause}${round}` }),
 });
 
 /** Opens each view in turn, over a total of one minute. */
-export const lookAtViews = async (page: Page): Promise<void> => {
-  for (let view = 1; view <= VIEWS; view += 1) {
+export const cycleViews = async (page: Page): Promise<void> => {
+  for (let view = 1; view <= VIEW_COUNT; view += 1) {
     await page.keyboard.press(`${view}`);
-    await page.waitForTimeout(60_000 / VIEWS);
+    await page.waitForTimeout(60_000 / VIEW_COUNT);
   }
 };
 
 /**
  * Returns a function that forces a garbage collection in the browser and reads the heap size in MB.
  */
-export const heapOf = async (page: Page): Promise<() => Promise<number>> => {
+export const createHeapReader = async (page: Page): Promise<() => Promise<number>> => {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('HeapProfiler.enable');
   return async () => {
@@ -203,7 +203,7 @@ export const heapOf = async (page: Page): Promise<() => Promise<number>> => {
   };
 };
 
-const ownMb = (): number => {
+const readOwnHeapMb = (): number => {
   global.gc?.();
   return process.memoryUsage().heapUsed / 1e6;
 };
@@ -212,11 +212,11 @@ const ownMb = (): number => {
  * True if the peak memory in the last third of the samples exceeds the peak in the previous third
  * by more than the tolerance.
  */
-export const hasGrown = (samples: readonly Pick<Sample, 'pageMb'>[]): boolean => {
+export const hasGrown = (samples: readonly Pick<MemorySample, 'pageMb'>[]): boolean => {
   const third = Math.max(1, Math.floor(samples.length / 3));
-  const largest = (some: readonly Pick<Sample, 'pageMb'>[]) =>
-    Math.max(...some.map(({ pageMb }) => pageMb));
-  return largest(samples.slice(-third)) > largest(samples.slice(-2 * third, -third)) * (1 + WAVER);
+  const largest = (subset: readonly Pick<MemorySample, 'pageMb'>[]) =>
+    Math.max(...subset.map(({ pageMb }) => pageMb));
+  return largest(samples.slice(-third)) > largest(samples.slice(-2 * third, -third)) * (1 + MEMORY_TOLERANCE);
 };
 
 /**
@@ -225,30 +225,30 @@ export const hasGrown = (samples: readonly Pick<Sample, 'pageMb'>[]): boolean =>
  */
 export const soakPage = async (minutes: number): Promise<boolean> => {
   process.stderr.write('measuring the frame rate of the web UI with 200 intersections …\n');
-  const drawn = new Table({
+  const frameTable = new Table({
     head: ['intersections', 'frames/s', 'median ms', 'p95 ms', '× real time'],
     style: { head: [], border: [], compact: true },
   });
   const rates: number[] = [];
-  for (let round = 0; round < FRAMES_ROUNDS; round += 1) {
+  for (let round = 0; round < FRAME_ROUNDS; round += 1) {
     const { perSecond, medianMs, p95Ms, speed } = await measureFrames();
     const figures = [perSecond.toFixed(1), medianMs.toFixed(1), p95Ms.toFixed(1)];
-    drawn.push([200, ...figures, speed.toFixed(2)]);
+    frameTable.push([200, ...figures, speed.toFixed(2)]);
     rates.push(perSecond);
   }
-  process.stdout.write(`${drawn}\n`);
+  process.stdout.write(`${frameTable}\n`);
   process.stderr.write(`streaming a recording to the web UI for ${minutes} minutes …\n`);
   const samples = await measureMemory(minutes, ({ minute, lines, pageMb, serverMb }) =>
     process.stderr.write(
       `  ${minute} min, ${lines} lines, web UI ${pageMb.toFixed(0)} MB, server ${serverMb.toFixed(0)} MB\n`,
     ),
   );
-  const used = new Table({
+  const memoryTable = new Table({
     head: ['minute', 'lines', 'web UI MB', 'server MB'],
     style: { head: [], border: [], compact: true },
   });
   for (const { minute, lines, pageMb, serverMb } of samples)
-    used.push([minute, lines, pageMb.toFixed(1), serverMb.toFixed(1)]);
-  process.stdout.write(`${used}\n`);
-  return !hasGrown(samples) && spreadOf(rates).median >= FRAMES_AIM;
+    memoryTable.push([minute, lines, pageMb.toFixed(1), serverMb.toFixed(1)]);
+  process.stdout.write(`${memoryTable}\n`);
+  return !hasGrown(samples) && summariseSamples(rates).median >= TARGET_FPS;
 };

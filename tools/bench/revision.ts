@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { newFolder } from './processes/scratch.ts';
+import { createTempFolder } from './processes/scratch.ts';
 
 /** The repository root, relative to `dist/tools/bench/`. */
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -53,7 +53,7 @@ export const currentRevision = (): Revision => locateRevision(CURRENT, ROOT);
  * directory is removed when this process exits.
  */
 const buildRevision = (revision: string): string => {
-  const directory = newFolder(true);
+  const directory = createTempFolder(true);
   const archive = join(directory, 'source.tar');
   // Standard output is reserved for the results.
   const run = (cwd: string, program: string, ...args: string[]) =>

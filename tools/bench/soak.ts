@@ -18,24 +18,24 @@ import { soakHeap } from './heap-soak.ts';
 import { soakLive } from './live-soak.ts';
 import { soakPage } from './page-soak.ts';
 
-const SIMULATED = ['many', 'long', 'shared', 'large'] as const;
-const PARTS = [...SIMULATED, 'heap', 'page', 'live'] as const;
+const SIMULATED_PARTS = ['many', 'long', 'shared', 'large'] as const;
+const PARTS = [...SIMULATED_PARTS, 'heap', 'page', 'live'] as const;
 type Part = (typeof PARTS)[number];
-type Simulated = (typeof SIMULATED)[number];
+type SimulatedPart = (typeof SIMULATED_PARTS)[number];
 
-const above0 = (text: string): number => {
+const parsePositiveNumber = (text: string): number => {
   const value = Number(text);
   if (value > 0 && value < Number.POSITIVE_INFINITY) return value;
   throw new InvalidArgumentError('It must be a positive number.');
 };
 
-const whole = (text: string): number => {
-  const value = above0(text);
+const parsePositiveInteger = (text: string): number => {
+  const value = parsePositiveNumber(text);
   if (Number.isInteger(value)) return value;
   throw new InvalidArgumentError('It must be an integer.');
 };
 
-const partsOf = (text: string): Part[] =>
+const parseParts = (text: string): Part[] =>
   text.split(',').map((name) => {
     const part = PARTS.find((known) => known === name);
     if (part) return part;
@@ -58,39 +58,39 @@ interface Options {
 
 const options = new Command('soak')
   .description('Runs soak tests of the simulation and the web UI. Use the options to shorten them.')
-  .option('--seeds <n>', 'many: number of nine-node runs', whole, 200)
-  .option('--minutes <n>', 'many: virtual minutes per run', above0, 10)
-  .option('--long-seeds <n>', 'long: number of nine-node runs', whole, 4)
-  .option('--hours <n>', 'long: virtual hours per run', above0, 1)
-  .option('--shared-hours <n>', 'shared: approximate total of intersection-hours', above0, 1_000)
-  .option('--large-nodes <n>', 'large: number of nodes', whole, 500)
-  .option('--large-hours <n>', 'large: virtual hours', above0, 1)
-  .option('--heap-hours <n>', 'heap: virtual hours, with six nodes', whole, 168)
-  .option('--page-minutes <n>', 'page, live: minutes of streaming to a browser', whole, 10)
-  .option('--first <seed>', 'first seed', whole, 1)
-  .option('--only <parts>', `comma-separated list of: ${PARTS.join(', ')}`, partsOf, [...PARTS])
+  .option('--seeds <n>', 'many: number of nine-node runs', parsePositiveInteger, 200)
+  .option('--minutes <n>', 'many: virtual minutes per run', parsePositiveNumber, 10)
+  .option('--long-seeds <n>', 'long: number of nine-node runs', parsePositiveInteger, 4)
+  .option('--hours <n>', 'long: virtual hours per run', parsePositiveNumber, 1)
+  .option('--shared-hours <n>', 'shared: approximate total of intersection-hours', parsePositiveNumber, 1_000)
+  .option('--large-nodes <n>', 'large: number of nodes', parsePositiveInteger, 500)
+  .option('--large-hours <n>', 'large: virtual hours', parsePositiveNumber, 1)
+  .option('--heap-hours <n>', 'heap: virtual hours, with six nodes', parsePositiveInteger, 168)
+  .option('--page-minutes <n>', 'page, live: minutes of streaming to a browser', parsePositiveInteger, 10)
+  .option('--first <seed>', 'first seed', parsePositiveInteger, 1)
+  .option('--only <parts>', `comma-separated list of: ${PARTS.join(', ')}`, parseParts, [...PARTS])
   .parse()
   .opts<Options>();
 
 const { seeds, minutes, longSeeds, hours, sharedHours, largeNodes, largeHours, first, only } =
   options;
-const simulated = SIMULATED.filter((part) => only.includes(part));
-const range = (count: number) => `${first}..${first + count - 1}`;
+const simulated = SIMULATED_PARTS.filter((part) => only.includes(part));
+const seedRange = (count: number) => `${first}..${first + count - 1}`;
 /**
  * Estimated intersection-hours per seed. A shared intersection has two nodes or, less often, four,
  * and each run continues briefly after fault injection ends.
  */
-const SHARED_HOURS_A_SEED = 1.1;
-const sharedSeeds = Math.ceil(sharedHours / SHARED_HOURS_A_SEED);
+const SHARED_HOURS_PER_SEED = 1.1;
+const sharedSeeds = Math.ceil(sharedHours / SHARED_HOURS_PER_SEED);
 
 /** The arguments of `greenwave simulate` for each part. */
-const runs: Record<Simulated, readonly string[]> = {
-  many: ['--seeds', range(seeds), '--nodes', '9', '--minutes', `${minutes}`, '--faults', 'heavy'],
-  long: ['--seeds', range(longSeeds), '--nodes', '9', '--hours', `${hours}`, '--faults', 'heavy'],
+const simulateArgs: Record<SimulatedPart, readonly string[]> = {
+  many: ['--seeds', seedRange(seeds), '--nodes', '9', '--minutes', `${minutes}`, '--faults', 'heavy'],
+  long: ['--seeds', seedRange(longSeeds), '--nodes', '9', '--hours', `${hours}`, '--faults', 'heavy'],
   shared: [
     '--shared',
     '--seeds',
-    range(sharedSeeds),
+    seedRange(sharedSeeds),
     '--nodes',
     '4',
     '--minutes',
@@ -100,7 +100,7 @@ const runs: Record<Simulated, readonly string[]> = {
   ],
   large: [
     '--seeds',
-    range(1),
+    seedRange(1),
     '--nodes',
     `${largeNodes}`,
     '--hours',
@@ -133,18 +133,18 @@ const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url)
 /**
  * Runs one simulated part to completion and returns its summary, even if invariants were violated.
  */
-const run = async (part: Simulated): Promise<Summary> => {
-  const args = ['simulate', ...runs[part], '--json'];
+const runPart = async (part: SimulatedPart): Promise<Summary> => {
+  const args = ['simulate', ...simulateArgs[part], '--json'];
   process.stderr.write(`greenwave ${args.join(' ')} …\n`);
   const child = spawn(process.execPath, [program, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const stop = () => child.kill();
   process.once('exit', stop);
-  const ended = once(child, 'exit');
+  const exited = once(child, 'exit');
   let last = '{}';
   for await (const line of createInterface({ input: child.stdout })) last = line;
-  await ended;
+  await exited;
   process.off('exit', stop);
   const summary = JSON.parse(last) as Partial<Summary>;
   if (summary.runs === undefined)
@@ -174,7 +174,7 @@ const table = new Table({
 });
 let violations = 0;
 for (const part of simulated) {
-  const summary = await run(part);
+  const summary = await runPart(part);
   violations += summary.violations.length;
   table.push([
     part,
@@ -195,7 +195,7 @@ for (const part of simulated) {
   ]);
 }
 if (simulated.length > 0) process.stdout.write(`${table}\n`);
-const isHeapGood = !only.includes('heap') || (await soakHeap(options.heapHours, first));
-const isPageGood = !only.includes('page') || (await soakPage(options.pageMinutes));
-const isLiveGood = !only.includes('live') || (await soakLive(options.pageMinutes));
-process.exitCode = violations === 0 && isHeapGood && isPageGood && isLiveGood ? 0 : 1;
+const hasHeapPassed = !only.includes('heap') || (await soakHeap(options.heapHours, first));
+const hasPagePassed = !only.includes('page') || (await soakPage(options.pageMinutes));
+const hasLivePassed = !only.includes('live') || (await soakLive(options.pageMinutes));
+process.exitCode = violations === 0 && hasHeapPassed && hasPagePassed && hasLivePassed ? 0 : 1;

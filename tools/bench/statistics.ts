@@ -1,6 +1,6 @@
 /** Summary statistics and number formatting for benchmark samples. */
 
-export interface Spread {
+export interface SampleSummary {
   readonly n: number;
   readonly median: number;
   readonly p99: number;
@@ -13,7 +13,7 @@ export const percentile = (values: readonly number[], quantile: number): number 
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * quantile))] ?? Number.NaN;
 };
 
-export const spreadOf = (values: readonly number[]): Spread => ({
+export const summariseSamples = (values: readonly number[]): SampleSummary => ({
   n: values.length,
   median: percentile(values, 0.5),
   p99: percentile(values, 0.99),
@@ -21,5 +21,5 @@ export const spreadOf = (values: readonly number[]): Spread => ({
 });
 
 /** Formats a value with two significant digits, or as an integer if it is 100 or more. */
-export const twoDigits = (value: number): string =>
+export const formatTwoDigits = (value: number): string =>
   value >= 100 ? Math.round(value).toLocaleString('en') : value.toPrecision(2);

@@ -10,12 +10,12 @@ import { compiledNodeMachines } from '../../simulation/stepper/compiled-copies.t
  * Maximum number of recorded transitions per machine, and the number of rounds that replay them.
  */
 const STEPS_MAX = 2_000;
-const TURNS = 20;
+const ROUNDS = 20;
 /** Number of initial rounds that warm up the JIT compiler and are not recorded. */
-const WARM = 5;
+const WARM_UP_ROUNDS = 5;
 
-type Transit = (snapshot: object, event: EventObject, scope: AnyActorScope) => object;
-type Recorded = readonly [snapshot: object, event: EventObject, scope: AnyActorScope];
+type TransitionFunction = (snapshot: object, event: EventObject, scope: AnyActorScope) => object;
+type RecordedStep = readonly [snapshot: object, event: EventObject, scope: AnyActorScope];
 
 export interface StepCost {
   readonly machine: string;
@@ -26,19 +26,19 @@ export interface StepCost {
 }
 
 /** Records the transitions of each machine in a five-node simulation with heavy faults. */
-const recordSteps = async (machines: readonly AnyStateMachine[]): Promise<Recorded[][]> => {
-  const steps = machines.map((): Recorded[] => []);
+const recordSteps = async (machines: readonly AnyStateMachine[]): Promise<RecordedStep[][]> => {
+  const steps = machines.map((): RecordedStep[] => []);
   machines.forEach((machine, k) => {
-    const ours = machine.transition as unknown as Transit;
-    const transition: Transit = (snapshot, event, scope) => {
-      const known = steps[k] ?? [];
-      if (known.length < STEPS_MAX) {
+    const compiled = machine.transition as unknown as TransitionFunction;
+    const transition: TransitionFunction = (snapshot, event, scope) => {
+      const recorded = steps[k] ?? [];
+      if (recorded.length < STEPS_MAX) {
         // Replays must not execute actions, because the original transition has already executed
         // them.
-        const idle = { ...scope, actionExecutor: () => {} } as unknown as AnyActorScope;
-        known.push([snapshot, event, idle]);
+        const inertScope = { ...scope, actionExecutor: () => {} } as unknown as AnyActorScope;
+        recorded.push([snapshot, event, inertScope]);
       }
-      return ours(snapshot, event, scope);
+      return compiled(snapshot, event, scope);
     };
     Object.assign(machine, { transition });
   });
@@ -46,23 +46,23 @@ const recordSteps = async (machines: readonly AnyStateMachine[]): Promise<Record
   return steps;
 };
 
-const timeOf = (transit: Transit, steps: readonly Recorded[]): number => {
+const timeSteps = (transitionFunction: TransitionFunction, steps: readonly RecordedStep[]): number => {
   const startMs = performance.now();
-  for (const [snapshot, event, scope] of steps) transit(snapshot, event, scope);
+  for (const [snapshot, event, scope] of steps) transitionFunction(snapshot, event, scope);
   return performance.now() - startMs;
 };
 
-export const stepCosts = async (): Promise<StepCost[]> => {
+export const measureStepCosts = async (): Promise<StepCost[]> => {
   const machines: AnyStateMachine[] = Object.values(compiledNodeMachines());
-  const ours = machines.map((machine) => machine.transition as unknown as Transit);
+  const compiled = machines.map((machine) => machine.transition as unknown as TransitionFunction);
   const steps = await recordSteps(machines);
   return machines.map((machine, k) => {
-    const byXState = (Object.getPrototypeOf(machine) as { transition: Transit }).transition;
+    const interpreted = (Object.getPrototypeOf(machine) as { transition: TransitionFunction }).transition;
     const ratios: number[] = [];
-    for (let turn = 0; turn < WARM + TURNS; turn += 1) {
-      const slowMs = timeOf(byXState.bind(machine), steps[k] ?? []);
-      const fastMs = timeOf(ours[k] as Transit, steps[k] ?? []);
-      if (turn >= WARM) ratios.push(slowMs / fastMs);
+    for (let round = 0; round < WARM_UP_ROUNDS + ROUNDS; round += 1) {
+      const interpretedMs = timeSteps(interpreted.bind(machine), steps[k] ?? []);
+      const compiledMs = timeSteps(compiled[k] as TransitionFunction, steps[k] ?? []);
+      if (round >= WARM_UP_ROUNDS) ratios.push(interpretedMs / compiledMs);
     }
     return { machine: machine.id, ratios };
   });

@@ -13,9 +13,9 @@ import { startScenario } from '../../integrations/sumo/running-scenario.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
 import { startSumo } from '../../integrations/sumo/sumo.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
-import { spreadOf, twoDigits } from './statistics.ts';
+import { summariseSamples, formatTwoDigits } from './statistics.ts';
 
-const count = (text: string): number => {
+const parsePositiveInteger = (text: string): number => {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
   throw new InvalidArgumentError('It must be a positive integer.');
@@ -24,8 +24,8 @@ const count = (text: string): number => {
 const command = new Command('bench:sumo')
   .description('Measures the overhead of exchanging data with SUMO at every step.')
   .argument('<scenario>', 'SUMO configuration file (.sumocfg)')
-  .option('--runs <n>', 'number of runs in each mode', count, 5)
-  .option('--seconds <n>', 'simulated seconds per run', count, 3600)
+  .option('--runs <n>', 'number of runs in each mode', parsePositiveInteger, 5)
+  .option('--seconds <n>', 'simulated seconds per run', parsePositiveInteger, 3600)
   .parse();
 const { runs, seconds } = command.opts<{ runs: number; seconds: number }>();
 const scenario = await readScenario(command.args[0] ?? '');
@@ -35,37 +35,37 @@ const environment = process.env;
 const args = ['--seed', '1', '--no-warnings', 'true', '--time-to-teleport', '300'];
 const config = ['-c', scenario.file, ...args];
 
-const alone = async (): Promise<void> => {
+const runSumoAlone = async (): Promise<void> => {
   const quiet = ['--no-step-log', 'true', '--xml-validation', 'never', '--end', `${endS}`];
   execFileSync(findSumo('sumo', environment), [...config, ...quiet], { stdio: 'ignore' });
 };
 
-const stepped = async (): Promise<void> => {
+const runStepped = async (): Promise<void> => {
   const sumo = await startSumo({ args: config, environment });
-  for (let left = seconds; left > 0; left--) await sumo.client.step();
+  for (let remaining = seconds; remaining > 0; remaining--) await sumo.client.step();
   await sumo.close();
 };
 
-const sensed = (sensing: Sensing) => async (): Promise<void> => {
-  const street = await startScenario({ scenario, intersections, sensing, environment, args });
-  while (street.timeS < endS) await street.step();
-  await street.close();
+const createSensingRun = (sensing: Sensing) => async (): Promise<void> => {
+  const simulation = await startScenario({ scenario, intersections, sensing, environment, args });
+  while (simulation.timeS < endS) await simulation.step();
+  await simulation.close();
 };
 
-const ways: readonly (readonly [string, () => Promise<void>])[] = [
-  ['SUMO alone', alone],
-  ['stepped, no sensors', stepped],
-  ...SENSING.map((sensing) => [`sensing: ${sensing}`, sensed(sensing)] as const),
+const modes: readonly (readonly [string, () => Promise<void>])[] = [
+  ['SUMO alone', runSumoAlone],
+  ['stepped, no sensors', runStepped],
+  ...SENSING.map((sensing) => [`sensing: ${sensing}`, createSensingRun(sensing)] as const),
 ];
-const rates = ways.map((): number[] => []);
+const rates = modes.map((): number[] => []);
 /** CPU time of this process for each mode and run, in milliseconds per step. */
-const costs = ways.map((): number[] => []);
+const costs = modes.map((): number[] => []);
 for (let run = 1; run <= runs; run++) {
   process.stderr.write(`run ${run} of ${runs} …\n`);
-  for (const [k, [, way]] of ways.entries()) {
+  for (const [k, [, runMode]] of modes.entries()) {
     const startMs = performance.now();
     const before = process.cpuUsage();
-    await way();
+    await runMode();
     const { user, system } = process.cpuUsage(before);
     rates[k]?.push((seconds * 1000) / (performance.now() - startMs));
     costs[k]?.push((user + system) / 1000 / seconds);
@@ -74,11 +74,11 @@ for (let run = 1; run <= runs; run++) {
 const table = new Table({
   head: ['steps/s, including load time', 'n', 'min', 'median', 'max', 'client CPU (ms/step)'],
 });
-for (const [k, [name]] of ways.entries()) {
+for (const [k, [name]] of modes.entries()) {
   const values = rates[k] ?? [];
-  const { median } = spreadOf(values);
-  const figures = [Math.min(...values), median, Math.max(...values)].map(twoDigits);
-  const cost = spreadOf(costs[k] ?? []).median.toFixed(3);
+  const { median } = summariseSamples(values);
+  const figures = [Math.min(...values), median, Math.max(...values)].map(formatTwoDigits);
+  const cost = summariseSamples(costs[k] ?? []).median.toFixed(3);
   table.push([name, `${values.length}`, ...figures, cost]);
 }
 process.stdout.write(`${table.toString()}\n`);

@@ -1,7 +1,7 @@
 /** Generates the command reference in docs/commands.md from the CLI's command definitions. */
 import type { Command } from 'commander';
 import { loadCommands } from '../../cli/commands.ts';
-import { type DocumentedCommand, EXITS } from '../../cli/options/documented-command.ts';
+import { type DocumentedCommand, EXIT_CODE_DESCRIPTIONS } from '../../cli/options/documented-command.ts';
 
 const commandGroups = await loadCommands();
 
@@ -9,60 +9,60 @@ const commandGroups = await loadCommands();
  * Escapes text for a Markdown table: `|` would end the cell, and `<` outside a code span would
  * start an HTML tag.
  */
-const cell = (text: string): string =>
+const escapeCell = (text: string): string =>
   text
     .replaceAll('|', '\\|')
     .split('`')
-    .map((part, place) => (place % 2 === 0 ? part.replaceAll('<', '&lt;') : part))
+    .map((part, index) => (index % 2 === 0 ? part.replaceAll('<', '&lt;') : part))
     .join('`');
 
-const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+const formatTable = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
   [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
 
 /** Generates the table of all commands by category, and the table of common exit codes. */
 export const commandList = (): string => {
   const rows = Object.entries(commandGroups).flatMap(([group, commands]) =>
-    commands.map((command, place) => {
+    commands.map((command, index) => {
       const name = command.name();
-      return [place === 0 ? `**${group}**` : '', `[${name}](#greenwave-${name})`, purpose(command)];
+      return [index === 0 ? `**${group}**` : '', `[${name}](#greenwave-${name})`, formatDescription(command)];
     }),
   );
-  const codes = Object.entries(EXITS).map(([code, meaning]) => [code, cell(meaning)]);
+  const codes = Object.entries(EXIT_CODE_DESCRIPTIONS).map(([code, meaning]) => [code, escapeCell(meaning)]);
   return [
-    table(['Category', 'Command', 'Description'], rows),
-    table(['Exit code', 'Meaning'], codes),
+    formatTable(['Category', 'Command', 'Description'], rows),
+    formatTable(['Exit code', 'Meaning'], codes),
   ].join('\n\n');
 };
 
-const purpose = (command: Command): string => cell(command.description());
+const formatDescription = (command: Command): string => escapeCell(command.description());
 
 export const commandReference = (): string =>
   Object.entries(commandGroups)
-    .flatMap(([group, commands]) => [`## ${group}`, ...commands.map(sectionOf)])
+    .flatMap(([group, commands]) => [`## ${group}`, ...commands.map(formatSection)])
     .join('\n\n');
 
-const sectionOf = (command: DocumentedCommand): string => {
+const formatSection = (command: DocumentedCommand): string => {
   const { notes = [], examples } = command.documentation;
-  const typed = examples.map(({ does, run, prints, needs }) => {
-    const more = needs === undefined ? '' : ` (requires ${needs})`;
+  const exampleBlocks = examples.map(({ does, run, prints, needs }) => {
+    const requirement = needs === undefined ? '' : ` (requires ${needs})`;
     const lines = [...run.split('\n').map((line) => `$ ${line}`), ...(prints ? [prints] : [])];
-    return `${cell(does)}${more}:\n\n\`\`\`console\n${lines.join('\n')}\n\`\`\``;
+    return `${escapeCell(does)}${requirement}:\n\n\`\`\`console\n${lines.join('\n')}\n\`\`\``;
   });
   return [
     `### greenwave ${command.name()}`,
-    `${purpose(command)}.`,
-    `\`\`\`\n${usageOf(command)}\n\`\`\``,
-    ...notes.map(cell),
-    ...typed,
-    partsOf(command),
-    table(
+    `${formatDescription(command)}.`,
+    `\`\`\`\n${formatUsage(command)}\n\`\`\``,
+    ...notes.map(escapeCell),
+    ...exampleBlocks,
+    formatOptionTable(command),
+    formatTable(
       ['Exit code', 'Meaning'],
-      command.exits().map(([code, meaning]) => [code, cell(meaning)]),
+      command.exits().map(([code, meaning]) => [code, escapeCell(meaning)]),
     ),
   ].join('\n\n');
 };
 
-const usageOf = (command: Command): string =>
+const formatUsage = (command: Command): string =>
   [command, ...command.commands]
     .map((one) => {
       const usage = one.parent === command ? `${command.name()} ${one.name()}` : one.name();
@@ -74,7 +74,7 @@ const usageOf = (command: Command): string =>
  * Generates the table of a command's arguments and options, with the same descriptions and defaults
  * as `--help`.
  */
-const partsOf = (command: Command): string => {
+const formatOptionTable = (command: Command): string => {
   const help = command.createHelp();
   const rows = [
     ...help
@@ -85,8 +85,8 @@ const partsOf = (command: Command): string => {
       .filter(({ long }) => long !== '--help')
       .map((one) => [help.optionTerm(one), help.optionDescription(one)]),
   ];
-  return table(
+  return formatTable(
     ['Argument or option', 'Description'],
-    rows.map(([term = '', meaning = '']) => [`\`${term}\``, cell(meaning)]),
+    rows.map(([term = '', meaning = '']) => [`\`${term}\``, escapeCell(meaning)]),
   );
 };

@@ -30,35 +30,35 @@ import {
   lan,
   timingSchema,
 } from '../../protocol/district/timing.ts';
-import { installed } from '../../runtime/files/installation.ts';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import {
-  placeText,
+  formatSpecLocation,
   type Requirement,
   requirements,
 } from '../../simulation/conformance/requirements.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
-import { chartOf } from '../../visualizer/views/statecharts/read-chart.ts';
+import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
 import { commandList, commandReference } from './command-pages.ts';
 import {
-  byTopic,
+  groupByTopic,
   commandTables,
   factTables,
   journalCommands,
   journalFields,
   journalKinds,
 } from './journal-pages.ts';
-import { mermaidOf } from './mermaid.ts';
+import { formatMermaid } from './mermaid.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
-import { fieldsOf, typeOf } from './schema-text.ts';
+import { fieldsOf, formatType } from './schema-text.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
-const ROOT = installed('./');
+const ROOT = resolvePackagePath('./');
 
-const VIA = { all: 'multicast', one: 'TCP', both: 'multicast or TCP' };
+const TRANSPORT_LABELS = { all: 'multicast', one: 'TCP', both: 'multicast or TCP' };
 
 const messageTables = (): string =>
-  byTopic(Object.entries(messages))
+  groupByTopic(Object.entries(messages))
     .map(([topic, entries]) => [`### ${topic}`, ...entries.map(messageSection)].join('\n\n'))
     .join('\n\n');
 
@@ -67,14 +67,14 @@ const messageSection = ([type, { payload, scope }]: [
   (typeof messages)[keyof typeof messages],
 ]): string => {
   const { from, to, via, when, fields } = messageTable[type as keyof typeof messageTable];
-  const words: Readonly<Record<string, string>> = fields;
+  const descriptions: Readonly<Record<string, string>> = fields;
   const rows = fieldsOf(payload).map(
     ({ name, isOptional, schema }) =>
-      `| \`${name}\`${isOptional ? '?' : ''} | ${typeOf(schema, name)} | ${words[name] ?? ''} |`,
+      `| \`${name}\`${isOptional ? '?' : ''} | ${formatType(schema, name)} | ${descriptions[name] ?? ''} |`,
   );
   const head = [
     `#### ${type}`,
-    `*From:* ${from}. *To:* ${to}. *Transport:* ${VIA[via]}. *Cluster:* ${scope === 'open' ? 'any' : 'own'}.`,
+    `*From:* ${from}. *To:* ${to}. *Transport:* ${TRANSPORT_LABELS[via]}. *Cluster:* ${scope === 'open' ? 'any' : 'own'}.`,
     when,
   ];
   const table = rows.length > 0 ? ['| Field | Type | Description |\n|---|---|---|', ...rows] : [];
@@ -95,7 +95,7 @@ const timingTable = (): string => {
  * Descriptions of district file fields whose schemas have none, because other file formats share
  * those schemas.
  */
-const DISTRICT_WORDS: Readonly<Record<string, string>> = {
+const DISTRICT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   $schema: 'Path of the JSON Schema, for editors.',
   intersections: 'All intersections of the district.',
   links: 'The streets that connect the intersections.',
@@ -107,7 +107,7 @@ const DISTRICT_WORDS: Readonly<Record<string, string>> = {
   programs: 'Fixed-time programs from an imported road network.',
   lanes: 'Number of lanes.',
 };
-const LINK_ENDS: Readonly<Record<string, string>> = {
+const LINK_DESCRIPTIONS: Readonly<Record<string, string>> = {
   from: 'The intersection at which the street starts.',
   to: 'The intersection at which the street ends.',
 };
@@ -133,10 +133,10 @@ const fieldTable = (schema: object): string =>
   [
     '| Field | Type | Description |\n|---|---|---|',
     ...fieldsOf(schema).map(({ name, isOptional, schema: field }) => {
-      const meaning = LINK_ENDS[name] ?? field.description ?? DISTRICT_WORDS[name] ?? '';
+      const description = LINK_DESCRIPTIONS[name] ?? field.description ?? DISTRICT_DESCRIPTIONS[name] ?? '';
       const type =
-        DISTRICT_TYPES[name] ?? typeOf(field, name).replace(/string, [^|,]* characters/g, 'string');
-      return `| \`${name}\`${isOptional ? '?' : ''} | ${type} | ${meaning} |`;
+        DISTRICT_TYPES[name] ?? formatType(field, name).replace(/string, [^|,]* characters/g, 'string');
+      return `| \`${name}\`${isOptional ? '?' : ''} | ${type} | ${description} |`;
     }),
   ].join('\n');
 
@@ -146,25 +146,25 @@ const contractExample = (): string => {
 };
 
 /** Returns the first sentence of the header comment of a machine's source file. */
-const purposeOf = (concern: string): string => {
-  const text = readFileSync(`${ROOT}${fileOfMachine(concern)}`, 'utf8');
+const readMachineSummary = (machineName: string): string => {
+  const text = readFileSync(`${ROOT}${fileOfMachine(machineName)}`, 'utf8');
   const comment = /^\/\*\*([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
-  const words = comment
+  const header = comment
     .replace(/\s*\*\s?/g, ' ')
     .replace(/\s+/g, ' ')
     .trim();
-  return /^.*?[.:](?= |$)/.exec(words)?.[0].replace(/:$/, '.') ?? words;
+  return /^.*?[.:](?= |$)/.exec(header)?.[0].replace(/:$/, '.') ?? header;
 };
 
 const charts = (): string =>
-  byTopic(Object.entries(concerns))
+  groupByTopic(Object.entries(concerns))
     .map(([topic, machines]) =>
       [
         `## ${topic}`,
-        ...machines.flatMap(([concern, machine]) => [
-          `### ${concern}`,
-          `${purposeOf(concern)} (\`${fileOfMachine(concern)}\`)`,
-          mermaidOf(chartOf(concern, machine)),
+        ...machines.flatMap(([machineName, machine]) => [
+          `### ${machineName}`,
+          `${readMachineSummary(machineName)} (\`${fileOfMachine(machineName)}\`)`,
+          formatMermaid(readChart(machineName, machine)),
         ]),
       ].join('\n\n'),
     )
@@ -178,13 +178,13 @@ const conformanceTable = (): string =>
   [
     '| Section | Requirement |\n|---|---|',
     ...Object.values<Requirement>(requirements).map(
-      (sentence) => `| ${placeText(sentence)} | ${sentence.says}. |`,
+      (requirement) => `| ${formatSpecLocation(requirement)} | ${requirement.text}. |`,
     ),
   ].join('\n');
 
-const outboxChart = (): string => mermaidOf(chartOf('outbox', outboxMachine));
+const outboxChart = (): string => formatMermaid(readChart('outbox', outboxMachine));
 
-const PARTS: Readonly<Record<string, () => string>> = {
+const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   messages: messageTables,
   commands: commandTables,
   timing: timingTable,
@@ -215,7 +215,7 @@ const PARTS: Readonly<Record<string, () => string>> = {
   rsmpAlarms,
   rsmpCharts,
   outboxChart,
-  corridorChart: () => mermaidOf(chartOf('corridor', corridorMachine)),
+  corridorChart: () => formatMermaid(readChart('corridor', corridorMachine)),
 };
 
 /**
@@ -224,13 +224,13 @@ const PARTS: Readonly<Record<string, () => string>> = {
  */
 const chartData = (): string => {
   const all = Object.entries({ ...concerns, node: nodeMachine });
-  return `[\n${all.map(([name, machine]) => JSON.stringify(chartOf(name, machine))).join(',\n')}\n]\n`;
+  return `[\n${all.map(([name, machine]) => JSON.stringify(readChart(name, machine))).join(',\n')}\n]\n`;
 };
 
-const CHARTS = 'visualizer/views/statecharts/charts.json';
+const CHARTS_FILE = 'visualizer/views/statecharts/charts.json';
 
-export const GENERATED: readonly string[] = [
-  CHARTS,
+export const GENERATED_FILES: readonly string[] = [
+  CHARTS_FILE,
   'docs/district-file.md',
   'docs/protocol.md',
   'docs/journal.md',
@@ -243,22 +243,22 @@ export const GENERATED: readonly string[] = [
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */
-export const brought = (file: string): { readonly text: string; readonly isTrue: boolean } => {
-  const was = readFileSync(`${ROOT}${file}`, 'utf8');
-  const text = file === CHARTS ? chartData() : withParts(was, file);
-  return { text, isTrue: text === was };
+export const regenerateFile = (file: string): { readonly text: string; readonly isUpToDate: boolean } => {
+  const current = readFileSync(`${ROOT}${file}`, 'utf8');
+  const text = file === CHARTS_FILE ? chartData() : replaceSections(current, file);
+  return { text, isUpToDate: text === current };
 };
 
-const withParts = (was: string, file: string): string =>
-  was.replace(
+const replaceSections = (current: string, file: string): string =>
+  current.replace(
     /(<!-- generated: (\w+) -->\n)[\s\S]*?(<!-- end -->)/g,
-    (_, begin: string, part: string, end: string) => {
-      const make = PARTS[part];
-      if (!make) throw new Error(`${file} refers to an unknown generated section: ${part}`);
-      return `${begin}\n${make()}\n\n${end}`;
+    (_, begin: string, section: string, end: string) => {
+      const generate = SECTION_GENERATORS[section];
+      if (!generate) throw new Error(`${file} refers to an unknown generated section: ${section}`);
+      return `${begin}\n${generate()}\n\n${end}`;
     },
   );
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  for (const file of GENERATED) writeFileSync(`${ROOT}${file}`, brought(file).text);
+  for (const file of GENERATED_FILES) writeFileSync(`${ROOT}${file}`, regenerateFile(file).text);
 }

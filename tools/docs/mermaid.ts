@@ -8,25 +8,25 @@ import type {
   ChartState,
   ChartTransition,
 } from '../../visualizer/views/statecharts/chart.ts';
-import { triggerText } from '../../visualizer/views/statecharts/chart.ts';
+import { formatTrigger } from '../../visualizer/views/statecharts/chart.ts';
 
-const nameOf = (path: string): string => `s_${path.replaceAll('.', '_')}`;
+const toStateId = (path: string): string => `s_${path.replaceAll('.', '_')}`;
 
 const stateLines = (state: ChartState, indent: string): string[] => {
-  const own = nameOf(state.path);
-  const label = `${indent}state "${state.name}" as ${own}`;
+  const stateId = toStateId(state.path);
+  const label = `${indent}state "${state.name}" as ${stateId}`;
   if (state.states.length === 0) return [label];
   const inner = `${indent}  `;
   return [
     `${label} {`,
-    ...(state.initial === undefined ? [] : [`${inner}[*] --> ${nameOf(state.initial)}`]),
+    ...(state.initial === undefined ? [] : [`${inner}[*] --> ${toStateId(state.initial)}`]),
     ...state.states.flatMap((child) => stateLines(child, inner)),
     `${indent}}`,
   ];
 };
 
-const labelOf = (transition: ChartTransition): string =>
-  `${triggerText(transition)}${transition.guard ? ` [${transition.guard}]` : ''}`
+const formatLabel = (transition: ChartTransition): string =>
+  `${formatTrigger(transition)}${transition.guard ? ` [${transition.guard}]` : ''}`
     .replaceAll(':', ' ')
     .replaceAll(';', ',');
 
@@ -34,25 +34,25 @@ const labelOf = (transition: ChartTransition): string =>
  * Merges all transitions between the same two states into one arrow, with one label line per
  * transition.
  */
-const arrows = (transitions: readonly ChartTransition[]): string[] => {
+const formatArrows = (transitions: readonly ChartTransition[]): string[] => {
   const labels = new Map<string, string[]>();
   for (const transition of transitions) {
     const { from, to } = transition;
     if (to === undefined || (from === to && !transition.isReentry)) continue;
-    const arrow = `${nameOf(from)} --> ${nameOf(to)}`;
-    labels.set(arrow, [...(labels.get(arrow) ?? []), labelOf(transition)]);
+    const arrow = `${toStateId(from)} --> ${toStateId(to)}`;
+    labels.set(arrow, [...(labels.get(arrow) ?? []), formatLabel(transition)]);
   }
   return [...labels].map(([arrow, lines]) => `  ${arrow} : ${[...new Set(lines)].join('<br/>')}`);
 };
 
-export const mermaidOf = ({ root, transitions }: Chart): string => {
-  const stays = transitions.filter(({ to }) => to === undefined);
-  const events = [...new Set(stays.map((transition) => `\`${triggerText(transition)}\``))].sort();
+export const formatMermaid = ({ root, transitions }: Chart): string => {
+  const targetless = transitions.filter(({ to }) => to === undefined);
+  const events = [...new Set(targetless.map((transition) => `\`${formatTrigger(transition)}\``))].sort();
   const chart = [
     '```mermaid',
     'stateDiagram-v2',
     ...stateLines(root, '  '),
-    ...arrows(transitions),
+    ...formatArrows(transitions),
     '```',
   ].join('\n');
   return events.length > 0

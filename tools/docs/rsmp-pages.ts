@@ -5,13 +5,13 @@
 import { alarms } from '../../integrations/rsmp/exchange-list/alarms.ts';
 import { commands } from '../../integrations/rsmp/exchange-list/commands.ts';
 import { statuses } from '../../integrations/rsmp/exchange-list/statuses.ts';
-import type { Span } from '../../integrations/rsmp/exchange-list/versions.ts';
+import type { VersionRange } from '../../integrations/rsmp/exchange-list/versions.ts';
 import { alarmMachine } from '../../integrations/rsmp/session/alarm.ts';
 import { sessionMachine } from '../../integrations/rsmp/session/session.ts';
-import { chartOf } from '../../visualizer/views/statecharts/read-chart.ts';
-import { mermaidOf } from './mermaid.ts';
+import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
+import { formatMermaid } from './mermaid.ts';
 
-interface Row extends Span {
+interface Row extends VersionRange {
   readonly title: string;
   readonly how: string;
 }
@@ -20,33 +20,33 @@ interface Row extends Span {
  * Formats the range of SXL versions that define an entry. Returns an empty string if all versions
  * do.
  */
-const spanText = ({ since, until }: Span): string => {
+const formatVersionRange = ({ since, until }: VersionRange): string => {
   if (since !== undefined) return ` (since ${since})`;
   return until === undefined ? '' : ` (until ${until})`;
 };
 
-const tableOf = (
+const formatTable = (
   head: string,
   rows: Readonly<Record<string, Row>>,
-  isMissing: (row: Row) => boolean,
+  isUnsupported: (row: Row) => boolean,
 ): string =>
   [
     `| ${head} | Name | Implementation |\n|---|---|---|`,
     ...Object.entries(rows).map(([code, row]) => {
-      const mark = isMissing(row) ? '**Not supported.** ' : '';
-      return `| ${code} | ${row.title}${spanText(row)} | ${mark}${row.how} |`;
+      const mark = isUnsupported(row) ? '**Not supported.** ' : '';
+      return `| ${code} | ${row.title}${formatVersionRange(row)} | ${mark}${row.how} |`;
     }),
   ].join('\n');
 
 const isRefused = (row: Row): boolean => 'isRefused' in row;
 
-export const rsmpStatuses = (): string => tableOf('Status', statuses, isRefused);
-export const rsmpCommands = (): string => tableOf('Command', commands, isRefused);
-export const rsmpAlarms = (): string => tableOf('Alarm', alarms, (row) => 'isNeverRaised' in row);
+export const rsmpStatuses = (): string => formatTable('Status', statuses, isRefused);
+export const rsmpCommands = (): string => formatTable('Command', commands, isRefused);
+export const rsmpAlarms = (): string => formatTable('Alarm', alarms, (row) => 'isNeverRaised' in row);
 
 export const rsmpCharts = (): string =>
   [
-    mermaidOf(chartOf('session', sessionMachine)),
+    formatMermaid(readChart('session', sessionMachine)),
     'Each alarm of each component has the following statechart:',
-    mermaidOf(chartOf('alarm', alarmMachine)),
+    formatMermaid(readChart('alarm', alarmMachine)),
   ].join('\n\n');

@@ -45,49 +45,49 @@ const UNITS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Formats the type of a schema. `name` is the field name, whose suffix determines the unit. */
-export const typeOf = (schema: Schema, name = ''): string => {
+export const formatType = (schema: Schema, name = ''): string => {
   if (schema.title) return `*${schema.title}*`;
   if (schema.const !== undefined) return `\`${schema.const}\``;
   if (schema.enum) return schema.enum.map((value) => `\`${value}\``).join(' or ');
-  if (schema.anyOf) return schema.anyOf.map((one) => typeOf(one, name)).join(' or ');
-  if (schema.type === 'array') return arrayOf(schema);
-  if (schema.type === 'object') return objectOf(schema);
-  if (schema.type === 'integer' || schema.type === 'number') return numberOf(schema, name);
-  if (schema.type === 'string') return stringOf(schema);
+  if (schema.anyOf) return schema.anyOf.map((one) => formatType(one, name)).join(' or ');
+  if (schema.type === 'array') return formatArray(schema);
+  if (schema.type === 'object') return formatObject(schema);
+  if (schema.type === 'integer' || schema.type === 'number') return formatNumber(schema, name);
+  if (schema.type === 'string') return formatString(schema);
   return schema.type ?? 'any';
 };
 
-const arrayOf = ({ items, minItems, maxItems }: Schema): string => {
-  if (Array.isArray(items)) return `[${items.map((one) => typeOf(one)).join(', ')}]`;
-  const counted = between(minItems, maxItems);
-  return `array${counted && ` (length ${counted})`} of ${typeOf((items as Schema | undefined) ?? {})}`;
+const formatArray = ({ items, minItems, maxItems }: Schema): string => {
+  if (Array.isArray(items)) return `[${items.map((one) => formatType(one)).join(', ')}]`;
+  const lengthRange = formatRange(minItems, maxItems);
+  return `array${lengthRange && ` (length ${lengthRange})`} of ${formatType((items as Schema | undefined) ?? {})}`;
 };
 
-const objectOf = (schema: Schema): string => {
+const formatObject = (schema: Schema): string => {
   const inner = fieldsOf(schema).map(
     ({ name, isOptional, schema: field }) =>
-      `\`${name}\`${isOptional ? '?' : ''}: ${typeOf(field, name)}`,
+      `\`${name}\`${isOptional ? '?' : ''}: ${formatType(field, name)}`,
   );
   return `{ ${inner.join('; ')} }`;
 };
 
-const numberOf = ({ type, minimum, exclusiveMinimum, maximum }: Schema, name: string): string => {
-  const unit = UNITS.find(([end]) => end.test(name))?.[1];
-  const most = maximum === Number.MAX_SAFE_INTEGER ? undefined : maximum;
-  const least = minimum === -Number.MAX_SAFE_INTEGER ? undefined : minimum;
-  const above = exclusiveMinimum === undefined ? '' : `, greater than ${exclusiveMinimum}`;
-  const bounds = between(least, most);
-  return `${type}${unit ? ` (${unit})` : ''}${bounds && `, ${bounds}`}${above}`;
+const formatNumber = ({ type, minimum, exclusiveMinimum, maximum }: Schema, name: string): string => {
+  const unit = UNITS.find(([suffix]) => suffix.test(name))?.[1];
+  const max = maximum === Number.MAX_SAFE_INTEGER ? undefined : maximum;
+  const min = minimum === -Number.MAX_SAFE_INTEGER ? undefined : minimum;
+  const exclusiveBound = exclusiveMinimum === undefined ? '' : `, greater than ${exclusiveMinimum}`;
+  const bounds = formatRange(min, max);
+  return `${type}${unit ? ` (${unit})` : ''}${bounds && `, ${bounds}`}${exclusiveBound}`;
 };
 
-const stringOf = ({ minLength, maxLength, pattern }: Schema): string => {
+const formatString = ({ minLength, maxLength, pattern }: Schema): string => {
   if (pattern && maxLength === undefined) return `string matching \`${pattern}\``;
-  const lengths = between(minLength, maxLength);
+  const lengths = formatRange(minLength, maxLength);
   return lengths ? `string, ${lengths} characters` : 'string';
 };
 
-const between = (least?: number, most?: number): string => {
-  if (least === undefined) return most === undefined ? '' : `at most ${most}`;
-  if (most === undefined) return `at least ${least}`;
-  return least === most ? `${least}` : `${least} to ${most}`;
+const formatRange = (min?: number, max?: number): string => {
+  if (min === undefined) return max === undefined ? '' : `at most ${max}`;
+  if (max === undefined) return `at least ${min}`;
+  return min === max ? `${min}` : `${min} to ${max}`;
 };

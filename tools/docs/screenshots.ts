@@ -4,14 +4,14 @@
  */
 import { mkdirSync } from 'node:fs';
 import type { Page } from 'playwright-core';
-import { installed } from '../../runtime/files/installation.ts';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import type { PastAction } from '../../visualizer/sources/city-messages.ts';
-import { launch, serveStatic } from '../bench/browser.ts';
+import { launchBrowser, serveStatic } from '../bench/browser.ts';
 
 const WIDTH = 1200;
 const HEIGHT = 640;
 
-interface Picture {
+interface Screenshot {
   readonly name: string;
   readonly district: string;
   readonly seed: number;
@@ -19,20 +19,20 @@ interface Picture {
   readonly view: string;
   /** Viewport height in pixels, if the default is too small. */
   readonly height?: number;
-  readonly done?: readonly PastAction[];
+  readonly actions?: readonly PastAction[];
   /** Interacts with the web UI before the screenshot is taken. */
-  readonly pose?: (page: Page) => Promise<void>;
+  readonly prepare?: (page: Page) => Promise<void>;
 }
 
-const PICTURES: readonly Picture[] = [
+const SCREENSHOTS: readonly Screenshot[] = [
   {
     name: 'streets',
     district: 'town25',
     seed: 7,
     atMs: 24_000,
     view: 'map',
-    done: [{ atMs: 20_000, deed: { kind: 'cut', from: 'n13', to: 'n14' } }],
-    pose: (page) => selectNode(page, 'n08'),
+    actions: [{ atMs: 20_000, deed: { kind: 'cut', from: 'n13', to: 'n14' } }],
+    prepare: (page) => selectNode(page, 'n08'),
   },
   {
     name: 'time-space',
@@ -48,7 +48,7 @@ const PICTURES: readonly Picture[] = [
     atMs: 20_000,
     view: 'charts',
     height: 940,
-    pose: async (page) => {
+    prepare: async (page) => {
       await page.locator('.chart [data-active=true]').first().waitFor();
       await page.getByRole('checkbox', { name: 'details' }).uncheck();
       // The web UI shows the previous chart until the layout of the new one is complete.
@@ -62,16 +62,16 @@ const PICTURES: readonly Picture[] = [
     seed: 5,
     atMs: 10_000,
     view: 'messages',
-    done: [{ atMs: 8_000, deed: { kind: 'kill', node: 'n1' } }],
-    pose: async (page) => {
+    actions: [{ atMs: 8_000, deed: { kind: 'kill', node: 'n1' } }],
+    prepare: async (page) => {
       await page.locator('[data-type="election.claim"]').first().waitFor({ state: 'attached' });
       const key = await page
         .locator('[data-type="election.claim"]')
         .first()
         .getAttribute('data-exchange');
-      const said = page.locator(`[data-key="${key}"] .said`);
-      await said.evaluate((dot) => dot.scrollIntoView({ block: 'center' }));
-      await said.click({ force: true });
+      const sendMarker = page.locator(`[data-key="${key}"] .said`);
+      await sendMarker.evaluate((dot) => dot.scrollIntoView({ block: 'center' }));
+      await sendMarker.click({ force: true });
     },
   },
 ];
@@ -83,19 +83,19 @@ const selectNode = async (page: Page, node: string): Promise<void> => {
 };
 
 /** Waits until the simulation has reached the given virtual time. */
-const isAt = async (page: Page, atMs: number): Promise<void> => {
+const waitForVirtualTime = async (page: Page, atMs: number): Promise<void> => {
   const track = page.locator('.track input');
   while (Number(await track.getAttribute('max')) < atMs) await page.waitForTimeout(100);
 };
 
-const folder = installed('docs/pictures/');
+const folder = resolvePackagePath('docs/pictures/');
 mkdirSync(folder, { recursive: true });
 /** Names of the screenshots to take. If none are given, all are taken. */
-const named = process.argv.slice(2);
-const wanted = PICTURES.filter(({ name }) => named.length === 0 || named.includes(name));
-const [browser, site] = await Promise.all([launch(), serveStatic()]);
+const requestedNames = process.argv.slice(2);
+const selected = SCREENSHOTS.filter(({ name }) => requestedNames.length === 0 || requestedNames.includes(name));
+const [browser, site] = await Promise.all([launchBrowser(), serveStatic()]);
 try {
-  for (const { name, district, seed, atMs, view, height, done = [], pose } of wanted) {
+  for (const { name, district, seed, atMs, view, height, actions = [], prepare } of selected) {
     const context = await browser.newContext({
       viewport: { width: WIDTH, height: height ?? HEIGHT },
       colorScheme: 'light',
@@ -103,10 +103,10 @@ try {
     context.setDefaultTimeout(300_000);
     const page = await context.newPage();
     const query = new URLSearchParams({ district, seed: `${seed}`, t: `${atMs}` });
-    if (done.length > 0) query.set('done', JSON.stringify(done));
+    if (actions.length > 0) query.set('done', JSON.stringify(actions));
     await page.goto(`${site.url}?${query}#view=${view}`);
-    await isAt(page, atMs);
-    await pose?.(page);
+    await waitForVirtualTime(page, atMs);
+    await prepare?.(page);
     await page.waitForTimeout(1_000);
     await page.screenshot({ path: `${folder}${name}.png` });
     process.stdout.write(`docs/pictures/${name}.png\n`);

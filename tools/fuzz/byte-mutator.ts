@@ -8,7 +8,7 @@ export type Random = () => number;
  * Creates a mulberry32 pseudo-random number generator, which is small and good enough for choosing
  * mutations.
  */
-export const randomFrom = (seed: number): Random => {
+export const createRandom = (seed: number): Random => {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;
@@ -18,10 +18,10 @@ export const randomFrom = (seed: number): Random => {
   };
 };
 
-const text = new TextEncoder();
+const encoder = new TextEncoder();
 /** Maximum length of a mutated input. Separate tests cover longer inputs. */
 const BYTES_MAX = 4_096;
-const WORDS = [
+const DICTIONARY = [
   '"__proto__":{},',
   '"constructor":1,',
   '1e400',
@@ -47,61 +47,61 @@ const WORDS = [
   '&a;',
   '../../',
   '\u00ff\u00ff\u00ff\u00ff',
-].map((word) => text.encode(word));
+].map((token) => encoder.encode(token));
 
-const below = (random: Random, limit: number): number => Math.floor(random() * limit);
+const randomBelow = (random: Random, limit: number): number => Math.floor(random() * limit);
 
-const spliced = (bytes: Uint8Array, at: number, taken: number, put: Uint8Array): Uint8Array => {
-  const after = bytes.subarray(Math.min(bytes.length, at + taken));
-  const made = new Uint8Array(at + put.length + after.length);
-  made.set(bytes.subarray(0, at));
-  made.set(put, at);
-  made.set(after, at + put.length);
-  return made.subarray(0, BYTES_MAX);
+const splice = (bytes: Uint8Array, at: number, deleteCount: number, inserted: Uint8Array): Uint8Array => {
+  const after = bytes.subarray(Math.min(bytes.length, at + deleteCount));
+  const result = new Uint8Array(at + inserted.length + after.length);
+  result.set(bytes.subarray(0, at));
+  result.set(inserted, at);
+  result.set(after, at + inserted.length);
+  return result.subarray(0, BYTES_MAX);
 };
 
-const pieceOf = (random: Random, bytes: Uint8Array): Uint8Array => {
-  const at = below(random, bytes.length);
-  return bytes.subarray(at, at + below(random, 40));
+const randomSlice = (random: Random, bytes: Uint8Array): Uint8Array => {
+  const at = randomBelow(random, bytes.length);
+  return bytes.subarray(at, at + randomBelow(random, 40));
 };
 
 /** Applies one random mutation to a copy of `bytes`. */
-const changed = (random: Random, bytes: Uint8Array, corpus: readonly Uint8Array[]): Uint8Array => {
-  const at = below(random, bytes.length + 1);
-  const none = new Uint8Array();
-  switch (below(random, 7)) {
+const mutateOnce = (random: Random, bytes: Uint8Array, corpus: readonly Uint8Array[]): Uint8Array => {
+  const at = randomBelow(random, bytes.length + 1);
+  const empty = new Uint8Array();
+  switch (randomBelow(random, 7)) {
     case 0: {
       const copy = Uint8Array.from(bytes);
-      if (copy.length > 0) copy[at % copy.length] = below(random, 256);
+      if (copy.length > 0) copy[at % copy.length] = randomBelow(random, 256);
       return copy;
     }
     case 1: {
       const copy = Uint8Array.from(bytes);
       if (copy.length > 0) {
-        copy[at % copy.length] = (copy[at % copy.length] as number) ^ (1 << below(random, 8));
+        copy[at % copy.length] = (copy[at % copy.length] as number) ^ (1 << randomBelow(random, 8));
       }
       return copy;
     }
     case 2:
       return bytes.slice(0, at);
     case 3:
-      return spliced(bytes, at, 1 + below(random, 8), none);
+      return splice(bytes, at, 1 + randomBelow(random, 8), empty);
     case 4:
-      return spliced(bytes, at, 0, WORDS[below(random, WORDS.length)] ?? none);
+      return splice(bytes, at, 0, DICTIONARY[randomBelow(random, DICTIONARY.length)] ?? empty);
     case 5:
-      return spliced(bytes, at, below(random, 12), WORDS[below(random, WORDS.length)] ?? none);
+      return splice(bytes, at, randomBelow(random, 12), DICTIONARY[randomBelow(random, DICTIONARY.length)] ?? empty);
     default: {
-      const other = corpus[below(random, corpus.length)] ?? none;
-      return spliced(bytes, at, below(random, 20), pieceOf(random, other));
+      const other = corpus[randomBelow(random, corpus.length)] ?? empty;
+      return splice(bytes, at, randomBelow(random, 20), randomSlice(random, other));
     }
   }
 };
 
 /** Picks a random corpus entry and applies one to three mutations to it. */
-export const mutant = (random: Random, corpus: readonly Uint8Array[]): Uint8Array => {
-  let bytes = corpus[below(random, corpus.length)] ?? new Uint8Array();
-  for (let count = 1 + below(random, 3); count > 0; count -= 1) {
-    bytes = changed(random, bytes, corpus);
+export const mutateInput = (random: Random, corpus: readonly Uint8Array[]): Uint8Array => {
+  let bytes = corpus[randomBelow(random, corpus.length)] ?? new Uint8Array();
+  for (let count = 1 + randomBelow(random, 3); count > 0; count -= 1) {
+    bytes = mutateOnce(random, bytes, corpus);
   }
   return bytes;
 };

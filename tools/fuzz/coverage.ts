@@ -6,7 +6,7 @@ import { Session } from 'node:inspector';
 
 export class Coverage {
   readonly #session = new Session();
-  readonly #known = new Set<string>();
+  readonly #seenBlocks = new Set<string>();
 
   constructor() {
     this.#session.connect();
@@ -18,28 +18,28 @@ export class Coverage {
    * Returns the Greenwave code blocks that have run since the last query and were not reported as
    * new before.
    */
-  fresh(): string[] {
-    const fresh = [...this.ran()].filter((block) => !this.#known.has(block));
-    for (const block of fresh) this.#known.add(block);
-    return fresh;
+  takeNewBlocks(): string[] {
+    const newBlocks = [...this.takeExecutedBlocks()].filter((block) => !this.#seenBlocks.has(block));
+    for (const block of newBlocks) this.#seenBlocks.add(block);
+    return newBlocks;
   }
 
   /**
    * Returns the Greenwave code blocks that have run since the last query, and resets the counters.
    */
-  ran(): Set<string> {
-    const ran = new Set<string>();
-    this.#session.post('Profiler.takePreciseCoverage', (_, taken) => {
-      for (const { url, functions } of taken?.result ?? []) {
+  takeExecutedBlocks(): Set<string> {
+    const executed = new Set<string>();
+    this.#session.post('Profiler.takePreciseCoverage', (_, response) => {
+      for (const { url, functions } of response?.result ?? []) {
         if (!url.includes('/dist/')) continue;
         for (const { ranges } of functions) {
           for (const { startOffset, endOffset, count } of ranges) {
-            if (count > 0) ran.add(`${url}:${startOffset}:${endOffset}`);
+            if (count > 0) executed.add(`${url}:${startOffset}:${endOffset}`);
           }
         }
       }
     });
-    return ran;
+    return executed;
   }
 
   close(): void {

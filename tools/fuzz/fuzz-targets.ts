@@ -6,11 +6,11 @@
 import { readSumoConfig } from '../../integrations/sumo/config.ts';
 import { SumoError } from '../../integrations/sumo/error.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
-import { NetworkError, networkReader } from '../../integrations/sumo/sumo-network.ts';
-import { askVersion, readAnswers, stepTo } from '../../integrations/sumo/traci/commands.ts';
+import { NetworkError, createNetworkReader } from '../../integrations/sumo/sumo-network.ts';
+import { getVersion, parseResponses, stepTo } from '../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../integrations/sumo/traci/error.ts';
 import { assert } from '../../protocol/assert.ts';
-import { readLineFromDriver, readLineFromNode } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { parseLineFromDriver, parseLineFromNode } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
@@ -18,13 +18,13 @@ import { journalSchema } from '../../protocol/journal/journal.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { parseBytes } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { readRecord } from '../../runtime/store/checksummed-record.ts';
+import { decodeRecord } from '../../runtime/store/checksummed-record.ts';
 import { FrameReader } from '../../transport/frames.ts';
 import { Keyring, SECRET_BYTES } from '../../transport/keyring.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
-import { readJournal } from '../../visualizer/sources/file-source.ts';
+import { parseJournal } from '../../visualizer/sources/file-source.ts';
 
-export interface Target {
+export interface FuzzTarget {
   readonly name: string;
   /** Seed corpus of valid inputs. */
   readonly corpus: readonly Uint8Array[];
@@ -63,13 +63,13 @@ const messages: readonly Message[] = [
   { type: 'phases.ask', reply: address, forMs: 1000 },
 ];
 const plain = messages.map((message) => encode(message, sender));
-const ring = new Keyring('town', {
+const keyring = new Keyring('town', {
   district: [{ secret: new Uint8Array(SECRET_BYTES).fill(1), isSealing: true }],
 });
-const sealed = plain.map((bytes) => ring.seal(bytes, 'node'));
+const sealed = plain.map((bytes) => keyring.seal(bytes, 'node'));
 const sealedTexts = new Set(sealed.map((bytes) => lenient.decode(bytes)));
 
-const codec: Target = {
+const codec: FuzzTarget = {
   name: 'codec',
   corpus: plain,
   run: (bytes) => {
@@ -83,36 +83,36 @@ const codec: Target = {
   },
 };
 
-const envelope: Target = {
+const envelope: FuzzTarget = {
   name: 'envelope',
   corpus: sealed,
   run: (bytes) => {
-    const opened = ring.open(bytes);
-    const isOurs = sealedTexts.has(lenient.decode(bytes));
-    assert('fault' in opened || isOurs, 'a modified message must fail authentication');
+    const opened = keyring.open(bytes);
+    const isAuthentic = sealedTexts.has(lenient.decode(bytes));
+    assert('fault' in opened || isAuthentic, 'a modified message must fail authentication');
   },
 };
 
-const frames: Target = {
+const frames: FuzzTarget = {
   name: 'frames',
   corpus: [utf8.encode('{"a":1}\n{"b":2}\n'), ...plain],
   run: (bytes) => {
     const reader = new FrameReader();
-    const whole = lenient.decode(bytes).split('\n').length - 1;
-    let heard = 0;
+    const lineCount = lenient.decode(bytes).split('\n').length - 1;
+    let frameCount = 0;
     // The first byte determines where the stream is split into two chunks.
-    const cut = (bytes[0] ?? 0) % (bytes.length + 1);
-    for (const piece of [bytes.subarray(0, cut), bytes.subarray(cut)]) {
-      const isRead = reader.read(piece, (frame) => {
-        heard += 1;
+    const splitAt = (bytes[0] ?? 0) % (bytes.length + 1);
+    for (const chunk of [bytes.subarray(0, splitAt), bytes.subarray(splitAt)]) {
+      const isAccepted = reader.read(chunk, (frame) => {
+        frameCount += 1;
         assert(
           frame.length <= FRAME_BYTES_MAX && !frame.includes(10),
           'a frame must be a single line within the size limit',
         );
       });
-      assert(isRead, 'frames within the size limit must be accepted');
+      assert(isAccepted, 'frames within the size limit must be accepted');
     }
-    assert(heard === whole, 'each line must produce exactly one frame');
+    assert(frameCount === lineCount, 'each line must produce exactly one frame');
   },
 };
 
@@ -141,7 +141,7 @@ const smallDistrict = {
   ],
 };
 
-const whole = {
+const fullDistrict = {
   ...smallDistrict,
   expect: 1,
   links: [{ from: 'x1', to: 'x1', lengthM: 100, speedMps: 14, lanes: 1, fromGroups: ['a'] }],
@@ -156,9 +156,9 @@ const whole = {
   discovery: { address: '239.255.255.250', port: 5007, tcpPort: 6000 },
 };
 
-const district: Target = {
+const district: FuzzTarget = {
   name: 'district',
-  corpus: [utf8.encode(JSON.stringify(smallDistrict)), utf8.encode(JSON.stringify(whole, null, 1))],
+  corpus: [utf8.encode(JSON.stringify(smallDistrict)), utf8.encode(JSON.stringify(fullDistrict, null, 1))],
   run: (bytes) => {
     try {
       const { value, list } = parseBytes('file', bytes, 'district');
@@ -175,7 +175,7 @@ const district: Target = {
 };
 
 const journalLine = schemaCheck(journalSchema);
-const journal: Target = {
+const journal: FuzzTarget = {
   name: 'journal',
   corpus: [
     '{"t":1,"node":"n1","kind":"heard","type":"detector.beat","peer":"n2","bytes":90}',
@@ -187,29 +187,29 @@ const journal: Target = {
   run: (bytes) => {
     const text = lenient.decode(bytes);
     try {
-      readJournal(text, 'file');
+      parseJournal(text, 'file');
     } catch (error) {
       // The web UI displays this error to the user who opened the file, and keeps running.
       if (!(error instanceof Error) || error instanceof RangeError) throw error;
     }
-    readLineFromNode(text);
-    readLineFromDriver(text);
-    readRecord(text);
+    parseLineFromNode(text);
+    parseLineFromDriver(text);
+    decodeRecord(text);
     journalLine.isValid(text);
   },
 };
 
-const answers = (...bytes: number[]) => Uint8Array.from(bytes);
-const traci: Target = {
+const toBytes = (...bytes: number[]) => Uint8Array.from(bytes);
+const traci: FuzzTarget = {
   name: 'traci',
   corpus: [
-    answers(7, 2, 0, 0, 0, 0, 0),
-    answers(7, 0, 0, 0, 0, 0, 0, 15, 0, 0, 0, 0, 20, 0, 0, 0, 4, 83, 85, 77, 79),
+    toBytes(7, 2, 0, 0, 0, 0, 0),
+    toBytes(7, 0, 0, 0, 0, 0, 0, 15, 0, 0, 0, 0, 20, 0, 0, 0, 4, 83, 85, 77, 79),
   ],
   run: (bytes) => {
-    for (const commands of [[askVersion], [stepTo(1)]]) {
+    for (const commands of [[getVersion], [stepTo(1)]]) {
       try {
-        readAnswers(bytes, commands);
+        parseResponses(bytes, commands);
       } catch (error) {
         if (!(error instanceof TraciError)) throw error;
       }
@@ -218,7 +218,7 @@ const traci: Target = {
 };
 
 /** A SUMO network with one signalised junction, at which a minor road joins a street. */
-const street = `<net>
+const networkXml = `<net>
 <edge id="a"><lane id="a_0" index="0" speed="14" length="90" shape="0,0 90,0"/></edge>
 <edge id="b"><lane id="b_0" index="0" speed="14" length="90" shape="99,-90 99,-9" allow="bus"/></edge>
 <edge id="c"><lane id="c_0" index="0" speed="14" length="90" shape="100,0 190,0"/></edge>
@@ -235,13 +235,13 @@ const config =
   '<configuration><input><net-file value="a.net.xml"/><a value="b.xml, c.xml"/></input>' +
   '<time><begin value="0"/><end value="1:00:00:00"/></time></configuration>';
 
-const sumo: Target = {
+const sumo: FuzzTarget = {
   name: 'sumo',
-  corpus: [street, config].map((text) => utf8.encode(text)),
+  corpus: [networkXml, config].map((text) => utf8.encode(text)),
   run: (bytes) => {
     const text = lenient.decode(bytes);
     const readNetwork = () => {
-      const reader = networkReader();
+      const reader = createNetworkReader();
       reader.write(text);
       importNetwork(reader.end(), { name: 'town' });
     };
@@ -255,4 +255,4 @@ const sumo: Target = {
   },
 };
 
-export const targets: readonly Target[] = [codec, envelope, frames, district, journal, traci, sumo];
+export const fuzzTargets: readonly FuzzTarget[] = [codec, envelope, frames, district, journal, traci, sumo];

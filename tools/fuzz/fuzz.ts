@@ -6,13 +6,13 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { seconds } from '../../cli/options/options.ts';
-import { mutant, randomFrom } from './byte-mutator.ts';
+import { parseSeconds } from '../../cli/options/options.ts';
+import { mutateInput, createRandom } from './byte-mutator.ts';
 import { Coverage } from './coverage.ts';
-import { type Target, targets } from './fuzz-targets.ts';
+import { type FuzzTarget, fuzzTargets } from './fuzz-targets.ts';
 
 /** Number of inputs between coverage checks. */
-const CASES = 500;
+const BATCH_SIZE = 500;
 /**
  * Time limit for one input. Exceeding it is a failure, because parsers must be fast for any input.
  */
@@ -30,15 +30,15 @@ interface Options {
 
 const options = new Command('fuzz')
   .description('Runs a coverage-guided fuzzer on every parser of messages and files.')
-  .option('--for <seconds>', 'fuzzing time per target', seconds, 20)
-  .option('--only <target>', `one of ${targets.map(({ name }) => name).join(', ')}`)
+  .option('--for <seconds>', 'fuzzing time per target', parseSeconds, 20)
+  .option('--only <target>', `one of ${fuzzTargets.map(({ name }) => name).join(', ')}`)
   .option('--corpus <dir>', 'directory of the saved corpus', 'test/tools/fuzz/corpus')
   .option('--keep', 'save inputs that reach new code to the corpus')
   .option('--seed <number>', 'random seed for the mutations', `${Date.now() % 1_000_000}`)
   .parse()
   .opts<Options>();
 
-const kept = (folder: string): Uint8Array[] => {
+const loadCorpus = (folder: string): Uint8Array[] => {
   mkdirSync(folder, { recursive: true });
   return readdirSync(folder)
     .sort()
@@ -48,7 +48,7 @@ const kept = (folder: string): Uint8Array[] => {
 /**
  * Runs a target on one input. Returns a description of the failure, or undefined if there is none.
  */
-const faultOf = ({ run }: Target, bytes: Uint8Array): string | undefined => {
+const runInput = ({ run }: FuzzTarget, bytes: Uint8Array): string | undefined => {
   const startMs = performance.now();
   try {
     run(bytes);
@@ -59,52 +59,52 @@ const faultOf = ({ run }: Target, bytes: Uint8Array): string | undefined => {
   return ms > CASE_MS_MAX ? `took ${Math.round(ms)} ms` : undefined;
 };
 
-interface Reached {
+interface NewCoverage {
   readonly coverage: Coverage;
-  readonly fresh: readonly string[];
+  readonly newBlocks: readonly string[];
 }
 
 /** Bisects a batch of inputs to find the one that reached new code. */
-const causeOf = (
-  target: Target,
-  tried: readonly Uint8Array[],
-  { coverage, fresh }: Reached,
+const findCoveringInput = (
+  target: FuzzTarget,
+  batch: readonly Uint8Array[],
+  { coverage, newBlocks }: NewCoverage,
 ): Uint8Array => {
-  let suspects = tried;
-  while (suspects.length > 1) {
-    const half = suspects.slice(0, suspects.length >> 1);
-    coverage.ran();
-    for (const bytes of half) faultOf(target, bytes);
-    const ran = coverage.ran();
-    suspects = fresh.some((block) => ran.has(block)) ? half : suspects.slice(half.length);
+  let candidates = batch;
+  while (candidates.length > 1) {
+    const half = candidates.slice(0, candidates.length >> 1);
+    coverage.takeExecutedBlocks();
+    for (const bytes of half) runInput(target, bytes);
+    const executed = coverage.takeExecutedBlocks();
+    candidates = newBlocks.some((block) => executed.has(block)) ? half : candidates.slice(half.length);
   }
-  return suspects[0] as Uint8Array;
+  return candidates[0] as Uint8Array;
 };
 
-const fuzz = (target: Target): boolean => {
+const fuzz = (target: FuzzTarget): boolean => {
   const folder = join(options.corpus, target.name);
-  const corpus = [...target.corpus, ...kept(folder)];
-  const random = randomFrom(Number(options.seed));
+  const corpus = [...target.corpus, ...loadCorpus(folder)];
+  const random = createRandom(Number(options.seed));
   const coverage = new Coverage();
-  for (const bytes of corpus) faultOf(target, bytes);
-  coverage.fresh();
+  for (const bytes of corpus) runInput(target, bytes);
+  coverage.takeNewBlocks();
   let [cases, found] = [0, 0];
-  const untilMs = performance.now() + options.for * 1_000;
-  while (performance.now() < untilMs) {
-    const tried = Array.from({ length: CASES }, () => mutant(random, corpus));
-    for (const bytes of tried) {
-      const fault = faultOf(target, bytes);
-      if (fault === undefined) continue;
+  const deadlineMs = performance.now() + options.for * 1_000;
+  while (performance.now() < deadlineMs) {
+    const batch = Array.from({ length: BATCH_SIZE }, () => mutateInput(random, corpus));
+    for (const bytes of batch) {
+      const failure = runInput(target, bytes);
+      if (failure === undefined) continue;
       const file = join(folder, `fault-${Date.now()}`);
       writeFileSync(file, bytes);
-      process.stderr.write(`${target.name}: ${fault}\nThe failing input was saved to ${file}\n`);
+      process.stderr.write(`${target.name}: ${failure}\nThe failing input was saved to ${file}\n`);
       coverage.close();
       return false;
     }
-    cases += CASES;
-    const fresh = coverage.fresh();
-    if (fresh.length === 0 || corpus.length >= CORPUS_MAX) continue;
-    const bytes = causeOf(target, tried, { coverage, fresh });
+    cases += BATCH_SIZE;
+    const newBlocks = coverage.takeNewBlocks();
+    if (newBlocks.length === 0 || corpus.length >= CORPUS_MAX) continue;
+    const bytes = findCoveringInput(target, batch, { coverage, newBlocks });
     corpus.push(bytes);
     found += 1;
     if (options.keep) writeFileSync(join(folder, `${options.seed}-${found}`), bytes);
@@ -115,6 +115,6 @@ const fuzz = (target: Target): boolean => {
   return true;
 };
 
-const chosen = targets.filter(({ name }) => options.only === undefined || name === options.only);
+const chosen = fuzzTargets.filter(({ name }) => options.only === undefined || name === options.only);
 process.stdout.write(`seed ${options.seed}\n`);
 if (!chosen.map(fuzz).every(Boolean)) process.exitCode = 1;

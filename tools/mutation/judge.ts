@@ -12,7 +12,7 @@ import { ROOT } from './subjects.ts';
 import type { MutantJob } from './suite.ts';
 
 /** Number of mutants per process. */
-const BATCH = 25;
+const BATCH_SIZE = 25;
 /**
  * Id of the unmodified machine, which serves as a control. If the tests fail on it, the results for
  * the mutants are invalid.
@@ -22,8 +22,8 @@ const CONTROL = 'control';
  * Time without output after which a process is considered hung. It exceeds the duration of any
  * single test.
  */
-const SILENT_MS_MAX = 45_000;
-const LOOK_EVERY_MS = 500;
+const HANG_TIMEOUT_MS = 45_000;
+const POLL_INTERVAL_MS = 500;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /**
@@ -32,7 +32,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
  */
 const runner = `${ROOT}dist/tools/mutation/run.js`;
 
-export interface Trial {
+export interface MutationRun {
   readonly machine: string;
   readonly mutations: readonly Mutation[];
   readonly tests: readonly string[];
@@ -43,32 +43,32 @@ export interface Trial {
 /** Functions that kill the currently running child processes. */
 const running = new Set<() => void>();
 const stop = () => {
-  for (const end of running) end();
+  for (const kill of running) kill();
   process.exit(1);
 };
 
 /** Returns the surviving mutants, on which all tests pass. */
-export const findSurvivors = async (trial: Trial): Promise<readonly Mutation[]> => {
-  const waiting = [...trial.mutations];
-  const alive = new Set<string>();
+export const findSurvivors = async (mutationRun: MutationRun): Promise<readonly Mutation[]> => {
+  const queue = [...mutationRun.mutations];
+  const survivorNames = new Set<string>();
   const work = async () => {
-    while (waiting.length > 0) {
-      const batch = waiting.splice(0, BATCH);
-      const { lives, unjudged } = await judgeBatch(trial, batch);
-      for (const { name } of lives) alive.add(name);
-      waiting.unshift(...unjudged);
+    while (queue.length > 0) {
+      const batch = queue.splice(0, BATCH_SIZE);
+      const { survived, untested } = await testBatch(mutationRun, batch);
+      for (const { name } of survived) survivorNames.add(name);
+      queue.unshift(...untested);
     }
   };
   for (const signal of SIGNALS) process.on(signal, stop);
   try {
-    await Promise.all(Array.from({ length: trial.jobs }, work));
+    await Promise.all(Array.from({ length: mutationRun.jobs }, work));
   } finally {
     for (const signal of SIGNALS) process.off(signal, stop);
   }
-  return trial.mutations.filter(({ name }) => alive.has(name));
+  return mutationRun.mutations.filter(({ name }) => survivorNames.has(name));
 };
 
-const judgeBatch = async ({ machine, tests }: Trial, batch: readonly Mutation[]) => {
+const testBatch = async ({ machine, tests }: MutationRun, batch: readonly Mutation[]) => {
   mkdirSync('.greenwave', { recursive: true });
   const folder = mkdtempSync(resolve('.greenwave', 'mutants-'));
   try {
@@ -84,54 +84,54 @@ const judgeBatch = async ({ machine, tests }: Trial, batch: readonly Mutation[])
     };
     const path = join(folder, 'job.json');
     writeFileSync(path, JSON.stringify(job));
-    await run(path, journal);
-    return verdictsIn(readOr(journal), batch);
+    await runProcess(path, journal);
+    return parseResults(readIfExists(journal), batch);
   } finally {
     rmSync(folder, { recursive: true });
   }
 };
 
-const readOr = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
+const readIfExists = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
 
 /** Runs one batch in a child process and resolves when it exits. Kills the process if it hangs. */
-const run = async (path: string, journal: string): Promise<void> => {
+const runProcess = async (path: string, journal: string): Promise<void> => {
   const child = spawn(process.execPath, [runner, path], { stdio: 'ignore', detached: true });
   // Kills the whole process group, because the runner executes the tests in a child process of its
   // own.
-  const end = () => {
+  const kill = () => {
     if (child.exitCode === null) process.kill(-(child.pid as number), 'SIGKILL');
   };
-  running.add(end);
+  running.add(kill);
   let last = { length: 0, atMs: Date.now() };
-  const watch = setInterval(() => {
-    const { length } = readOr(journal);
+  const watchdog = setInterval(() => {
+    const { length } = readIfExists(journal);
     if (length !== last.length) last = { length, atMs: Date.now() };
-    else if (Date.now() - last.atMs > SILENT_MS_MAX) end();
-  }, LOOK_EVERY_MS);
+    else if (Date.now() - last.atMs > HANG_TIMEOUT_MS) kill();
+  }, POLL_INTERVAL_MS);
   await once(child, 'exit');
-  clearInterval(watch);
-  running.delete(end);
+  clearInterval(watchdog);
+  running.delete(kill);
 };
 
 /**
  * Parses the results of a batch. If the last started mutant has no result, it hung or crashed, and
  * the mutants after it are still untested.
  */
-const verdictsIn = (journal: string, batch: readonly Mutation[]) => {
+const parseResults = (journal: string, batch: readonly Mutation[]) => {
   const lines = journal
     .trimEnd()
     .split('\n')
     .map((line) => line.split(' '));
-  const idsOf = (word: string) =>
-    new Set(lines.flatMap(([said, id]) => (said === word && id !== undefined ? [id] : [])));
-  const [killed, lives] = [idsOf('killed'), idsOf('lives')];
-  const last = lines.findLast(([said]) => said === 'begun')?.[1];
+  const idsWithStatus = (status: string) =>
+    new Set(lines.flatMap(([lineStatus, id]) => (lineStatus === status && id !== undefined ? [id] : [])));
+  const [killed, survived] = [idsWithStatus('killed'), idsWithStatus('lives')];
+  const last = lines.findLast(([lineStatus]) => lineStatus === 'begun')?.[1];
   if (last === undefined) throw new Error('the mutation test runner failed to start');
   if (killed.has(CONTROL)) throw new Error('the tests fail on the unmodified machine');
-  const isJudged = (k: number) =>
-    [killed, lives].some((ids) => ids.has(String(k))) || String(k) === last;
+  const isTested = (k: number) =>
+    [killed, survived].some((ids) => ids.has(String(k))) || String(k) === last;
   return {
-    lives: batch.filter((_, k) => lives.has(String(k))),
-    unjudged: batch.filter((_, k) => !isJudged(k)),
+    survived: batch.filter((_, k) => survived.has(String(k))),
+    untested: batch.filter((_, k) => !isTested(k)),
   };
 };

@@ -4,34 +4,34 @@
  * those listed in `survivors.ts`.
  */
 import { Command } from 'commander';
-import { wholeNumber } from '../../cli/options/options.ts';
+import { integerInRange } from '../../cli/options/options.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { findSurvivors } from './judge.ts';
 import type { Mutation } from './mutations.ts';
-import { JUDGES, type Judge, mutationsOf, roundsOf, SUBJECTS, type Subject } from './subjects.ts';
-import { survivors, survivorsIn } from './survivors.ts';
+import { TEST_SUITES, type TestSuite, generateMutations, roundsOf, SUBJECTS, type Subject } from './subjects.ts';
+import { survivors, listSurvivors } from './survivors.ts';
 
 interface Options {
   readonly jobs: number;
-  readonly judge?: Judge;
+  readonly judge?: TestSuite;
 }
 
 const program = new Command('mutants')
   .argument('[machine...]', `machines to mutate: ${SUBJECTS.join(', ')}`, SUBJECTS)
-  .option('--jobs <count>', 'number of parallel processes', wholeNumber(1, 64), 2)
-  .option('--judge <judge>', `run only this test suite: ${JUDGES.join(' or ')}`)
+  .option('--jobs <count>', 'number of parallel processes', integerInRange(1, 64), 2)
+  .option('--judge <judge>', `run only this test suite: ${TEST_SUITES.join(' or ')}`)
   .action(async (machines: readonly Subject[], options: Options) => {
     for (const machine of machines) {
-      for (const judge of JUDGES.filter((one) => one === (options.judge ?? one))) {
-        const mutations = mutationsOf(machine);
+      for (const suite of TEST_SUITES.filter((one) => one === (options.judge ?? one))) {
+        const mutations = generateMutations(machine);
         let alive = mutations;
-        for (const tests of roundsOf(judge, machine)) {
+        for (const tests of roundsOf(suite, machine)) {
           alive = await findSurvivors({ machine, mutations: alive, tests, jobs: options.jobs });
           process.stderr.write(
             `${machine}: ${alive.length} mutants survived ${tests.join(', ')}\n`,
           );
         }
-        report(machine, judge, { mutations, alive });
+        report(machine, suite, { mutations, alive });
       }
     }
   });
@@ -43,17 +43,17 @@ interface Result {
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
-const report = (machine: Subject, judge: Judge, { mutations, alive }: Result): void => {
+const report = (machine: Subject, suite: TestSuite, { mutations, alive }: Result): void => {
   const killed = mutations.length - alive.length;
-  const share = ((100 * killed) / mutations.length).toFixed(1);
-  print(`${machine}, ${judge}: ${killed} of ${mutations.length} killed (${share} %)`);
-  const known = new Set(survivorsIn(survivors[machine][judge]).alive);
+  const percent = ((100 * killed) / mutations.length).toFixed(1);
+  print(`${machine}, ${suite}: ${killed} of ${mutations.length} killed (${percent} %)`);
+  const expected = new Set(listSurvivors(survivors[machine][suite]).alive);
   for (const { line, name } of alive) {
-    const isNew = !known.delete(name);
+    const isNew = !expected.delete(name);
     print(`  survived: ${fileOfMachine(machine)}:${line} ${name}${isNew ? ' (unexpected)' : ''}`);
     if (isNew) process.exitCode = 1;
   }
-  for (const name of known) {
+  for (const name of expected) {
     print(`  killed, but listed as a survivor: ${name}`);
     process.exitCode = 1;
   }

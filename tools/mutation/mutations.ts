@@ -27,13 +27,13 @@ const isNode = (value: unknown): value is Node =>
 /** Visits every AST node with its ancestors, ordered from the root down. */
 const walk = (
   node: Node,
-  above: readonly Node[],
-  visit: (node: Node, above: readonly Node[]) => void,
+  ancestors: readonly Node[],
+  visit: (node: Node, ancestors: readonly Node[]) => void,
 ) => {
-  visit(node, above);
+  visit(node, ancestors);
   for (const value of Object.values(node)) {
     for (const child of Array.isArray(value) ? value : [value]) {
-      if (isNode(child)) walk(child, [...above, node], visit);
+      if (isNode(child)) walk(child, [...ancestors, node], visit);
     }
   }
 };
@@ -63,7 +63,7 @@ const isGuardFunction = (path: readonly Node[]): boolean =>
   (propertyName(path.at(-2)) === 'guard' ||
     path.map(propertyName).indexOf('guards') === path.length - 4);
 
-const OPPOSITE: Readonly<Record<string, string>> = {
+const MUTATED_OPERATORS: Readonly<Record<string, string>> = {
   '===': '!==',
   '!==': '===',
   '>': '>=',
@@ -76,7 +76,7 @@ export class Mutations {
   readonly #text: string;
   /** State ids that a mutated transition can target. */
   readonly #states: readonly string[];
-  readonly #found: Mutation[] = [];
+  readonly #mutations: Mutation[] = [];
   readonly #counts = new Map<string, number>();
 
   constructor(text: string, states: readonly string[]) {
@@ -86,43 +86,43 @@ export class Mutations {
 
   all(): readonly Mutation[] {
     const program = parseAst(this.#text, { lang: 'ts' }) as unknown as Node;
-    walk(program, [], (node, above) => this.#visit(node, above));
-    return this.#found;
+    walk(program, [], (node, ancestors) => this.#visit(node, ancestors));
+    return this.#mutations;
   }
 
-  #visit(node: Node, above: readonly Node[]): void {
-    const keys = above.map(propertyName);
-    if (this.#isGuardBody(node, above)) this.#breakGuard(node);
-    else if (keys.includes('guards') || keys.includes('guard')) this.#breakCondition(node);
+  #visit(node: Node, ancestors: readonly Node[]): void {
+    const keys = ancestors.map(propertyName);
+    if (this.#isGuardBody(node, ancestors)) this.#mutateGuard(node);
+    else if (keys.includes('guards') || keys.includes('guard')) this.#mutateCondition(node);
     if (propertyName(node) === 'guard') this.#remove('guard', node, 'guard removed');
-    this.#breakTarget(node, above);
-    this.#breakActions(node, above);
-    if (node.type === 'ObjectExpression') this.#breakAssignment(node, above);
+    this.#mutateTarget(node, ancestors);
+    this.#mutateActions(node, ancestors);
+    if (node.type === 'ObjectExpression') this.#mutateAssignment(node, ancestors);
   }
 
   /**
    * True if an AST node is the entire expression that a guard returns, optionally after an
    * `assertEvent` call.
    */
-  #isGuardBody(node: Node, above: readonly Node[]): boolean {
-    const [block, statement] = above.slice(-2);
+  #isGuardBody(node: Node, ancestors: readonly Node[]): boolean {
+    const [block, statement] = ancestors.slice(-2);
     if (block && statement?.type === 'ReturnStatement' && isAssertionAndOneStatement(block)) {
-      return isGuardFunction(above.slice(0, -2));
+      return isGuardFunction(ancestors.slice(0, -2));
     }
     return (
-      node.type !== 'BlockStatement' && above.at(-1)?.['body'] === node && isGuardFunction(above)
+      node.type !== 'BlockStatement' && ancestors.at(-1)?.['body'] === node && isGuardFunction(ancestors)
     );
   }
 
-  #breakGuard(node: Node): void {
+  #mutateGuard(node: Node): void {
     const text = this.#textOf(node);
     this.#add('guard', node, `!(${text})`, 'is negated');
     this.#add('guard', node, 'true', 'is always true');
     this.#add('guard', node, 'false', 'is always false');
-    this.#breakCondition(node);
+    this.#mutateCondition(node);
   }
 
-  #breakCondition(node: Node): void {
+  #mutateCondition(node: Node): void {
     const operator = String(node['operator'] ?? '');
     const sides = [node['left'], node['right']];
     if (!sides.every(isNode)) return;
@@ -131,26 +131,26 @@ export class Mutations {
       this.#add('guard', node, this.#textOf(right), `without ${this.#shortText(left)}`);
       this.#add('guard', node, this.#textOf(left), `without ${this.#shortText(right)}`);
     }
-    const flipped = node.type === 'BinaryExpression' ? OPPOSITE[operator] : undefined;
+    const flipped = node.type === 'BinaryExpression' ? MUTATED_OPERATORS[operator] : undefined;
     if (flipped === undefined) return;
     const text = `${this.#textOf(left)} ${flipped} ${this.#textOf(right)}`;
     this.#add('guard', node, text, `${operator} becomes ${flipped}`);
   }
 
-  #breakTarget(node: Node, above: readonly Node[]): void {
+  #mutateTarget(node: Node, ancestors: readonly Node[]): void {
     const value = node['value'] as Node | undefined;
     if (node.type !== 'Property' || !isNode(value) || typeof value['value'] !== 'string') return;
     const name = value['value'];
-    const isShort = ['on', 'after'].includes(propertyName(above.at(-2)) ?? '');
+    const isShorthand = ['on', 'after'].includes(propertyName(ancestors.at(-2)) ?? '');
     if (
       propertyName(node) !== 'target' &&
-      !(isShort && above.some((one) => calleeOf(one) === 'createMachine'))
+      !(isShorthand && ancestors.some((one) => calleeOf(one) === 'createMachine'))
     )
       return;
     const last = name.split('.').at(-1) ?? '';
     const others = this.#states.filter((id) => id.split('.').at(-1) !== last);
     // Counts only target mutants, so that editing a guard or an action does not change their names.
-    const count = this.#found.filter(({ kind }) => kind === 'target').length;
+    const count = this.#mutations.filter(({ kind }) => kind === 'target').length;
     const other = others[count % others.length];
     if (other === undefined) return;
     this.#add('target', value, `'#${other}'`, `${name} becomes ${other}`);
@@ -158,37 +158,37 @@ export class Mutations {
   }
 
   /** Generates a mutant without the action for each named action in the statechart. */
-  #breakActions(node: Node, above: readonly Node[]): void {
+  #mutateActions(node: Node, ancestors: readonly Node[]): void {
     if (node.type !== 'Literal' || typeof node['value'] !== 'string') return;
-    if (!above.some((one) => calleeOf(one) === 'createMachine')) return;
-    const [outer, parent] = above.slice(-2);
-    const isIn = (one: Node | undefined) =>
+    if (!ancestors.some((one) => calleeOf(one) === 'createMachine')) return;
+    const [outer, parent] = ancestors.slice(-2);
+    const isActionProperty = (one: Node | undefined) =>
       ['actions', 'entry', 'exit'].includes(propertyName(one) ?? '');
-    const what = `action ${node['value']} removed`;
-    if (parent && isIn(parent) && parent['value'] === node)
-      this.#add('assignment', node, '[]', what);
-    if (parent?.type === 'ArrayExpression' && isIn(outer)) this.#remove('assignment', node, what);
+    const description = `action ${node['value']} removed`;
+    if (parent && isActionProperty(parent) && parent['value'] === node)
+      this.#add('assignment', node, '[]', description);
+    if (parent?.type === 'ArrayExpression' && isActionProperty(outer)) this.#remove('assignment', node, description);
   }
 
   /**
    * Generates mutants that omit an assigned field, or the second operand of an addition or
    * subtraction in its value.
    */
-  #breakAssignment(node: Node, above: readonly Node[]): void {
-    if (!above.some((one) => calleeOf(one) === 'assign') && !isNextState(above)) return;
-    const isOuter = !above
-      .slice(above.findLastIndex((one) => calleeOf(one) === 'assign'))
+  #mutateAssignment(node: Node, ancestors: readonly Node[]): void {
+    if (!ancestors.some((one) => calleeOf(one) === 'assign') && !isNextState(ancestors)) return;
+    const isOuter = !ancestors
+      .slice(ancestors.findLastIndex((one) => calleeOf(one) === 'assign'))
       .some(({ type }) => type === 'ObjectExpression');
-    if (!isOuter && !isNextState(above)) return;
+    if (!isOuter && !isNextState(ancestors)) return;
     for (const property of node['properties'] as readonly Node[]) {
-      const what = `${propertyName(property) ?? this.#shortText(property)} is not assigned`;
-      this.#remove('assignment', property, what);
+      const description = `${propertyName(property) ?? this.#shortText(property)} is not assigned`;
+      this.#remove('assignment', property, description);
       const value = property['value'] as Node | undefined;
-      if (isNode(value)) walk(value, [], (inner) => this.#breakSum(inner));
+      if (isNode(value)) walk(value, [], (inner) => this.#mutateSum(inner));
     }
   }
 
-  #breakSum(node: Node): void {
+  #mutateSum(node: Node): void {
     if (node.type !== 'BinaryExpression' || !['+', '-'].includes(String(node['operator']))) return;
     const left = node['left'] as Node;
     this.#add(
@@ -200,19 +200,19 @@ export class Mutations {
   }
 
   /** Adds a mutant that removes a list element and its trailing comma. */
-  #remove(kind: MutationKind, { start, end }: Node, what: string): void {
+  #remove(kind: MutationKind, { start, end }: Node, description: string): void {
     const comma = /^\s*,/.exec(this.#text.slice(end))?.[0].length ?? 0;
-    this.#add(kind, { type: '', start, end: end + comma }, '', what);
+    this.#add(kind, { type: '', start, end: end + comma }, '', description);
   }
 
-  #add(kind: MutationKind, { start, end }: Node, by: string, what: string): void {
-    const source = this.#text.slice(0, start) + by + this.#text.slice(end);
+  #add(kind: MutationKind, { start, end }: Node, replacement: string, description: string): void {
+    const source = this.#text.slice(0, start) + replacement + this.#text.slice(end);
     const before = this.#text.slice(0, start);
     const line = before.split('\n').length;
-    const name = `${nameAround(before)}: ${what}`;
+    const name = `${findEnclosingName(before)}: ${description}`;
     const count = (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
-    this.#found.push({ kind, line, name: count === 1 ? name : `${name} (${count})`, source });
+    this.#mutations.push({ kind, line, name: count === 1 ? name : `${name} (${count})`, source });
   }
 
   #textOf({ start, end }: Node): string {
@@ -229,11 +229,11 @@ export class Mutations {
  * True for the value of a `next: { … }` property, which holds the complete context after a log
  * operation.
  */
-const isNextState = (above: readonly Node[]): boolean => propertyName(above.at(-1)) === 'next';
+const isNextState = (ancestors: readonly Node[]): boolean => propertyName(ancestors.at(-1)) === 'next';
 
 /**
  * Returns the label for a source position: the name of the last preceding property that starts a
  * line.
  */
-const nameAround = (before: string): string =>
+const findEnclosingName = (before: string): string =>
   [...before.matchAll(/^ {2,14}'?([\w.]+)'?: /gm)].at(-1)?.[1] ?? 'the machine';

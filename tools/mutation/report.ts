@@ -2,30 +2,30 @@
  * Generates the mutation scores in docs/testing.md and the list of surviving mutants with their
  * reasons.
  */
-import { JUDGES, type Judge, mutationsOf, SUBJECTS } from './subjects.ts';
-import { survivors, survivorsIn } from './survivors.ts';
+import { TEST_SUITES, type TestSuite, generateMutations, SUBJECTS } from './subjects.ts';
+import { survivors, listSurvivors } from './survivors.ts';
 
-const TITLES: Readonly<Record<Judge, string>> = {
+const TITLES: Readonly<Record<TestSuite, string>> = {
   generated: 'by the generated tests',
   byHand: 'by the hand-written tests',
 };
 
-const share = (killed: number, all: number): string =>
-  `${killed} of ${all} (${((100 * killed) / all).toFixed(1)} %)`;
+const formatScore = (killed: number, total: number): string =>
+  `${killed} of ${total} (${((100 * killed) / total).toFixed(1)} %)`;
 
 export const mutantScores = (): string =>
   [
     `| Machine | Killed ${TITLES.generated} | Excluding equivalent mutants | Killed ${TITLES.byHand} |`,
     '|---|---|---|---|',
     ...SUBJECTS.map((machine) => {
-      const all = mutationsOf(machine).length;
-      const { alive, equivalent } = survivorsIn(survivors[machine].generated);
-      const byHand = survivorsIn(survivors[machine].byHand);
-      const killed = all - alive.length;
+      const total = generateMutations(machine).length;
+      const { alive, equivalent } = listSurvivors(survivors[machine].generated);
+      const byHand = listSurvivors(survivors[machine].byHand);
+      const killed = total - alive.length;
       const cells = [
-        share(killed, all),
-        share(killed, all - equivalent.length),
-        share(all - byHand.alive.length, all),
+        formatScore(killed, total),
+        formatScore(killed, total - equivalent.length),
+        formatScore(total - byHand.alive.length, total),
       ];
       return `| ${machine} | ${cells.join(' | ')} |`;
     }),
@@ -33,15 +33,15 @@ export const mutantScores = (): string =>
 
 export const mutantReport = (): string =>
   [
-    ...JUDGES.flatMap((judge) => [
-      `## Not killed ${TITLES[judge]}`,
+    ...TEST_SUITES.flatMap((suite) => [
+      `## Not killed ${TITLES[suite]}`,
       ...SUBJECTS.flatMap((machine) => {
-        const lines = Object.entries(survivors[machine][judge]).map(
-          ([meaning, names]) => `- ${meaning} (${names.length}) ${names.map(quoted).join(', ')}`,
+        const lines = Object.entries(survivors[machine][suite]).map(
+          ([reason, names]) => `- ${reason} (${names.length}) ${names.map(formatCode).join(', ')}`,
         );
         return [`**${machine}**\n\n${lines.join('\n')}`];
       }),
     ]),
   ].join('\n\n');
 
-const quoted = (name: string): string => `\`${name}\``;
+const formatCode = (name: string): string => `\`${name}\``;

@@ -10,13 +10,13 @@ import type { MutantJob } from './suite.ts';
 
 const SUITE = 'tools/mutation/suite.ts';
 /** Modules that no mutant affects. They are loaded only once. */
-const SHARED = /\/(protocol|node_modules)\//;
+const SHARED_MODULES = /\/(protocol|node_modules)\//;
 
 const [path = ''] = process.argv.slice(2);
 const job = JSON.parse(readFileSync(path, 'utf8')) as MutantJob;
 
 /** Extracts the mutant id from a module id. */
-const mutantOf = (id: string | undefined): string | undefined =>
+const parseMutantId = (id: string | undefined): string | undefined =>
   /\?mutant=(.+)$/.exec(id ?? '')?.[1];
 
 const vitest = await startVitest(
@@ -39,13 +39,13 @@ const vitest = await startVitest(
         name: 'mutants',
         enforce: 'pre',
         resolveId: (source, importer) => {
-          const mutant = mutantOf(importer);
+          const mutant = parseMutantId(importer);
           if (mutant === undefined || !source.startsWith('.')) return undefined;
           const file = resolve(dirname(importer ?? ''), source);
-          return SHARED.test(file) ? file : `${file}?mutant=${mutant}`;
+          return SHARED_MODULES.test(file) ? file : `${file}?mutant=${mutant}`;
         },
         load: (id) => {
-          const mutant = mutantOf(id);
+          const mutant = parseMutantId(id);
           if (mutant === undefined) return undefined;
           const file = id.replace(/\?.*$/, '');
           const isReplaced = file.endsWith(`/${job.replaced}`);

@@ -27,13 +27,13 @@ declare module 'vitest' {
 }
 
 const { mutants, tests, journal } = inject('job');
-const note = (word: string, id: string) => appendFileSync(journal, `${word} ${id}\n`);
+const recordStatus = (status: string, id: string) => appendFileSync(journal, `${status} ${id}\n`);
 
 for (const id of Object.keys(mutants)) {
   describe(`mutant ${id}`, async () => {
     let isKilled = false;
-    note('begun', id);
-    beforeAll(() => note('begun', id));
+    recordStatus('begun', id);
+    beforeAll(() => recordStatus('begun', id));
     beforeEach(({ skip, onTestFailed }) => {
       // Skips the remaining tests once one has killed the mutant.
       skip(isKilled);
@@ -41,7 +41,7 @@ for (const id of Object.keys(mutants)) {
         isKilled = true;
       });
     });
-    afterAll(() => note(isKilled ? 'killed' : 'lives', id));
+    afterAll(() => recordStatus(isKilled ? 'killed' : 'lives', id));
     for (const file of tests) {
       await import(`${file}?mutant=${id}`).catch((error: unknown) => {
         test('the test file loads', () => {

@@ -4,25 +4,25 @@
  * handle a new survivor, kill it with a new test table row or event domain example, or list it here
  * with a reason.
  */
-import type { Judge, Subject } from './subjects.ts';
+import type { TestSuite, Subject } from './subjects.ts';
 import { election } from './survivors/election.ts';
 import { phases } from './survivors/phases.ts';
 import { replica } from './survivors/replica.ts';
 
 /** Mutant names, keyed by the reason why they survive. */
-export type Meanings = Readonly<Record<string, readonly string[]>>;
+export type SurvivorsByReason = Readonly<Record<string, readonly string[]>>;
 
 /** Prefix of the reasons for equivalent mutants, which behave exactly like the original machine. */
 export const EQUIVALENT = 'Equivalent:';
 
-type Judged = Readonly<Record<Judge, Meanings>>;
+type SurvivorsBySuite = Readonly<Record<TestSuite, SurvivorsByReason>>;
 
-export const survivors: Readonly<Record<Subject, Judged>> = { election, replica, phases };
+export const survivors: Readonly<Record<Subject, SurvivorsBySuite>> = { election, replica, phases };
 
 /** Returns the names of all surviving mutants, and of the equivalent mutants among them. */
-export const survivorsIn = (meanings: Meanings) => ({
-  alive: Object.values(meanings).flat(),
-  equivalent: Object.entries(meanings).flatMap(([meaning, names]) =>
-    meaning.startsWith(EQUIVALENT) ? names : [],
+export const listSurvivors = (byReason: SurvivorsByReason) => ({
+  alive: Object.values(byReason).flat(),
+  equivalent: Object.entries(byReason).flatMap(([reason, names]) =>
+    reason.startsWith(EQUIVALENT) ? names : [],
   ),
 });

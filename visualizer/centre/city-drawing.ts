@@ -3,18 +3,18 @@
  * zoomed out, an intersection is a dot coloured by its condition. Names appear once there is enough
  * space.
  */
-import { exceptionsOf } from '../../integrations/nats/centre/condition.ts';
-import { frameOf, type Place } from '../../integrations/nats/centre/layout.ts';
+import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
+import { computeFrame, type DistrictOffset } from '../../integrations/nats/centre/layout.ts';
 import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
 import { font, type Paint } from '../elements/paint.ts';
 import { type Camera, type Size, toPane, type Vector } from '../model/geometry.ts';
 import type { ShownDistrict } from './city-model.ts';
-import { ageText } from './city-text.ts';
+import { formatAge } from './city-text.ts';
 
 export interface Scene {
   readonly districts: readonly ShownDistrict[];
-  readonly places: ReadonlyMap<string, Place>;
-  readonly chosen: string | undefined;
+  readonly offsets: ReadonlyMap<string, DistrictOffset>;
+  readonly selected: string | undefined;
   readonly camera: Camera;
   readonly size: Size;
   readonly paint: Paint;
@@ -28,8 +28,8 @@ export interface Box {
 }
 
 /** Returns a district's frame in canvas pixels. */
-export const boxOf = (map: DistrictMap, [dx, dy]: Place, { camera, size }: Scene): Box => {
-  const { left, high, right, low } = frameOf(map);
+export const computeBox = (map: DistrictMap, [dx, dy]: DistrictOffset, { camera, size }: Scene): Box => {
+  const { left, high, right, low } = computeFrame(map);
   const { x, y } = toPane(camera, size, { x: left + dx, y: high + dy });
   return { x, y, width: (right - left) * camera.scale, height: (high - low) * camera.scale };
 };
@@ -37,29 +37,29 @@ export const boxOf = (map: DistrictMap, [dx, dy]: Place, { camera, size }: Scene
 /**
  * Intersection names are drawn once the district's longest street is at least this long on screen.
  */
-const NAMED_PX_MIN = 60;
+const LABELLED_STREET_PX_MIN = 60;
 /**
  * Dots below this radius are drawn as squares, with streets one pixel wide. Without a GPU, drawing
  * thousands of circles and wide lines takes longer than one frame.
  */
-const ROUND_PX_MIN = 2.5;
+const ROUND_DOT_PX_MIN = 2.5;
 /** Position of the district's name within its frame. */
 const LABEL_PX = 16;
 const LABEL_X = 8;
 
 export const drawCity = (context: CanvasRenderingContext2D, scene: Scene): void => {
-  const { size, paint, places, districts } = scene;
+  const { size, paint, offsets, districts } = scene;
   context.fillStyle = paint.ground;
   context.fillRect(0, 0, size.width, size.height);
   for (const district of districts) {
     const { map, name } = district;
-    const place = places.get(name);
-    if (!map || !place) continue;
-    const box = boxOf(map, place, scene);
+    const offset = offsets.get(name);
+    if (!map || !offset) continue;
+    const box = computeBox(map, offset, scene);
     if (box.x > size.width || box.y > size.height) continue;
     if (box.x + box.width < 0 || box.y + box.height < 0) continue;
     drawFrame(context, scene, district, box);
-    drawStreets(context, scene, district, map, place);
+    drawStreets(context, scene, district, map, offset);
     drawLabel(context, scene, district, box);
   }
 };
@@ -68,31 +68,31 @@ export const drawCity = (context: CanvasRenderingContext2D, scene: Scene): void 
  * Returns a redraw key that covers everything drawn for a district except its map. The canvas is
  * reused while the key is unchanged.
  */
-export const lookOf = (district: ShownDistrict): string => {
+export const buildRedrawKey = (district: ShownDistrict): string => {
   const { name, condition, summary } = district;
-  return JSON.stringify([name, condition, captionOf(district), summary && exceptionsOf(summary)]);
+  return JSON.stringify([name, condition, captionOf(district), summary && findAbnormalGroups(summary)]);
 };
 
 const captionOf = ({ condition, ageMs, summary }: ShownDistrict): string =>
-  condition === 'silent' ? `${ageText(ageMs)} old` : (summary?.plan?.id ?? '');
+  condition === 'silent' ? `${formatAge(ageMs)} old` : (summary?.plan?.id ?? '');
 
 const colourOf = ({ condition }: ShownDistrict, paint: Paint): string =>
   ({ urgent: paint.bad, trouble: paint.warn, silent: paint.faint, well: paint.line })[condition];
 
 const drawFrame = (
   context: CanvasRenderingContext2D,
-  { paint, chosen }: Scene,
+  { paint, selected }: Scene,
   district: ShownDistrict,
   { x, y, width, height }: Box,
 ): void => {
   const gap = Math.min(3, width / 20);
-  const isChosen = chosen === district.name;
+  const isSelected = selected === district.name;
   context.beginPath();
   context.roundRect(x + gap, y + gap, width - 2 * gap, height - 2 * gap, 6);
   context.fillStyle = paint.panel;
   context.fill();
-  context.lineWidth = isChosen ? 3 : district.condition === 'well' ? 1 : 2;
-  context.strokeStyle = isChosen ? paint.accent : colourOf(district, paint);
+  context.lineWidth = isSelected ? 3 : district.condition === 'well' ? 1 : 2;
+  context.strokeStyle = isSelected ? paint.accent : colourOf(district, paint);
   // A dashed outline marks a district whose status is stale.
   context.setLineDash(district.condition === 'silent' ? [5, 4] : []);
   context.stroke();
@@ -104,7 +104,7 @@ const drawStreets = (
   { camera, size, paint }: Scene,
   { summary, condition }: ShownDistrict,
   { intersections, links }: DistrictMap,
-  [dx, dy]: Place,
+  [dx, dy]: DistrictOffset,
 ): void => {
   const points = intersections.map(({ x, y }) => toPane(camera, size, { x: x + dx, y: y + dy }));
   context.beginPath();
@@ -117,12 +117,12 @@ const drawStreets = (
     longest = Math.max(longest, Math.hypot(one.x - other.x, one.y - other.y));
   }
   const radius = Math.min(9, Math.max(1.6, longest / 12));
-  const isFar = radius < ROUND_PX_MIN;
-  context.lineWidth = isFar ? 1 : Math.min(10, longest / 14);
+  const isZoomedOut = radius < ROUND_DOT_PX_MIN;
+  context.lineWidth = isZoomedOut ? 1 : Math.min(10, longest / 14);
   context.strokeStyle = paint.street;
   context.stroke();
   const isKnown = summary !== undefined && condition !== 'silent';
-  const colours = isKnown ? coloursOf(summary, paint) : undefined;
+  const colours = isKnown ? mapAbnormalColours(summary, paint) : undefined;
   const dot = ({ x, y }: Vector, size: number) => {
     context.moveTo(x + size, y);
     context.arc(x, y, size, 0, 2 * Math.PI);
@@ -131,7 +131,7 @@ const drawStreets = (
   const side = Math.round(1.8 * radius);
   context.beginPath();
   for (const point of points) {
-    if (isFar)
+    if (isZoomedOut)
       context.fillRect(Math.round(point.x - side / 2), Math.round(point.y - side / 2), side, side);
     else dot(point, radius);
   }
@@ -144,7 +144,7 @@ const drawStreets = (
     context.fillStyle = colour;
     context.fill();
   }
-  if (longest < NAMED_PX_MIN) return;
+  if (longest < LABELLED_STREET_PX_MIN) return;
   context.fillStyle = paint.text;
   context.font = font(12);
   context.textAlign = 'left';
@@ -154,11 +154,11 @@ const drawStreets = (
 };
 
 /** Returns the colours of the intersections that are not in normal operation. */
-const coloursOf = (summary: Summary, paint: Paint): ReadonlyMap<string, string> => {
+const mapAbnormalColours = (summary: Summary, paint: Paint): ReadonlyMap<string, string> => {
   const colours = { urgent: paint.bad, trouble: paint.warn, well: paint.accent };
   // Reverse the order so that the worst condition is inserted last and takes precedence.
   return new Map(
-    exceptionsOf(summary)
+    findAbnormalGroups(summary)
       .reverse()
       .flatMap(({ condition, intersections }) =>
         intersections.map((id) => [id, colours[condition]] as const),
@@ -175,23 +175,23 @@ const drawLabel = (
 ): void => {
   if (width < 34 || height < 2 * LABEL_PX) return;
   const { name, condition } = district;
-  const room = width - 2 * LABEL_X;
+  const availableWidth = width - 2 * LABEL_X;
   context.textAlign = 'left';
   context.font = font(width < 100 ? 11 : 13, 650);
   context.fillStyle = condition === 'urgent' ? paint.bad : paint.text;
-  context.fillText(shortened(context, name, room), x + LABEL_X, y + LABEL_PX);
+  context.fillText(truncateMiddle(context, name, availableWidth), x + LABEL_X, y + LABEL_PX);
   if (height < 6 * LABEL_PX) return;
   context.font = font(11);
   context.fillStyle = condition === 'silent' ? paint.warn : paint.faint;
-  context.fillText(shortened(context, captionOf(district), room), x + LABEL_X, y + height - 9);
+  context.fillText(truncateMiddle(context, captionOf(district), availableWidth), x + LABEL_X, y + height - 9);
 };
 
 /** Truncates a text in the middle to fit a width, because names often differ only at the end. */
-const shortened = (context: CanvasRenderingContext2D, text: string, width: number): string => {
+const truncateMiddle = (context: CanvasRenderingContext2D, text: string, width: number): string => {
   const fits = (one: string) => context.measureText(one).width <= width;
   if (fits(text)) return text;
-  for (let kept = text.length - 2; kept > 1; kept -= 1) {
-    const one = `${text.slice(0, Math.ceil(kept / 2))}…${text.slice(-Math.floor(kept / 2))}`;
+  for (let length = text.length - 2; length > 1; length -= 1) {
+    const one = `${text.slice(0, Math.ceil(length / 2))}…${text.slice(-Math.floor(length / 2))}`;
     if (fits(one)) return one;
   }
   return '';

@@ -15,9 +15,9 @@ export const CityMap = ({ model }: { model: CityModel }) => {
   const view = useRef<CityView>(null);
   useLayoutEffect(() => {
     if (!canvas.current) return undefined;
-    const opened = new CityView(model, canvas.current);
-    view.current = opened;
-    return () => opened.close();
+    const cityView = new CityView(model, canvas.current);
+    view.current = cityView;
+    return () => cityView.close();
   }, [model]);
   return (
     <div class="map">
@@ -35,13 +35,13 @@ export const CityMap = ({ model }: { model: CityModel }) => {
         </ul>
       </div>
       <div class="map-tools" role="toolbar" aria-label="Map">
-        {TOOLS.map(([icon, name, act]) => (
+        {TOOLS.map(([icon, name, onClick]) => (
           <button
             key={icon}
             type="button"
             title={name}
             aria-label={name}
-            onClick={() => view.current && act(view.current)}
+            onClick={() => view.current && onClick(view.current)}
           >
             <Icon name={icon} />
           </button>

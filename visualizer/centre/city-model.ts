@@ -4,68 +4,68 @@
  * contains the full state.
  */
 import { batch, computed, signal } from '@preact/signals';
-import type { DistrictNews } from '../../integrations/nats/centre/city-state.ts';
+import type { DistrictUpdate } from '../../integrations/nats/centre/city-state.ts';
 import {
   CONDITIONS,
   type Condition,
-  conditionOf,
+  classifyCondition,
 } from '../../integrations/nats/centre/condition.ts';
-import { type Happening, withHappening } from '../../integrations/nats/centre/happenings.ts';
-import { byName, layoutOf, type Place } from '../../integrations/nats/centre/layout.ts';
+import { type TimelineEvent, insertTimelineEvent } from '../../integrations/nats/centre/happenings.ts';
+import { compareNames, layOutDistricts, type DistrictOffset } from '../../integrations/nats/centre/layout.ts';
 import type { CentreMessage } from '../../integrations/nats/centre/page-messages.ts';
 import type { DistrictMap } from '../../integrations/nats/messages.ts';
 import { STREAM_PATH } from '../model/stream-messages.ts';
 
-const AGAIN_MS = 1_000;
+const RECONNECT_DELAY_MS = 1_000;
 /**
  * Refresh interval of the web UI. The displayed ages change at this rate, so other updates are
  * batched with them.
  */
-const SHOW_MS = 1_000;
+const REFRESH_INTERVAL_MS = 1_000;
 
-export interface ShownDistrict extends DistrictNews {
+export interface ShownDistrict extends DistrictUpdate {
   readonly condition: Condition;
   readonly ageMs: number;
 }
 
 export class CityModel {
-  readonly districts = signal<ReadonlyMap<string, DistrictNews>>(new Map());
-  readonly chosen = signal<string | undefined>(undefined);
+  readonly districts = signal<ReadonlyMap<string, DistrictUpdate>>(new Map());
+  readonly selected = signal<string | undefined>(undefined);
   /** The reason why the displayed state may be stale, if any. */
-  readonly trouble = signal<string | undefined>('Connecting …');
+  readonly connectionError = signal<string | undefined>('Connecting …');
   readonly refused = signal<CentreMessage['refused']>(undefined);
   readonly nowMs = signal(Date.now());
-  readonly #given = signal<ReadonlyMap<string, Place>>(new Map());
+  readonly #configuredOffsets = signal<ReadonlyMap<string, DistrictOffset>>(new Map());
   readonly #maps = signal<readonly DistrictMap[]>([]);
   /** The control centre's clock minus the browser's clock. */
-  #aheadMs = 0;
+  #clockOffsetMs = 0;
   /** The latest received state, which is displayed at the next refresh. */
-  #known = new Map<string, DistrictNews>();
+  #latest = new Map<string, DistrictUpdate>();
 
   /** The offset of each district on the map. */
-  readonly places = computed(() => layoutOf(this.#maps.value, this.#given.value));
+  readonly offsets = computed(() => layOutDistricts(this.#maps.value, this.#configuredOffsets.value));
 
   /** All districts, worst condition first. */
   readonly shown = computed((): readonly ShownDistrict[] =>
     [...this.districts.value.values()]
       .map((district) => ({
         ...district,
-        condition: conditionOf(district, this.nowMs.value),
+        condition: classifyCondition(district, this.nowMs.value),
         ageMs: Math.max(0, this.nowMs.value - (district.seenMs ?? 0)),
       }))
-      .sort((one, other) => rankOf(one) - rankOf(other) || byName(one.name, other.name)),
+      .sort((one, other) => rankOf(one) - rankOf(other) || compareNames(one.name, other.name)),
   );
 
   constructor() {
-    setInterval(() => this.#show(), SHOW_MS);
+    setInterval(() => this.#refresh(), REFRESH_INTERVAL_MS);
     this.#connect();
   }
 
-  #show(): void {
+  #refresh(): void {
     batch(() => {
-      this.nowMs.value = Date.now() + this.#aheadMs;
-      this.districts.value = new Map(this.#known);
-      const maps = [...this.#known.values()].flatMap(({ map }) => map ?? []);
+      this.nowMs.value = Date.now() + this.#clockOffsetMs;
+      this.districts.value = new Map(this.#latest);
+      const maps = [...this.#latest.values()].flatMap(({ map }) => map ?? []);
       const shown = this.#maps.value;
       const areSame = maps.length === shown.length && maps.every((map, k) => map === shown[k]);
       if (!areSame) this.#maps.value = maps;
@@ -73,48 +73,48 @@ export class CityModel {
   }
 
   /** Selects the next or previous district in the list. */
-  chooseNext(step: 1 | -1): void {
+  selectNext(step: 1 | -1): void {
     const names = this.shown.value.map(({ name }) => name);
-    const place = names.indexOf(this.chosen.value ?? '');
-    const next = place < 0 ? (step > 0 ? 0 : -1) : (place + step) % names.length;
-    this.chosen.value = names.at(next);
+    const index = names.indexOf(this.selected.value ?? '');
+    const next = index < 0 ? (step > 0 ? 0 : -1) : (index + step) % names.length;
+    this.selected.value = names.at(next);
   }
 
   #connect(): void {
     const socket = new WebSocket(`ws://${location.host}${STREAM_PATH}`);
     let isFirst = true;
     socket.addEventListener('message', ({ data }: MessageEvent<string>) => {
-      this.#hear(JSON.parse(data) as CentreMessage, isFirst);
+      this.#handleMessage(JSON.parse(data) as CentreMessage, isFirst);
       isFirst = false;
     });
     socket.addEventListener('close', ({ reason }) => {
-      this.trouble.value = reason === '' ? 'Cannot connect to greenwave centre' : reason;
-      setTimeout(() => this.#connect(), AGAIN_MS);
+      this.connectionError.value = reason === '' ? 'Cannot connect to greenwave centre' : reason;
+      setTimeout(() => this.#connect(), RECONNECT_DELAY_MS);
     });
   }
 
-  #hear({ nowMs, districts, places, refused, trouble }: CentreMessage, isFirst: boolean): void {
-    this.#aheadMs = nowMs - Date.now();
-    if (isFirst) this.#known = new Map();
-    for (const news of districts) {
-      this.#known.set(news.name, withNews(this.#known.get(news.name), news));
+  #handleMessage({ nowMs, districts, places: offsets, refused, trouble: serverError }: CentreMessage, isFirst: boolean): void {
+    this.#clockOffsetMs = nowMs - Date.now();
+    if (isFirst) this.#latest = new Map();
+    for (const update of districts) {
+      this.#latest.set(update.name, applyUpdate(this.#latest.get(update.name), update));
     }
     batch(() => {
-      if (places) this.#given.value = new Map(Object.entries(places));
+      if (offsets) this.#configuredOffsets.value = new Map(Object.entries(offsets));
       this.refused.value = refused;
-      this.trouble.value = trouble ?? undefined;
-      if (isFirst) this.#show();
+      this.connectionError.value = serverError ?? undefined;
+      if (isFirst) this.#refresh();
     });
   }
 }
 
 const rankOf = ({ condition }: ShownDistrict): number => CONDITIONS.indexOf(condition);
 
-const withNews = (known: DistrictNews | undefined, news: DistrictNews): DistrictNews => ({
-  ...known,
-  ...news,
-  happenings: (news.happenings ?? []).reduce<readonly Happening[]>(
-    (list, one) => withHappening(list, one) ?? list,
-    known?.happenings ?? [],
+const applyUpdate = (previous: DistrictUpdate | undefined, update: DistrictUpdate): DistrictUpdate => ({
+  ...previous,
+  ...update,
+  happenings: (update.happenings ?? []).reduce<readonly TimelineEvent[]>(
+    (list, one) => insertTimelineEvent(list, one) ?? list,
+    previous?.happenings ?? [],
   ),
 });

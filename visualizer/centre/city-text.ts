@@ -7,14 +7,14 @@ const UNITS = [
 ] as const;
 
 /** Formats an age, such as `12 s`, `5 min`, `3 h` or `2 days`. */
-export const ageText = (ms: number): string => {
+export const formatAge = (ms: number): string => {
   const seconds = Math.round(ms / 1000);
   const unit = UNITS.find(([length]) => seconds >= 2 * length);
   return unit ? `${Math.floor(seconds / unit[0])} ${unit[1]}` : `${seconds} s`;
 };
 
 /** Formats a timestamp as local time, and includes the date if it is not today. */
-export const momentText = (ms: number, nowMs: number): string => {
+export const formatTimestamp = (ms: number, nowMs: number): string => {
   const [date, now] = [new Date(ms), new Date(nowMs)];
   const time = date.toLocaleTimeString('en-GB');
   if (date.toDateString() === now.toDateString()) return time;

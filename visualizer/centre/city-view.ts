@@ -1,11 +1,11 @@
 /** Controls the city map's canvas: the camera, pointer and keyboard input, and redrawing. */
 import { computed, effect } from '@preact/signals';
-import { frameOf } from '../../integrations/nats/centre/layout.ts';
+import { computeFrame } from '../../integrations/nats/centre/layout.ts';
 import { Gestures } from '../elements/gestures.ts';
-import { type Paint, paintOf } from '../elements/paint.ts';
+import { type Paint, readPaint } from '../elements/paint.ts';
 import type { Camera, Size, Vector } from '../model/geometry.ts';
-import { fitted, panned, zoomed } from '../views/map/camera.ts';
-import { boxOf, drawCity, lookOf, type Scene } from './city-drawing.ts';
+import { fitCamera, panCamera, zoomCamera } from '../views/map/camera.ts';
+import { computeBox, drawCity, buildRedrawKey, type Scene } from './city-drawing.ts';
 import type { CityModel } from './city-model.ts';
 
 const PAN_PX = 60;
@@ -13,7 +13,7 @@ const PAN_PX = 60;
 export class CityView {
   readonly #model: CityModel;
   readonly #canvas: HTMLCanvasElement;
-  readonly #stops: (() => void)[] = [];
+  readonly #disposers: (() => void)[] = [];
   #camera: Camera = { at: { x: 0, y: 0 }, scale: 1 };
   #size: Size = { width: 1, height: 1 };
   #paint: Paint;
@@ -27,17 +27,17 @@ export class CityView {
   constructor(model: CityModel, canvas: HTMLCanvasElement) {
     this.#model = model;
     this.#canvas = canvas;
-    this.#paint = paintOf(canvas);
-    this.#listen();
-    const looks = computed(() => model.shown.value.map(lookOf).join());
-    this.#stops.push(
+    this.#paint = readPaint(canvas);
+    this.#addListeners();
+    const redrawKey = computed(() => model.shown.value.map(buildRedrawKey).join());
+    this.#disposers.push(
       effect(() => {
-        void model.chosen.value;
+        void model.selected.value;
         this.fit();
       }),
       effect(() => {
         // Reading the Preact signals subscribes this effect to them.
-        void [looks.value, model.places.value];
+        void [redrawKey.value, model.offsets.value];
         this.#redraw();
       }),
       () => cancelAnimationFrame(this.#frame),
@@ -45,11 +45,11 @@ export class CityView {
   }
 
   close(): void {
-    for (const stop of this.#stops) stop();
+    for (const dispose of this.#disposers) dispose();
   }
 
-  zoom(times: number, at: Vector = { x: this.#size.width / 2, y: this.#size.height / 2 }): void {
-    this.#move(zoomed(this.#camera, this.#size, at, times));
+  zoom(factor: number, at: Vector = { x: this.#size.width / 2, y: this.#size.height / 2 }): void {
+    this.#move(zoomCamera(this.#camera, this.#size, at, factor));
   }
 
   fit(): void {
@@ -57,39 +57,39 @@ export class CityView {
     this.#redraw();
   }
 
-  #listen(): void {
+  #addListeners(): void {
     const canvas = this.#canvas;
     const gestures = new Gestures(canvas, {
       keys: {
-        ArrowLeft: () => this.#move(panned(this.#camera, PAN_PX, 0)),
-        ArrowRight: () => this.#move(panned(this.#camera, -PAN_PX, 0)),
-        ArrowUp: () => this.#move(panned(this.#camera, 0, PAN_PX)),
-        ArrowDown: () => this.#move(panned(this.#camera, 0, -PAN_PX)),
+        ArrowLeft: () => this.#move(panCamera(this.#camera, PAN_PX, 0)),
+        ArrowRight: () => this.#move(panCamera(this.#camera, -PAN_PX, 0)),
+        ArrowUp: () => this.#move(panCamera(this.#camera, 0, PAN_PX)),
+        ArrowDown: () => this.#move(panCamera(this.#camera, 0, -PAN_PX)),
         '+': () => this.zoom(1.4),
         '=': () => this.zoom(1.4),
         '-': () => this.zoom(1 / 1.4),
         '0': () => this.fit(),
       },
-      pan: (dx, dy) => this.#move(panned(this.#camera, dx, dy)),
-      zoom: (times, at) => this.zoom(times, at),
-      click: (at) => {
-        this.#model.chosen.value = this.#districtAt(at);
+      onPan: (dx, dy) => this.#move(panCamera(this.#camera, dx, dy)),
+      onZoom: (factor, at) => this.zoom(factor, at),
+      onClick: (at) => {
+        this.#model.selected.value = this.#districtAt(at);
       },
     });
-    const resized = new ResizeObserver(() => this.#resize());
-    resized.observe(canvas);
+    const resizeObserver = new ResizeObserver(() => this.#resize());
+    resizeObserver.observe(canvas);
     const repaint = () => {
-      this.#paint = paintOf(canvas);
+      this.#paint = readPaint(canvas);
       this.#redraw();
     };
-    const themed = new MutationObserver(repaint);
-    themed.observe(document.documentElement, { attributes: true });
+    const themeObserver = new MutationObserver(repaint);
+    themeObserver.observe(document.documentElement, { attributes: true });
     const dark = matchMedia('(prefers-color-scheme: dark)');
     dark.addEventListener('change', repaint);
-    this.#stops.push(() => {
+    this.#disposers.push(() => {
       gestures.close();
-      resized.disconnect();
-      themed.disconnect();
+      resizeObserver.disconnect();
+      themeObserver.disconnect();
       dark.removeEventListener('change', repaint);
     });
   }
@@ -119,18 +119,18 @@ export class CityView {
   #draw(): void {
     const context = this.#canvas.getContext('2d');
     if (!context) return;
-    if (this.#isFitted) this.#camera = fitted(this.#corners(), this.#size, 0);
+    if (this.#isFitted) this.#camera = fitCamera(this.#corners(), this.#size, 0);
     const ratio = this.#canvas.width / this.#size.width;
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     drawCity(context, this.#scene());
   }
 
   #scene(): Scene {
-    const { shown, places, chosen } = this.#model;
+    const { shown, offsets, selected } = this.#model;
     return {
       districts: shown.value,
-      places: places.value,
-      chosen: chosen.value,
+      offsets: offsets.value,
+      selected: selected.value,
       camera: this.#camera,
       size: this.#size,
       paint: this.#paint,
@@ -139,13 +139,13 @@ export class CityView {
 
   /** Returns the corners of the selected district, or of all districts if none is selected. */
   #corners(): Vector[] {
-    const { shown, places, chosen } = this.#model;
+    const { shown, offsets, selected } = this.#model;
     const all = shown.value.filter(({ map }) => map);
-    const only = all.filter(({ name }) => name === chosen.value);
+    const only = all.filter(({ name }) => name === selected.value);
     return (only.length > 0 ? only : all).flatMap(({ name, map }) => {
-      const [x, y] = places.value.get(name) ?? [0, 0];
+      const [x, y] = offsets.value.get(name) ?? [0, 0];
       if (!map) return [];
-      const { left, low, right, high } = frameOf(map);
+      const { left, low, right, high } = computeFrame(map);
       return [
         { x: left + x, y: low + y },
         { x: right + x, y: high + y },
@@ -156,9 +156,9 @@ export class CityView {
   #districtAt({ x, y }: Vector): string | undefined {
     const scene = this.#scene();
     return scene.districts.find(({ name, map }) => {
-      const place = scene.places.get(name);
-      if (!map || !place) return false;
-      const box = boxOf(map, place, scene);
+      const offset = scene.offsets.get(name);
+      if (!map || !offset) return false;
+      const box = computeBox(map, offset, scene);
       return x >= box.x && y >= box.y && x <= box.x + box.width && y <= box.y + box.height;
     })?.name;
   }

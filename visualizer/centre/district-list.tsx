@@ -2,12 +2,12 @@
  * Lists all districts, worst condition first, with each district's condition, status age and active
  * plan.
  */
-import { type Condition, troublesOf } from '../../integrations/nats/centre/condition.ts';
+import { type Condition, describeProblems } from '../../integrations/nats/centre/condition.ts';
 import type { CityModel, ShownDistrict } from './city-model.ts';
-import { ageText } from './city-text.ts';
+import { formatAge } from './city-text.ts';
 
 /** The symbol and label of each condition, so that colour is not the only indicator. */
-export const WORDS: Record<Condition, readonly [symbol: string, label: string]> = {
+export const CONDITION_LABELS: Record<Condition, readonly [symbol: string, label: string]> = {
   urgent: ['✕', 'urgent'],
   trouble: ['!', 'warning'],
   silent: ['…', 'unresponsive'],
@@ -42,20 +42,20 @@ export const DistrictList = ({ model }: { model: CityModel }) => (
 
 const Row = ({ model, district }: { model: CityModel; district: ShownDistrict }) => {
   const { name, condition, summary, ageMs, seenMs } = district;
-  const [sign, word] = WORDS[condition];
-  const troubles = summary ? troublesOf(summary) : [];
+  const [symbol, label] = CONDITION_LABELS[condition];
+  const problems = summary ? describeProblems(summary) : [];
   return (
     <tr data-district={name} data-condition={condition}>
       <th scope="row">
-        <button type="button" class="plain" onClick={() => (model.chosen.value = name)}>
+        <button type="button" class="plain" onClick={() => (model.selected.value = name)}>
           {name}
         </button>
       </th>
-      <td class={`condition ${condition}`} title={troubles.join(', ')}>
-        <span aria-hidden="true">{sign}</span> {word}
-        {troubles.length > 0 && <small>{troubles.join(', ')}</small>}
+      <td class={`condition ${condition}`} title={problems.join(', ')}>
+        <span aria-hidden="true">{symbol}</span> {label}
+        {problems.length > 0 && <small>{problems.join(', ')}</small>}
       </td>
-      <td class="number">{seenMs === undefined ? '' : ageText(ageMs)}</td>
+      <td class="number">{seenMs === undefined ? '' : formatAge(ageMs)}</td>
       <td class="plan">{summary?.plan?.id ?? ''}</td>
     </tr>
   );

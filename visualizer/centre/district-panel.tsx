@@ -2,14 +2,14 @@
  * The detail panel of one district: its leader, plan, problems, recent events and intersections.
  */
 import { useEffect, useRef } from 'preact/hooks';
-import { exceptionsOf } from '../../integrations/nats/centre/condition.ts';
-import type { Happening } from '../../integrations/nats/centre/happenings.ts';
+import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
+import type { TimelineEvent } from '../../integrations/nats/centre/happenings.ts';
 import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
-import { alarmRows, alarmText, isUrgent } from '../../protocol/alarm-rows.ts';
+import { mergeAlarms, formatAlarm, isUrgent } from '../../protocol/alarm-rows.ts';
 import { Icon } from '../elements/icon.tsx';
 import type { CityModel, ShownDistrict } from './city-model.ts';
-import { ageText, momentText } from './city-text.ts';
-import { WORDS } from './district-list.tsx';
+import { formatAge, formatTimestamp } from './city-text.ts';
+import { CONDITION_LABELS } from './district-list.tsx';
 
 interface Props {
   readonly model: CityModel;
@@ -34,28 +34,28 @@ export const DistrictPanel = ({ model, district }: Props) => {
             type="button"
             title="All districts (Escape)"
             aria-label="All districts (Escape)"
-            onClick={() => (model.chosen.value = undefined)}
+            onClick={() => (model.selected.value = undefined)}
           >
             <Icon name="close" />
           </button>
         </header>
-        <Facts district={district} />
+        <Overview district={district} />
       </section>
-      {summary && <Exceptions summary={summary} />}
+      {summary && <AbnormalIntersections summary={summary} />}
       {summary && <Alarms summary={summary} nowMs={nowMs} />}
-      <Happenings happenings={happenings} nowMs={nowMs} />
+      <Timeline happenings={happenings} nowMs={nowMs} />
       {map && <Intersections map={map} summary={summary} />}
     </div>
   );
 };
 
-const Facts = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Props, 'district'>) => {
-  const [sign, word] = WORDS[condition];
-  const age = seenMs === undefined ? 'never' : `${ageText(ageMs)} ago`;
-  const facts: [string, string][] = [['Last update', age]];
+const Overview = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Props, 'district'>) => {
+  const [symbol, label] = CONDITION_LABELS[condition];
+  const age = seenMs === undefined ? 'never' : `${formatAge(ageMs)} ago`;
+  const rows: [string, string][] = [['Last update', age]];
   if (summary) {
     const { leader, term, nodes, present, intersections, plan, orders, commit } = summary;
-    facts.push(
+    rows.push(
       ['Leader', leader === undefined ? 'none' : `${leader}, term ${term}`],
       ['Plan', plan ? `${plan.id}, cycle ${plan.cycleS} s` : 'none'],
       ['Nodes', `${present} of ${nodes}`],
@@ -69,10 +69,10 @@ const Facts = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Props, 
       <div>
         <dt>Status</dt>
         <dd class={`condition ${condition}`}>
-          <span aria-hidden="true">{sign}</span> {word}
+          <span aria-hidden="true">{symbol}</span> {label}
         </dd>
       </div>
-      {facts.map(([name, text]) => (
+      {rows.map(([name, text]) => (
         <div key={name}>
           <dt>{name}</dt>
           <dd title={text}>{text}</dd>
@@ -82,8 +82,8 @@ const Facts = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Props, 
   );
 };
 
-const Exceptions = ({ summary }: { summary: Summary }) => {
-  const exceptions = exceptionsOf(summary);
+const AbnormalIntersections = ({ summary }: { summary: Summary }) => {
+  const exceptions = findAbnormalGroups(summary);
   if (exceptions.length === 0) return null;
   return (
     <section aria-label="Not in normal operation">
@@ -101,7 +101,7 @@ const Exceptions = ({ summary }: { summary: Summary }) => {
 };
 
 const Alarms = ({ summary, nowMs }: { summary: Summary; nowMs: number }) => {
-  const rows = alarmRows(summary.alarms);
+  const rows = mergeAlarms(summary.alarms);
   if (rows.length === 0) return null;
   const more = summary.alarmCount - summary.alarms.length;
   return (
@@ -109,9 +109,9 @@ const Alarms = ({ summary, nowMs }: { summary: Summary; nowMs: number }) => {
       <h3>Active alarms</h3>
       <ul class="moments">
         {rows.map((row) => (
-          <li key={row.alarm + alarmText(row)}>
-            <time>{momentText(row.sinceMs, nowMs)}</time>
-            <span class={isUrgent(row.alarm) ? 'bad' : 'warn'}>{alarmText(row)}</span>{' '}
+          <li key={row.alarm + formatAlarm(row)}>
+            <time>{formatTimestamp(row.sinceMs, nowMs)}</time>
+            <span class={isUrgent(row.alarm) ? 'bad' : 'warn'}>{formatAlarm(row)}</span>{' '}
             <span class="faint">
               {row.by === undefined ? row.reason : `acknowledged by ${row.by}`}
             </span>
@@ -123,7 +123,7 @@ const Alarms = ({ summary, nowMs }: { summary: Summary; nowMs: number }) => {
   );
 };
 
-const KINDS: Record<Happening['kind'], string> = {
+const EVENT_LABELS: Record<TimelineEvent['kind'], string> = {
   raised: 'Alarm',
   ended: 'Alarm cleared',
   led: 'New leader',
@@ -132,7 +132,7 @@ const KINDS: Record<Happening['kind'], string> = {
   logMissing: 'Log gap',
 };
 
-const Happenings = ({ happenings, nowMs }: { happenings: readonly Happening[]; nowMs: number }) => (
+const Timeline = ({ happenings, nowMs }: { happenings: readonly TimelineEvent[]; nowMs: number }) => (
   <section aria-label="Latest events">
     <h3>Latest events</h3>
     {happenings.length === 0 && <p class="faint">None yet.</p>}
@@ -141,11 +141,11 @@ const Happenings = ({ happenings, nowMs }: { happenings: readonly Happening[]; n
         <li key={id} data-kind={kind}>
           <time>
             {isEarlier && 'before '}
-            {momentText(atMs, nowMs)}
+            {formatTimestamp(atMs, nowMs)}
           </time>
-          <strong>{KINDS[kind]}</strong> {node !== undefined && kind !== 'led' && `${node}: `}
+          <strong>{EVENT_LABELS[kind]}</strong> {node !== undefined && kind !== 'led' && `${node}: `}
           {text}
-          {sinceMs !== undefined && <span class="faint"> since {momentText(sinceMs, nowMs)}</span>}
+          {sinceMs !== undefined && <span class="faint"> since {formatTimestamp(sinceMs, nowMs)}</span>}
         </li>
       ))}
     </ul>
@@ -153,7 +153,7 @@ const Happenings = ({ happenings, nowMs }: { happenings: readonly Happening[]; n
 );
 
 const Intersections = ({ map, summary }: { map: DistrictMap; summary: Summary | undefined }) => {
-  const exceptions = summary ? exceptionsOf(summary) : [];
+  const exceptions = summary ? findAbnormalGroups(summary) : [];
   return (
     <section aria-label="Intersections">
       <details>

@@ -5,7 +5,7 @@
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { Icon } from '../elements/icon.tsx';
-import { applyTheme, theme, turnTheme } from '../shell/theme.ts';
+import { applyTheme, theme, cycleTheme } from '../shell/theme.ts';
 import '../style.css';
 import './centre.css';
 import { CityMap } from './city-map.tsx';
@@ -15,20 +15,20 @@ import { DistrictPanel } from './district-panel.tsx';
 
 const Page = ({ model }: { model: CityModel }) => {
   useKeys(model);
-  const chosen = model.shown.value.find(({ name }) => name === model.chosen.value);
-  const trouble = model.trouble.value;
+  const selected = model.shown.value.find(({ name }) => name === model.selected.value);
+  const connectionError = model.connectionError.value;
   return (
     <div class="shell">
       <TopBar model={model} />
-      {trouble !== undefined && (
+      {connectionError !== undefined && (
         <p class="link-line" role="alert">
-          {trouble} (showing the last known state)
+          {connectionError} (showing the last known state)
         </p>
       )}
       <main>
         <CityMap model={model} />
-        {chosen ? (
-          <DistrictPanel model={model} district={chosen} />
+        {selected ? (
+          <DistrictPanel model={model} district={selected} />
         ) : (
           <DistrictList model={model} />
         )}
@@ -40,7 +40,7 @@ const Page = ({ model }: { model: CityModel }) => {
 const TopBar = ({ model }: { model: CityModel }) => {
   const shown = model.shown.value;
   const sum = shown.reduce((count, { summary }) => count + (summary?.intersections ?? 0), 0);
-  const count = (wanted: string) => shown.filter(({ condition }) => condition === wanted).length;
+  const count = (target: string) => shown.filter(({ condition }) => condition === target).length;
   const refused = model.refused.value;
   return (
     <header class="top-bar">
@@ -67,7 +67,7 @@ const TopBar = ({ model }: { model: CityModel }) => {
         type="button"
         title={`Colour theme: ${theme.value}`}
         aria-label={`Colour theme: ${theme.value}`}
-        onClick={turnTheme}
+        onClick={cycleTheme}
       >
         <Icon name={theme.value} />
       </button>
@@ -77,14 +77,14 @@ const TopBar = ({ model }: { model: CityModel }) => {
 
 const useKeys = (model: CityModel): void => {
   useEffect(() => {
-    const hear = ({ key, ctrlKey, metaKey, altKey }: KeyboardEvent) => {
+    const onKeyDown = ({ key, ctrlKey, metaKey, altKey }: KeyboardEvent) => {
       if (ctrlKey || metaKey || altKey) return;
-      if (key === 'n') model.chooseNext(1);
-      if (key === 'p') model.chooseNext(-1);
-      if (key === 'Escape') model.chosen.value = undefined;
+      if (key === 'n') model.selectNext(1);
+      if (key === 'p') model.selectNext(-1);
+      if (key === 'Escape') model.selected.value = undefined;
     };
-    addEventListener('keydown', hear);
-    return () => removeEventListener('keydown', hear);
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
   }, [model]);
 };
 

@@ -5,22 +5,22 @@
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Moment, percentOf, type Recording } from '../../integrations/sumo/drive/recording.ts';
+import { type VehicleSnapshot, computePercentOnGreen, type Recording } from '../../integrations/sumo/drive/recording.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { greensOf, type Span, shownStrip } from '../../simulation/traffic/lamp-strip.ts';
-import { type Corridor, corridorsOf, type Way } from '../model/time-space/corridor.ts';
-import { bandsOf } from '../model/time-space/green-band.ts';
-import type { Lines } from '../model/time-space/trajectories.ts';
-import { extend, GONE_MS, type Point } from '../model/time-space/vehicle-line.ts';
-import { type Approach, purdueSvg } from './purdue-diagram.ts';
-import { BEYOND_M, timeSpaceSvg, type WayDrawn } from './time-space-diagram.ts';
+import { findGreenPeriods, type TimeRange, buildShownStrip } from '../../simulation/traffic/lamp-strip.ts';
+import { type Corridor, findCorridors, type CorridorDirection } from '../model/time-space/corridor.ts';
+import { computeBands } from '../model/time-space/green-band.ts';
+import type { Polylines } from '../model/time-space/trajectories.ts';
+import { appendPoint, TRAJECTORY_TIMEOUT_MS, type Point } from '../model/time-space/vehicle-line.ts';
+import { type Approach, renderPurdueSvg } from './purdue-diagram.ts';
+import { MARGIN_M, renderTimeSpaceSvg, type DirectionData } from './time-space-diagram.ts';
 
 export interface DiagramOptions {
   readonly folder: string;
   readonly corridor: Corridor | undefined;
   /** The period that the time-space diagram shows. */
-  readonly span: Span;
+  readonly span: TimeRange;
   /** The heading of each diagram. */
   readonly title: string;
   readonly subtitle: string;
@@ -31,23 +31,23 @@ export interface DiagramOptions {
 /** Maximum number of approaches drawn for a district without a corridor. */
 const APPROACHES_MAX = 8;
 /** Allowance for the width of a junction, which a link's length may exclude. */
-const SLACK_M = 20;
+const JUNCTION_WIDTH_M = 20;
 
 /**
  * Returns the corridor that passes through all the given intersections, and throws an
  * `OperatorError` if there is none. Without `ids`, returns the longest corridor, or undefined if
  * the district has none.
  */
-export const corridorThrough = (
+export const selectCorridor = (
   district: District,
   ids: readonly string[] | undefined,
 ): Corridor | undefined => {
-  const all = corridorsOf(district);
+  const all = findCorridors(district);
   if (ids === undefined) return all[0];
-  const namesOf = ({ stops }: Corridor) => stops.map(({ intersection }) => intersection.id);
-  const found = all.find((one) => ids.every((id) => namesOf(one).includes(id)));
+  const intersectionIdsOf = ({ stops }: Corridor) => stops.map(({ intersection }) => intersection.id);
+  const found = all.find((one) => ids.every((id) => intersectionIdsOf(one).includes(id)));
   if (found) return found;
-  const list = all.map((one) => `\n  ${namesOf(one).join(', ')}`).join('');
+  const list = all.map((one) => `\n  ${intersectionIdsOf(one).join(', ')}`).join('');
   throw new OperatorError(
     `--corridor: no corridor passes through ${ids.join(', ')}; ` +
       `${list ? `available corridors:${list}` : 'the district has no corridors'}`,
@@ -56,7 +56,7 @@ export const corridorThrough = (
 
 /** Writes the SVG files and returns their paths. */
 export const drawDiagrams = async (
-  record: Recording,
+  recording: Recording,
   district: District,
   options: DiagramOptions,
 ): Promise<string[]> => {
@@ -64,61 +64,61 @@ export const drawDiagrams = async (
   await mkdir(folder, { recursive: true });
   const files = corridor
     ? [
-        ['time-space.svg', timeSpaceOf(record, district, corridor, options)] as const,
+        ['time-space.svg', drawTimeSpace(recording, district, corridor, options)] as const,
         ...corridor.ways.map(
-          (way) => [`purdue-${way.name}.svg`, purdueOf(record, way, options)] as const,
+          (way) => [`purdue-${way.name}.svg`, drawPurdue(recording, way, options)] as const,
         ),
       ]
-    : [['purdue.svg', purdueOfBusiest(record, district, options)] as const];
-  const written: string[] = [];
+    : [['purdue.svg', drawBusiestPurdue(recording, district, options)] as const];
+  const paths: string[] = [];
   for (const [name, text] of files) {
     const file = join(folder, name);
     await writeFile(file, text);
-    written.push(file);
+    paths.push(file);
   }
-  return written;
+  return paths;
 };
 
-const timeSpaceOf = (
-  record: Recording,
+const drawTimeSpace = (
+  recording: Recording,
   district: District,
   corridor: Corridor,
   { span, title, subtitle, beginS }: DiagramOptions,
 ): string => {
-  const ways = corridor.ways.map((way): WayDrawn => {
+  const ways = corridor.ways.map((way): DirectionData => {
     const stops = way.stops.map(({ intersection, groups }) => ({
-      shown: shownStrip(record.changesOf(intersection.id), groups, span),
-      onGreenPercent: percentOf(record.onGreen(intersection.id, groups)),
+      shown: buildShownStrip(recording.changesOf(intersection.id), groups, span),
+      onGreenPercent: computePercentOnGreen(recording.onGreen(intersection.id, groups)),
     }));
     const passages = way.stops.map(({ travelMs }, k) => ({
       travelMs,
-      greens: greensOf(stops[k]?.shown ?? []),
+      greens: findGreenPeriods(stops[k]?.shown ?? []),
     }));
-    return { way, stops, lines: linesOf(record.moments, way, district), bands: bandsOf(passages) };
+    return { way, stops, lines: buildTrajectories(recording.moments, way, district), bands: computeBands(passages) };
   });
-  const named = `${title}: time-space diagram`;
-  return timeSpaceSvg({ title: named, subtitle, corridor, span, beginS, ways });
+  const fullTitle = `${title}: time-space diagram`;
+  return renderTimeSpaceSvg({ title: fullTitle, subtitle, corridor, span, beginS, ways });
 };
 
 /**
  * Returns the trajectories of all vehicles on the street, including vehicles that turn off or enter
  * from a side street.
  */
-export const linesOf = (moments: readonly Moment[], way: Way, district: District): Lines => {
-  const places = placesOn(way, district);
+export const buildTrajectories = (moments: readonly VehicleSnapshot[], way: CorridorDirection, district: District): Polylines => {
+  const mappings = buildDistanceMappings(way, district);
   const all: Point[][] = [];
   const open = new Map<string, Point[]>();
   for (const { ms, sightings } of moments) {
     for (const { vehicle, intersection, group, distanceM } of sightings) {
-      const place = places.get(`${intersection} ${group}`);
-      if (!place || distanceM > place.distanceM) continue;
-      const point = { ms, m: place.lineM - place.sign * distanceM * place.scale };
+      const mapping = mappings.get(`${intersection} ${group}`);
+      if (!mapping || distanceM > mapping.distanceM) continue;
+      const point = { ms, m: mapping.lineM - mapping.sign * distanceM * mapping.scale };
       const line = open.get(vehicle);
-      if (line && ms - (line.at(-1)?.ms ?? 0) < GONE_MS) extend(line, point);
+      if (line && ms - (line.at(-1)?.ms ?? 0) < TRAJECTORY_TIMEOUT_MS) appendPoint(line, point);
       else {
-        const fresh = [point];
-        open.set(vehicle, fresh);
-        all.push(fresh);
+        const newLine = [point];
+        open.set(vehicle, newLine);
+        all.push(newLine);
       }
     }
   }
@@ -126,7 +126,7 @@ export const linesOf = (moments: readonly Moment[], way: Way, district: District
 };
 
 /** Maps a distance from a signal group's stop line to a position in the diagram. */
-interface PlaceOn {
+interface DistanceMapping {
   readonly lineM: number;
   readonly sign: 1 | -1;
   /** Maximum distance from the stop line. Vehicles beyond it are on another street. */
@@ -138,52 +138,52 @@ interface PlaceOn {
   readonly scale: number;
 }
 
-const placesOn = ({ stops }: Way, { links }: District): Map<string, PlaceOn> => {
-  const places = new Map<string, PlaceOn>();
+const buildDistanceMappings = ({ stops }: CorridorDirection, { links }: District): Map<string, DistanceMapping> => {
+  const mappings = new Map<string, DistanceMapping>();
   const sign = (stops.at(-1)?.distanceM ?? 0) >= (stops[0]?.distanceM ?? 0) ? 1 : -1;
   stops.forEach(({ intersection: { id }, distanceM: lineM, groups }, k) => {
     const before = stops[k - 1];
     const link = links.find(({ from, to }) => from === before?.intersection.id && to === id);
-    const distanceM = link ? link.lengthM + SLACK_M : BEYOND_M;
+    const distanceM = link ? link.lengthM + JUNCTION_WIDTH_M : MARGIN_M;
     const scale = link && before ? Math.abs(lineM - before.distanceM) / link.lengthM : 1;
     for (const group of link?.toGroups ?? groups) {
-      places.set(`${id} ${group}`, { lineM, sign, distanceM, scale });
+      mappings.set(`${id} ${group}`, { lineM, sign, distanceM, scale });
     }
   });
-  return places;
+  return mappings;
 };
 
-const approachOf = (
-  record: Recording,
+const buildApproach = (
+  recording: Recording,
   { name, intersection, groups }: { name: string; intersection: string; groups: readonly string[] },
 ): Approach => ({
   name,
-  greens: greensOf(shownStrip(record.changesOf(intersection), groups, record.whole)),
-  arrivals: record.arrivalsAt(intersection, groups),
-  onGreen: record.onGreen(intersection, groups).onGreen,
+  greens: findGreenPeriods(buildShownStrip(recording.changesOf(intersection), groups, recording.whole)),
+  arrivals: recording.arrivalsAt(intersection, groups),
+  onGreen: recording.onGreen(intersection, groups).onGreen,
 });
 
-const purdueOf = (
-  record: Recording,
-  way: Way,
+const drawPurdue = (
+  recording: Recording,
+  way: CorridorDirection,
   { title, subtitle, beginS }: DiagramOptions,
 ): string => {
   const approaches = way.stops.map(({ intersection: { id }, groups }) =>
-    approachOf(record, { name: `${id}, ${groups.join(' and ')}`, intersection: id, groups }),
+    buildApproach(recording, { name: `${id}, ${groups.join(' and ')}`, intersection: id, groups }),
   );
-  const named = `${title}: arrivals ${way.name} (Purdue coordination diagram)`;
-  return purdueSvg({ title: named, subtitle, span: record.whole, beginS, approaches });
+  const fullTitle = `${title}: arrivals ${way.name} (Purdue coordination diagram)`;
+  return renderPurdueSvg({ title: fullTitle, subtitle, span: recording.whole, beginS, approaches });
 };
 
-const purdueOfBusiest = (
-  record: Recording,
+const drawBusiestPurdue = (
+  recording: Recording,
   { intersections }: District,
   { title, subtitle, beginS }: DiagramOptions,
 ): string => {
   const approaches = intersections
     .flatMap(({ id, groups }) =>
       groups.map((group) =>
-        approachOf(record, {
+        buildApproach(recording, {
           name: `${id}, ${group.id}`,
           intersection: id,
           groups: [group.id],
@@ -193,6 +193,6 @@ const purdueOfBusiest = (
     .filter(({ arrivals }) => arrivals.length > 0)
     .sort((a, b) => b.arrivals.length - a.arrivals.length)
     .slice(0, APPROACHES_MAX);
-  const named = `${title}: arrivals (Purdue coordination diagram)`;
-  return purdueSvg({ title: named, subtitle, span: record.whole, beginS, approaches });
+  const fullTitle = `${title}: arrivals (Purdue coordination diagram)`;
+  return renderPurdueSvg({ title: fullTitle, subtitle, span: recording.whole, beginS, approaches });
 };

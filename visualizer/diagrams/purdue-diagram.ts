@@ -3,20 +3,20 @@
  * dot, with time of day on the x-axis and time in cycle on the y-axis. A cycle starts at the end of
  * green. Two lines mark the start and the end of green, so dots between them are arrivals on green.
  */
-import type { Span } from '../../simulation/traffic/lamp-strip.ts';
+import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import {
   box,
   element,
   group,
   line,
-  pathOf,
-  scaleOf,
-  sheetOf,
-  shortName,
+  toPathData,
+  createScale,
+  renderSvgDocument,
+  truncatedLabel,
   timeAxis,
   timeAxisTitle,
-  uprightAxis,
-  words,
+  verticalAxis,
+  textElement,
 } from './svg.ts';
 
 /**
@@ -25,15 +25,15 @@ import {
  */
 export interface Approach {
   readonly name: string;
-  readonly greens: readonly Span[];
+  readonly greens: readonly TimeRange[];
   readonly arrivals: readonly number[];
   readonly onGreen: number;
 }
 
-export interface Purdue {
+export interface PurdueDiagram {
   readonly title: string;
   readonly subtitle: string;
-  readonly span: Span;
+  readonly span: TimeRange;
   /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
   readonly approaches: readonly Approach[];
@@ -50,7 +50,7 @@ export interface Cycle {
  * Splits the greens of an approach into cycles. The first cycle starts at the end of the first
  * green.
  */
-export const cyclesOf = (greens: readonly Span[]): Cycle[] =>
+export const splitIntoCycles = (greens: readonly TimeRange[]): Cycle[] =>
   greens.slice(1).map(({ fromMs, toMs }, k) => ({
     startMs: greens[k]?.toMs ?? 0,
     greenMs: fromMs,
@@ -71,37 +71,37 @@ const RIGHT_PX = WIDTH_PX - 40;
  */
 const CYCLE_QUANTILE = 0.98;
 
-export const purdueSvg = (drawn: Purdue): string => {
-  const { approaches } = drawn;
+export const renderPurdueSvg = (diagram: PurdueDiagram): string => {
+  const { approaches } = diagram;
   const height = TOP_PX + approaches.length * (PANEL_PX + PANEL_GAP_PX) + 10;
-  return sheetOf({ ...drawn, width: WIDTH_PX, height }, [
-    ...legend(),
-    ...approaches.map((approach, k) => panel(approach, k, drawn)),
+  return renderSvgDocument({ ...diagram, width: WIDTH_PX, height }, [
+    ...renderLegend(),
+    ...approaches.map((approach, k) => renderPanel(approach, k, diagram)),
   ]);
 };
 
-const panel = (approach: Approach, place: number, { span, beginS }: Purdue): string => {
-  const top = TOP_PX + place * (PANEL_PX + PANEL_GAP_PX);
+const renderPanel = (approach: Approach, index: number, { span, beginS }: PurdueDiagram): string => {
+  const top = TOP_PX + index * (PANEL_PX + PANEL_GAP_PX);
   const plot = { left: LEFT_PX, right: RIGHT_PX, top, bottom: top + PANEL_PX };
-  const cycles = cyclesOf(approach.greens);
+  const cycles = splitIntoCycles(approach.greens);
   const highestS = Math.max(10, quantile(cycles.map(lengthS), CYCLE_QUANTILE) * 1.08);
   const times = [beginS + span.fromMs / 1000, beginS + span.toMs / 1000] as const;
-  const x = scaleOf([span.fromMs, span.toMs], [plot.left, plot.right]);
-  const y = scaleOf([0, highestS], [plot.bottom, plot.top]);
+  const x = createScale([span.fromMs, span.toMs], [plot.left, plot.right]);
+  const y = createScale([0, highestS], [plot.bottom, plot.top]);
   const inCycle = ({ startMs }: Cycle, ms: number) => y((ms - startMs) / 1000);
   // Draw step lines, in which each value is constant for the duration of its cycle.
   const steps = (ms: (cycle: Cycle) => number) =>
-    pathOf(
+    toPathData(
       cycles.flatMap((cycle) => {
         const at = inCycle(cycle, ms(cycle));
         return [[x(cycle.startMs), at] as const, [x(cycle.endMs), at] as const];
       }),
     );
-  const id = `panel-${place}`;
+  const id = `panel-${index}`;
   return group({}, [
     element('clipPath', { id }, [box([plot.left, plot.top], [plot.right, plot.bottom], '')]),
-    ...uprightAxis({ values: [0, highestS], y, title: 'time in cycle (s)', roomPx: 36 }, plot),
-    ...timeAxis(times, scaleOf(times, [plot.left, plot.right]), plot),
+    ...verticalAxis({ values: [0, highestS], y, title: 'time in cycle (s)', minSpacingPx: 36 }, plot),
+    ...timeAxis(times, createScale(times, [plot.left, plot.right]), plot),
     group({ 'clip-path': `url(#${id})` }, [
       ...cycles.map((cycle) =>
         box(
@@ -112,12 +112,12 @@ const panel = (approach: Approach, place: number, { span, beginS }: Purdue): str
       ),
       element('path', { d: steps(({ greenMs }) => greenMs), class: 'start' }),
       element('path', { d: steps(({ endMs }) => endMs), class: 'end' }),
-      ...dotsOf(approach, cycles).map(([ms, cycle]) =>
+      ...assignArrivalsToCycles(approach, cycles).map(([ms, cycle]) =>
         element('circle', { cx: x(ms), cy: inCycle(cycle, ms), r: 1.8, class: 'dot' }),
       ),
     ]),
-    shortName(approach.name, NAME_CHARACTERS, { x: plot.left, y: top - 8, class: 'strong' }),
-    words(figuresOf(approach, cycles), {
+    truncatedLabel(approach.name, NAME_CHARACTERS, { x: plot.left, y: top - 8, class: 'strong' }),
+    textElement(formatStatistics(approach, cycles), {
       x: plot.right,
       y: top - 8,
       class: 'small',
@@ -130,16 +130,16 @@ const panel = (approach: Approach, place: number, { span, beginS }: Purdue): str
 const lengthS = ({ startMs, endMs }: Cycle): number => (endMs - startMs) / 1000;
 
 /** Pairs each arrival with its cycle. Both lists must be sorted by time. */
-const dotsOf = ({ arrivals }: Approach, cycles: readonly Cycle[]): [number, Cycle][] => {
-  let place = 0;
+const assignArrivalsToCycles = ({ arrivals }: Approach, cycles: readonly Cycle[]): [number, Cycle][] => {
+  let index = 0;
   return arrivals.flatMap((ms): [number, Cycle][] => {
-    while ((cycles[place]?.endMs ?? Number.POSITIVE_INFINITY) <= ms) place += 1;
-    const cycle = cycles[place];
+    while ((cycles[index]?.endMs ?? Number.POSITIVE_INFINITY) <= ms) index += 1;
+    const cycle = cycles[index];
     return cycle && cycle.startMs <= ms ? [[ms, cycle]] : [];
   });
 };
 
-const figuresOf = ({ arrivals, onGreen, greens }: Approach, cycles: readonly Cycle[]): string => {
+const formatStatistics = ({ arrivals, onGreen, greens }: Approach, cycles: readonly Cycle[]): string => {
   const percent = arrivals.length > 0 ? (100 * onGreen) / arrivals.length : 0;
   const sum = (values: readonly number[]) => values.reduce((total, one) => total + one, 0);
   const cycleS = sum(cycles.map(lengthS)) / Math.max(1, cycles.length);
@@ -151,10 +151,10 @@ const figuresOf = ({ arrivals, onGreen, greens }: Approach, cycles: readonly Cyc
   ].join(' · ');
 };
 
-const quantile = (values: readonly number[], part: number): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(part * (values.length - 1))] ?? 0;
+const quantile = (values: readonly number[], fraction: number): number =>
+  values.toSorted((a, b) => a - b)[Math.floor(fraction * (values.length - 1))] ?? 0;
 
-const legend = (): string[] => {
+const renderLegend = (): string[] => {
   const y = 76;
   const entries = [
     [(x: number) => element('circle', { cx: x + 13, cy: y - 4, r: 2.2, class: 'dot' }), 'arrival'],
@@ -166,6 +166,6 @@ const legend = (): string[] => {
   return entries.flatMap(([mark, text]) => {
     const at = x;
     x += 56 + text.length * 6.4;
-    return [mark(at), words(text, { x: at + 32, y, class: 'small' })];
+    return [mark(at), textElement(text, { x: at + 32, y, class: 'small' })];
   });
 };

@@ -5,19 +5,19 @@
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 
-const SPECIAL: Readonly<Record<string, string>> = {
+const XML_ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',
   '>': '&gt;',
   '"': '&quot;',
 };
 
-const escaped = (textElement: string): string =>
-  textElement.replace(/[&<>"]/g, (sign) => SPECIAL[sign] ?? '');
+const escapeXml = (text: string): string =>
+  text.replace(/[&<>"]/g, (character) => XML_ENTITIES[character] ?? '');
 
 /** Formats an attribute value. Numbers are rounded to a tenth of a pixel. */
-const attributeText = (value: string | number): string =>
-  typeof value === 'number' ? `${Math.round(value * 10) / 10}` : escaped(value);
+const formatAttribute = (value: string | number): string =>
+  typeof value === 'number' ? `${Math.round(value * 10) / 10}` : escapeXml(value);
 
 /**
  * Renders an SVG element. `children` must be markup that is already escaped, such as the output of
@@ -28,47 +28,47 @@ export const element = (
   attributes: Attributes,
   children: readonly string[] = [],
 ): string => {
-  const given = Object.entries(attributes).flatMap(([key, value]) =>
-    value === undefined ? [] : [` ${key}="${attributeText(value)}"`],
+  const formatted = Object.entries(attributes).flatMap(([key, value]) =>
+    value === undefined ? [] : [` ${key}="${formatAttribute(value)}"`],
   );
-  const inside = children.join('');
-  return inside ? `<${name}${given.join('')}>${inside}</${name}>` : `<${name}${given.join('')}/>`;
+  const content = children.join('');
+  return content ? `<${name}${formatted.join('')}>${content}</${name}>` : `<${name}${formatted.join('')}/>`;
 };
 
 export const group = (attributes: Attributes, children: readonly string[]): string =>
   children.length > 0 ? element('g', attributes, ['\n', ...children.map((one) => `${one}\n`)]) : '';
 
-export const words = (text: string, attributes: Attributes): string =>
-  element('text', attributes, [escaped(text)]);
+export const textElement = (text: string, attributes: Attributes): string =>
+  element('text', attributes, [escapeXml(text)]);
 
 /**
  * Renders a name, truncated to `charactersMax` characters. A truncated name has the full name as
  * its tooltip.
  */
-export const shortName = (name: string, charactersMax: number, attributes: Attributes): string => {
-  if (name.length <= charactersMax) return words(name, attributes);
+export const truncatedLabel = (name: string, charactersMax: number, attributes: Attributes): string => {
+  if (name.length <= charactersMax) return textElement(name, attributes);
   const half = Math.floor((charactersMax - 1) / 2);
   const short = `${name.slice(0, half)}…${name.slice(-half)}`;
-  return element('text', attributes, [escaped(short), element('title', {}, [escaped(name)])]);
+  return element('text', attributes, [escapeXml(short), element('title', {}, [escapeXml(name)])]);
 };
 
 export const line = (
   [x1, y1]: readonly [number, number],
   [x2, y2]: readonly [number, number],
-  kind: string,
-): string => element('line', { x1, y1, x2, y2, class: kind });
+  className: string,
+): string => element('line', { x1, y1, x2, y2, class: className });
 
 /** Renders a rectangle from its top-left and bottom-right corners. */
 export const box = (
   [x1, y1]: readonly [number, number],
   [x2, y2]: readonly [number, number],
-  kind: string,
-): string => element('rect', { x: x1, y: y1, width: x2 - x1, height: y2 - y1, class: kind });
+  className: string,
+): string => element('rect', { x: x1, y: y1, width: x2 - x1, height: y2 - y1, class: className });
 
 /** Returns the SVG path data of a polyline through the points. */
-export const pathOf = (points: readonly (readonly [number, number])[]): string =>
+export const toPathData = (points: readonly (readonly [number, number])[]): string =>
   points
-    .map(([x, y], k) => `${k === 0 ? 'M' : 'L'}${attributeText(x)} ${attributeText(y)}`)
+    .map(([x, y], k) => `${k === 0 ? 'M' : 'L'}${formatAttribute(x)} ${formatAttribute(y)}`)
     .join('');
 
 const STYLE = `
@@ -103,7 +103,7 @@ path.down.band { fill: var(--down); }
 .time { fill: var(--green); opacity: 0.13; }
 `;
 
-export interface Sheet {
+export interface SvgDocument {
   readonly width: number;
   readonly height: number;
   readonly title: string;
@@ -112,8 +112,8 @@ export interface Sheet {
 }
 
 /** Renders a complete SVG document. The title and subtitle occupy the top 60 pixels. */
-export const sheetOf = (
-  { width, height, title, subtitle }: Sheet,
+export const renderSvgDocument = (
+  { width, height, title, subtitle }: SvgDocument,
   children: readonly string[],
 ): string =>
   `${element(
@@ -127,12 +127,12 @@ export const sheetOf = (
     },
     [
       '\n',
-      element('title', {}, [escaped(`${title}. ${subtitle}`)]),
+      element('title', {}, [escapeXml(`${title}. ${subtitle}`)]),
       element('style', {}, [STYLE]),
       box([0, 0], [width, height], 'paper'),
       '\n',
-      words(title, { x: 20, y: 30, class: 'title' }),
-      words(subtitle, { x: 20, y: 50, class: 'small' }),
+      textElement(title, { x: 20, y: 30, class: 'title' }),
+      textElement(subtitle, { x: 20, y: 50, class: 'small' }),
       '\n',
       ...children.map((one) => `${one}\n`),
     ],
@@ -151,23 +151,23 @@ export type Scale = (value: number) => number;
  * Creates a linear scale from values to pixels. A reversed pixel range makes values increase
  * upwards.
  */
-export const scaleOf =
+export const createScale =
   ([from, to]: readonly [number, number], [start, end]: readonly [number, number]): Scale =>
   (value) =>
     start + ((value - from) / (to - from || 1)) * (end - start);
 
-const SECONDS = [5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 21_600];
-const ROUND = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
+const TIME_STEPS_S = [5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 21_600];
+const ROUND_STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
-const ticksOf = (from: number, to: number, steps: readonly number[], most: number): number[] => {
-  const step = steps.find((one) => (to - from) / one <= most) ?? (to - from) / most;
+const computeTicks = (from: number, to: number, steps: readonly number[], maxTicks: number): number[] => {
+  const step = steps.find((one) => (to - from) / one <= maxTicks) ?? (to - from) / maxTicks;
   const first = Math.ceil(from / step);
   const count = Math.floor(to / step + 1e-9) - first + 1;
   return Array.from({ length: Math.max(0, count) }, (_, k) => (first + k) * step);
 };
 
 /** Formats seconds after midnight as a time of day, such as `16:05:30`. */
-export const clockText = (timeS: number): string =>
+export const formatTimeOfDay = (timeS: number): string =>
   [timeS / 3600, (timeS / 60) % 60, timeS % 60]
     .map((part) => `${Math.floor(part)}`.padStart(2, '0'))
     .join(':');
@@ -178,9 +178,9 @@ export const timeAxis = (
   x: Scale,
   { left, right, top, bottom }: Plot,
 ): string[] => [
-  ...ticksOf(fromS, toS, SECONDS, (right - left) / 75).flatMap((timeS) => [
+  ...computeTicks(fromS, toS, TIME_STEPS_S, (right - left) / 75).flatMap((timeS) => [
     line([x(timeS), top], [x(timeS), bottom + 4], 'grid'),
-    words(clockText(timeS), {
+    textElement(formatTimeOfDay(timeS), {
       x: x(timeS),
       y: bottom + 17,
       class: 'tick',
@@ -191,32 +191,32 @@ export const timeAxis = (
 ];
 
 export const timeAxisTitle = ({ left, right, bottom }: Plot): string =>
-  words('time of day in the scenario (h:min:s)', {
+  textElement('time of day in the scenario (h:min:s)', {
     x: (left + right) / 2,
     y: bottom + 34,
     class: 'small',
     'text-anchor': 'middle',
   });
 
-interface Upright {
+interface VerticalAxisOptions {
   readonly values: readonly [number, number];
   readonly y: Scale;
   readonly title: string;
   /** Minimum distance between two tick labels. */
-  readonly roomPx: number;
+  readonly minSpacingPx: number;
 }
 
 /** Renders a vertical axis with round tick values and a title, to the left of a plot. */
-export const uprightAxis = (
-  { values: [from, to], y, title, roomPx }: Upright,
+export const verticalAxis = (
+  { values: [from, to], y, title, minSpacingPx }: VerticalAxisOptions,
   { left, right, top, bottom }: Plot,
 ): string[] => [
-  ...ticksOf(from, to, ROUND, (bottom - top) / roomPx).flatMap((value) => [
+  ...computeTicks(from, to, ROUND_STEPS, (bottom - top) / minSpacingPx).flatMap((value) => [
     line([left, y(value)], [right, y(value)], 'grid'),
-    words(`${value}`, { x: left - 6, y: y(value) + 4, class: 'tick', 'text-anchor': 'end' }),
+    textElement(`${value}`, { x: left - 6, y: y(value) + 4, class: 'tick', 'text-anchor': 'end' }),
   ]),
   line([left, top], [left, bottom], 'axis'),
   element('g', { transform: `translate(${left - 40} ${(top + bottom) / 2}) rotate(-90)` }, [
-    words(title, { x: 0, y: 0, class: 'small', 'text-anchor': 'middle' }),
+    textElement(title, { x: 0, y: 0, class: 'small', 'text-anchor': 'middle' }),
   ]),
 ];

@@ -5,49 +5,49 @@
  * which a vehicle at the speed limit passes every signal on green.
  */
 
-import type { Interval, Span } from '../../simulation/traffic/lamp-strip.ts';
-import type { Corridor, Way } from '../model/time-space/corridor.ts';
-import type { Lines } from '../model/time-space/trajectories.ts';
+import type { LampInterval, TimeRange } from '../../simulation/traffic/lamp-strip.ts';
+import type { Corridor, CorridorDirection } from '../model/time-space/corridor.ts';
+import type { Polylines } from '../model/time-space/trajectories.ts';
 import {
   box,
   element,
   group,
   line,
   type Plot,
-  pathOf,
+  toPathData,
   type Scale,
-  scaleOf,
-  sheetOf,
-  shortName,
+  createScale,
+  renderSvgDocument,
+  truncatedLabel,
   timeAxis,
   timeAxisTitle,
-  uprightAxis,
-  words,
+  verticalAxis,
+  textElement,
 } from './svg.ts';
 
-export interface WayDrawn {
-  readonly way: Way;
+export interface DirectionData {
+  readonly way: CorridorDirection;
   readonly stops: readonly {
-    readonly shown: readonly Interval[];
+    readonly shown: readonly LampInterval[];
     /** Arrivals on green, as a percentage of all arrivals in the run. */
     readonly onGreenPercent: number;
   }[];
-  readonly lines: Lines;
+  readonly lines: Polylines;
   /**
    * Green bands: the periods in which a vehicle that leaves the first intersection passes every
    * signal on green.
    */
-  readonly bands: readonly Span[];
+  readonly bands: readonly TimeRange[];
 }
 
-export interface TimeSpace {
+export interface TimeSpaceDiagram {
   readonly title: string;
   readonly subtitle: string;
   readonly corridor: Corridor;
-  readonly span: Span;
+  readonly span: TimeRange;
   /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
-  readonly ways: readonly WayDrawn[];
+  readonly ways: readonly DirectionData[];
 }
 
 const WIDTH_PX = 1500;
@@ -64,53 +64,53 @@ const NAME_CHARACTERS = 13;
  * Distance that the diagram extends beyond the first and last intersections, to show approaching
  * vehicles.
  */
-export const BEYOND_M = 120;
+export const MARGIN_M = 120;
 
-const kindOf = (place: number): 'up' | 'down' => (place === 0 ? 'up' : 'down');
+const directionClassOf = (index: number): 'up' | 'down' => (index === 0 ? 'up' : 'down');
 
-export const timeSpaceSvg = (drawn: TimeSpace): string => {
-  const { corridor, span, beginS, ways } = drawn;
+export const renderTimeSpaceSvg = (diagram: TimeSpaceDiagram): string => {
+  const { corridor, span, beginS, ways } = diagram;
   const lengthM = corridor.stops.at(-1)?.distanceM ?? 0;
-  const wanted = Math.max(lengthM * PX_PER_M, corridor.stops.length * PX_PER_STOP, HEIGHT_PX_MIN);
-  const plot = { ...PLOT, bottom: PLOT.top + Math.min(HEIGHT_PX_MAX, wanted) };
-  const x = scaleOf([span.fromMs, span.toMs], [plot.left, plot.right]);
-  const y = scaleOf([-BEYOND_M, lengthM + BEYOND_M], [plot.bottom, plot.top]);
+  const desiredHeight = Math.max(lengthM * PX_PER_M, corridor.stops.length * PX_PER_STOP, HEIGHT_PX_MIN);
+  const plot = { ...PLOT, bottom: PLOT.top + Math.min(HEIGHT_PX_MAX, desiredHeight) };
+  const x = createScale([span.fromMs, span.toMs], [plot.left, plot.right]);
+  const y = createScale([-MARGIN_M, lengthM + MARGIN_M], [plot.bottom, plot.top]);
   const times = [beginS + span.fromMs / 1000, beginS + span.toMs / 1000] as const;
-  const ofDay = scaleOf(times, [plot.left, plot.right]);
+  const timeOfDayScale = createScale(times, [plot.left, plot.right]);
   const clip = element('clipPath', { id: 'plot' }, [
     box([plot.left, plot.top], [plot.right, plot.bottom], ''),
   ]);
   const height = plot.bottom + 90;
-  return sheetOf({ ...drawn, width: WIDTH_PX, height }, [
+  return renderSvgDocument({ ...diagram, width: WIDTH_PX, height }, [
     clip,
-    ...uprightAxis({ values: [0, lengthM], y, title: 'distance (m)', roomPx: 45 }, plot),
-    ...timeAxis(times, ofDay, plot),
+    ...verticalAxis({ values: [0, lengthM], y, title: 'distance (m)', minSpacingPx: 45 }, plot),
+    ...timeAxis(times, timeOfDayScale, plot),
     timeAxisTitle(plot),
     group({ 'clip-path': 'url(#plot)' }, [
-      ...ways.flatMap((way, place) => bandsIn(way, { x, y, kind: kindOf(place) })),
-      ...ways.flatMap(({ lines }, place) =>
+      ...ways.flatMap((way, index) => renderGreenBands(way, { x, y, kind: directionClassOf(index) })),
+      ...ways.flatMap(({ lines }, index) =>
         lines.map((points) =>
           element('path', {
-            d: pathOf(points.map(({ ms, m }) => [x(ms), y(m)])),
-            class: kindOf(place),
+            d: toPathData(points.map(({ ms, m }) => [x(ms), y(m)])),
+            class: directionClassOf(index),
           }),
         ),
       ),
-      ...ways.flatMap((way, place) => barsIn(way, { x, y, kind: kindOf(place) })),
+      ...ways.flatMap((way, index) => renderSignalBars(way, { x, y, kind: directionClassOf(index) })),
     ]),
     ...corridor.stops.map(({ intersection: { id }, distanceM }) =>
-      shortName(id, NAME_CHARACTERS, { x: 14, y: y(distanceM) + 4, class: 'strong' }),
+      truncatedLabel(id, NAME_CHARACTERS, { x: 14, y: y(distanceM) + 4, class: 'strong' }),
     ),
-    ...ways.flatMap(({ way, stops }, place) =>
+    ...ways.flatMap(({ way, stops }, index) =>
       way.stops.map(({ distanceM }, k) =>
-        words(`${stops[k]?.onGreenPercent.toFixed(0)} % on green`, {
+        textElement(`${stops[k]?.onGreenPercent.toFixed(0)} % on green`, {
           x: plot.right + 8,
-          y: y(distanceM) + (place === 0 ? -3 : 11),
-          class: `${kindOf(place)} small`,
+          y: y(distanceM) + (index === 0 ? -3 : 11),
+          class: `${directionClassOf(index)} small`,
         }),
       ),
     ),
-    ...legendOf(ways, plot),
+    ...renderLegend(ways, plot),
   ]);
 };
 
@@ -124,7 +124,7 @@ interface Drawing {
  * Renders the signal bars of one direction: above the intersection's line for the upward direction,
  * and below it for the downward direction.
  */
-const barsIn = ({ way, stops }: WayDrawn, { x, y, kind }: Drawing): string[] =>
+const renderSignalBars = ({ way, stops }: DirectionData, { x, y, kind }: Drawing): string[] =>
   way.stops.flatMap(({ distanceM }, k) => {
     const middle = y(distanceM) + (kind === 'up' ? -1 : 1) * (BAR_PX / 2 + 1);
     return (stops[k]?.shown ?? []).map(({ fromMs, toMs, lamp }) => {
@@ -137,15 +137,15 @@ const barsIn = ({ way, stops }: WayDrawn, { x, y, kind }: Drawing): string[] =>
     });
   });
 
-const bandsIn = ({ way, bands }: WayDrawn, { x, y, kind }: Drawing): string[] =>
+const renderGreenBands = ({ way, bands }: DirectionData, { x, y, kind }: Drawing): string[] =>
   bands.map(({ fromMs, toMs }) => {
     const side = (ms: number) =>
       way.stops.map(({ distanceM, travelMs }) => [x(ms + travelMs), y(distanceM)] as const);
-    const around = [...side(fromMs), ...side(toMs).toReversed()];
-    return element('path', { d: `${pathOf(around)}Z`, class: `${kind} band` });
+    const outline = [...side(fromMs), ...side(toMs).toReversed()];
+    return element('path', { d: `${toPathData(outline)}Z`, class: `${kind} band` });
   });
 
-const legendOf = (ways: readonly WayDrawn[], plot: Plot): string[] => {
+const renderLegend = (ways: readonly DirectionData[], plot: Plot): string[] => {
   const y = plot.bottom + 62;
   const lamps = [
     ['green', 'green'],
@@ -155,8 +155,8 @@ const legendOf = (ways: readonly WayDrawn[], plot: Plot): string[] => {
   ] as const;
   const hasBands = ways.some(({ bands }) => bands.length > 0);
   const entries = [
-    ...ways.map(({ way }, place) => ({
-      mark: (x: number) => line([x, y], [x + 26, y - 8], kindOf(place)),
+    ...ways.map(({ way }, index) => ({
+      mark: (x: number) => line([x, y], [x + 26, y - 8], directionClassOf(index)),
       text: `vehicle ${way.name} (limit ${Math.round(way.speedMps * 3.6)} km/h)`,
     })),
     ...lamps.map(([lamp, text]) => ({
@@ -183,6 +183,6 @@ const legendOf = (ways: readonly WayDrawn[], plot: Plot): string[] => {
   return entries.flatMap(({ mark, text }) => {
     const at = x;
     x += 52 + text.length * 6.6;
-    return [mark(at), words(text, { x: at + 32, y, class: 'small' })];
+    return [mark(at), textElement(text, { x: at + 32, y, class: 'small' })];
   });
 };

@@ -6,7 +6,7 @@ import { type NodeView, type Role, roleOf } from '../model/district-view.ts';
 import type { Vector } from '../model/geometry.ts';
 import { font, type Paint } from './paint.ts';
 
-export interface BadgeLook {
+export interface BadgeOptions {
   readonly node: NodeView;
   readonly paint: Paint;
   /** True to draw only the role symbol, when there is no room for the node's name. */
@@ -16,7 +16,7 @@ export interface BadgeLook {
 }
 
 /** The symbol for each role, used in badges and tables. */
-export const SIGNS: Record<Role, string> = {
+export const ROLE_SYMBOLS: Record<Role, string> = {
   leader: '★',
   candidate: '?',
   backup: '',
@@ -25,34 +25,34 @@ export const SIGNS: Record<Role, string> = {
   unknown: '·',
 };
 
-export const signOf = (node: NodeView): string =>
-  node.standing === 'stalled' ? '‖' : SIGNS[roleOf(node)];
+export const roleSymbolOf = (node: NodeView): string =>
+  node.standing === 'stalled' ? '‖' : ROLE_SYMBOLS[roleOf(node)];
 
 export const drawBadge = (
   context: CanvasRenderingContext2D,
   { x, y }: Vector,
-  { node, paint, isSmall, isLeader }: BadgeLook,
+  { node, paint, isSmall, isLeader }: BadgeOptions,
 ): void => {
-  const sign = signOf(node);
-  const text = isSmall ? sign : sign === '' ? node.node : `${sign} ${node.node}`;
+  const symbol = roleSymbolOf(node);
+  const text = isSmall ? symbol : symbol === '' ? node.node : `${symbol} ${node.node}`;
   context.font = font(isSmall ? 10 : 12, isLeader ? 700 : 500);
   const width = context.measureText(text).width + (isSmall ? 6 : 12);
   const height = isSmall ? 14 : 18;
-  const [back, front] = coloursOf(node, isLeader, paint);
-  context.fillStyle = back;
-  context.strokeStyle = front;
+  const [background, foreground] = pickBadgeColours(node, isLeader, paint);
+  context.fillStyle = background;
+  context.strokeStyle = foreground;
   context.lineWidth = 1;
   context.beginPath();
   context.roundRect(x, y - height / 2, width, height, height / 2);
   context.fill();
   if (!isLeader) context.stroke();
-  context.fillStyle = front;
+  context.fillStyle = foreground;
   context.textAlign = 'center';
   context.textBaseline = 'middle';
   context.fillText(text, x + width / 2, y + 0.5);
 };
 
-const coloursOf = (node: NodeView, isLeader: boolean, paint: Paint): [string, string] => {
+const pickBadgeColours = (node: NodeView, isLeader: boolean, paint: Paint): [string, string] => {
   if (isLeader) return [paint.accent, paint.accentText];
   if (node.standing === 'down') return [paint.panel, paint.bad];
   const role = roleOf(node);

@@ -4,19 +4,19 @@ interface Props {
   readonly label: string;
   readonly unit: string;
   readonly counts: readonly number[];
-  readonly chosen: number;
-  readonly choose: (count: number) => void;
+  readonly selected: number;
+  readonly onSelect: (count: number) => void;
 }
 
-export const CountChoice = ({ label, unit, counts, chosen, choose }: Props) => (
+export const CountSelector = ({ label, unit, counts, selected, onSelect }: Props) => (
   <div class="buttons" role="toolbar" aria-label={label}>
     {counts.map((count) => (
       <button
         key={count}
         type="button"
         class="live"
-        aria-pressed={count === chosen}
-        onClick={() => choose(count)}
+        aria-pressed={count === selected}
+        onClick={() => onSelect(count)}
       >
         {count} {unit}
       </button>

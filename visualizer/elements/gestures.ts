@@ -4,103 +4,103 @@
  */
 import type { Vector } from '../model/geometry.ts';
 
-export interface Meanings {
+export interface GestureHandlers {
   readonly keys: Readonly<Record<string, () => void>>;
   /** Returns true if the next drag should draw a line instead of panning. */
-  readonly isLining?: () => boolean;
-  readonly pan: (dx: number, dy: number) => void;
-  readonly zoom: (times: number, at: Vector) => void;
-  readonly click: (at: Vector) => void;
+  readonly isDrawingLine?: () => boolean;
+  readonly onPan: (dx: number, dy: number) => void;
+  readonly onZoom: (factor: number, at: Vector) => void;
+  readonly onClick: (at: Vector) => void;
   /** Called repeatedly while the user draws a line, and once more when the line is complete. */
-  readonly line?: (line: readonly [Vector, Vector], isDone: boolean) => void;
+  readonly onLine?: (line: readonly [Vector, Vector], isDone: boolean) => void;
 }
 
 /** Pointer travel in pixels: the maximum for a click, and the minimum for a line. */
-const CLICK_PX = 5;
-const LINE_PX = 20;
+const MAX_CLICK_TRAVEL_PX = 5;
+const MIN_LINE_LENGTH_PX = 20;
 /** The wheel delta that changes the zoom level by a factor of e. */
-const WHEEL = 400;
+const WHEEL_DELTA_SCALE = 400;
 /** Lower bound on the finger distance in a pinch, because smaller distances are unreliable. */
-const APART_PX_MIN = 20;
+const MIN_PINCH_DISTANCE_PX = 20;
 
 export class Gestures {
   readonly #pane: HTMLElement;
-  readonly #meanings: Meanings;
-  readonly #heard = new AbortController();
-  readonly #fingers = new Map<number, Vector>();
-  #travelled = 0;
-  #lineFrom: Vector | undefined;
+  readonly #handlers: GestureHandlers;
+  readonly #abortController = new AbortController();
+  readonly #pointers = new Map<number, Vector>();
+  #travelledPx = 0;
+  #lineStart: Vector | undefined;
 
-  constructor(pane: HTMLElement, meanings: Meanings) {
+  constructor(pane: HTMLElement, handlers: GestureHandlers) {
     this.#pane = pane;
-    this.#meanings = meanings;
+    this.#handlers = handlers;
     const on = <K extends keyof HTMLElementEventMap>(
       type: K,
-      hear: (event: HTMLElementEventMap[K]) => void,
-    ) => pane.addEventListener(type, hear, { passive: false, signal: this.#heard.signal });
-    on('pointerdown', (event) => this.#press(event));
-    on('pointermove', (event) => this.#drag(event));
-    on('pointerup', (event) => this.#release(event));
-    on('pointercancel', (event) => this.#fingers.delete(event.pointerId));
+      listener: (event: HTMLElementEventMap[K]) => void,
+    ) => pane.addEventListener(type, listener, { passive: false, signal: this.#abortController.signal });
+    on('pointerdown', (event) => this.#onPointerDown(event));
+    on('pointermove', (event) => this.#onPointerMove(event));
+    on('pointerup', (event) => this.#onPointerUp(event));
+    on('pointercancel', (event) => this.#pointers.delete(event.pointerId));
     on('wheel', (event) => {
       event.preventDefault();
-      meanings.zoom(Math.exp(-event.deltaY / WHEEL), placeOf(event));
+      handlers.onZoom(Math.exp(-event.deltaY / WHEEL_DELTA_SCALE), positionOf(event));
     });
     on('keydown', (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
       // Shift+arrow keys are global shortcuts, handled in `shell/keys.ts`.
       if (event.shiftKey && event.key.startsWith('Arrow')) return;
-      const act = meanings.keys[event.key];
-      if (!act) return;
+      const handler = handlers.keys[event.key];
+      if (!handler) return;
       event.preventDefault();
       event.stopPropagation();
-      act();
+      handler();
     });
   }
 
   close(): void {
-    this.#heard.abort();
+    this.#abortController.abort();
   }
 
-  #press(event: PointerEvent): void {
+  #onPointerDown(event: PointerEvent): void {
     this.#pane.setPointerCapture(event.pointerId);
     this.#pane.focus();
-    const at = placeOf(event);
-    this.#fingers.set(event.pointerId, at);
-    this.#travelled = 0;
-    this.#lineFrom = this.#meanings.isLining?.() ? at : undefined;
+    const at = positionOf(event);
+    this.#pointers.set(event.pointerId, at);
+    this.#travelledPx = 0;
+    this.#lineStart = this.#handlers.isDrawingLine?.() ? at : undefined;
   }
 
-  #drag(event: PointerEvent): void {
-    const before = this.#fingers.get(event.pointerId);
-    if (!before) return;
-    const at = placeOf(event);
-    const [dx, dy] = [at.x - before.x, at.y - before.y];
-    this.#travelled += Math.hypot(dx, dy);
-    if (this.#lineFrom) this.#meanings.line?.([this.#lineFrom, at], false);
-    else if (this.#fingers.size === 2) this.#pinch(event.pointerId, before, at);
-    else if (this.#travelled > CLICK_PX) this.#meanings.pan(dx, dy);
-    this.#fingers.set(event.pointerId, at);
+  #onPointerMove(event: PointerEvent): void {
+    const previous = this.#pointers.get(event.pointerId);
+    if (!previous) return;
+    const at = positionOf(event);
+    const [dx, dy] = [at.x - previous.x, at.y - previous.y];
+    this.#travelledPx += Math.hypot(dx, dy);
+    if (this.#lineStart) this.#handlers.onLine?.([this.#lineStart, at], false);
+    else if (this.#pointers.size === 2) this.#pinch(event.pointerId, previous, at);
+    else if (this.#travelledPx > MAX_CLICK_TRAVEL_PX) this.#handlers.onPan(dx, dy);
+    this.#pointers.set(event.pointerId, at);
   }
 
-  #pinch(id: number, before: Vector, at: Vector): void {
-    const other = [...this.#fingers].find(([finger]) => finger !== id)?.[1];
+  #pinch(id: number, previous: Vector, at: Vector): void {
+    const other = [...this.#pointers].find(([pointerId]) => pointerId !== id)?.[1];
     if (!other) return;
-    const apart = (point: Vector) =>
-      Math.max(APART_PX_MIN, Math.hypot(point.x - other.x, point.y - other.y));
+    const distanceToOther = (point: Vector) =>
+      Math.max(MIN_PINCH_DISTANCE_PX, Math.hypot(point.x - other.x, point.y - other.y));
     const middle = { x: (at.x + other.x) / 2, y: (at.y + other.y) / 2 };
-    this.#meanings.zoom(apart(at) / apart(before), middle);
+    this.#handlers.onZoom(distanceToOther(at) / distanceToOther(previous), middle);
   }
 
-  #release(event: PointerEvent): void {
-    if (!this.#fingers.delete(event.pointerId)) return;
-    const at = placeOf(event);
-    const from = this.#lineFrom;
-    this.#lineFrom = undefined;
+  #onPointerUp(event: PointerEvent): void {
+    if (!this.#pointers.delete(event.pointerId)) return;
+    const at = positionOf(event);
+    const from = this.#lineStart;
+    this.#lineStart = undefined;
     if (from) {
-      if (this.#travelled > LINE_PX) this.#meanings.line?.([from, at], true);
-    } else if (this.#travelled <= CLICK_PX) this.#meanings.click(at);
+      if (this.#travelledPx > MIN_LINE_LENGTH_PX) this.#handlers.onLine?.([from, at], true);
+    } else if (this.#travelledPx <= MAX_CLICK_TRAVEL_PX) this.#handlers.onClick(at);
   }
 }
 
-const placeOf = (event: MouseEvent): Vector => ({ x: event.offsetX, y: event.offsetY });
+const positionOf = (event: MouseEvent): Vector => ({ x: event.offsetX, y: event.offsetY });

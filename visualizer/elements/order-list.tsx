@@ -2,9 +2,9 @@
  * Lists the active operator overrides and their expiry times. Renders nothing if there are none.
  */
 
-import { orderText } from '../../protocol/cluster/order-text.ts';
-import { type DistrictView, standingOrders } from '../model/district-view.ts';
-import { endText } from '../view-model/format.ts';
+import { formatOverride } from '../../protocol/cluster/order-text.ts';
+import { type DistrictView, listActiveOrders } from '../model/district-view.ts';
+import { formatExpiry } from '../view-model/format.ts';
 
 interface Props {
   readonly district: DistrictView;
@@ -13,7 +13,7 @@ interface Props {
 }
 
 export const OrderList = ({ district, intersection }: Props) => {
-  const orders = standingOrders(district).filter(
+  const orders = listActiveOrders(district).filter(
     (order) => intersection === undefined || order.intersection === intersection,
   );
   if (orders.length === 0) return null;
@@ -25,9 +25,9 @@ export const OrderList = ({ district, intersection }: Props) => {
           <li key={JSON.stringify(order)}>
             <strong>
               {intersection === undefined && `${order.intersection}: `}
-              {orderText(order)}
+              {formatOverride(order)}
             </strong>{' '}
-            <span class="faint">{endText(order.untilMs, district.t)}</span>
+            <span class="faint">{formatExpiry(order.untilMs, district.t)}</span>
           </li>
         ))}
       </ul>

@@ -22,21 +22,21 @@ export interface Paint {
   readonly unlit: string;
 }
 
-const NAMES: readonly (keyof Paint)[] = [
+const COLOUR_NAMES: readonly (keyof Paint)[] = [
   ...(['ground', 'street', 'kerb', 'text', 'faint', 'panel', 'line', 'accent'] as const),
   ...(['accentText', 'bad', 'warn', 'green', 'amber', 'red', 'head', 'unlit'] as const),
 ];
 
 /** Reads the colours from CSS custom properties: `--accent-text` becomes `accentText`. */
-export const paintOf = (element: Element): Paint => {
+export const readPaint = (element: Element): Paint => {
   const style = getComputedStyle(element);
-  const found = NAMES.map((name) => {
+  const entries = COLOUR_NAMES.map((name) => {
     const property = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     return [name, style.getPropertyValue(property).trim()];
   });
-  return Object.fromEntries(found) as Record<keyof Paint, string>;
+  return Object.fromEntries(entries) as Record<keyof Paint, string>;
 };
 
 /** Returns the CSS font shorthand that all canvases use, for a given size and weight. */
-export const font = (pixels: number, weight = 500): string =>
-  `${weight} ${pixels}px system-ui, -apple-system, "Segoe UI", Roboto, sans-serif`;
+export const font = (sizePx: number, weight = 500): string =>
+  `${weight} ${sizePx}px system-ui, -apple-system, "Segoe UI", Roboto, sans-serif`;

@@ -7,16 +7,16 @@ export interface Size {
 }
 
 /** Returns the element's size in pixels. Width and height are 0 until the first measurement. */
-export const useSize = (place: { readonly current: HTMLElement | null }): Size => {
+export const useSize = (elementRef: { readonly current: HTMLElement | null }): Size => {
   const [size, setSize] = useState<Size>({ width: 0, height: 0 });
   useEffect(() => {
-    const { current } = place;
+    const { current } = elementRef;
     if (!current) return undefined;
     const observer = new ResizeObserver(() => {
       setSize({ width: current.clientWidth, height: current.clientHeight });
     });
     observer.observe(current);
     return () => observer.disconnect();
-  }, [place]);
+  }, [elementRef]);
   return size;
 };

@@ -4,9 +4,9 @@
  */
 import { type Static, Type } from '../../protocol/schema.ts';
 
-const name = Type.String({ minLength: 1, maxLength: 200 });
-const node = { node: name };
-const ratio = Type.Number({ minimum: 0, maximum: 0.9 });
+const nameSchema = Type.String({ minLength: 1, maxLength: 200 });
+const node = { node: nameSchema };
+const ratioSchema = Type.Number({ minimum: 0, maximum: 0.9 });
 
 export const actionTable = {
   /** Terminates the node's process immediately, like SIGKILL. */
@@ -21,18 +21,18 @@ export const actionTable = {
    * Partitions the network so that only nodes on the same side can communicate. Unlisted nodes form
    * an additional side.
    */
-  partition: Type.Object({ sides: Type.Array(Type.Array(name)) }),
+  partition: Type.Object({ sides: Type.Array(Type.Array(nameSchema)) }),
   /** Drops all messages between two nodes, in both directions. */
-  cut: Type.Object({ from: name, to: name }),
+  cut: Type.Object({ from: nameSchema, to: nameSchema }),
   /** Delays all messages between two nodes, in both directions. */
-  slow: Type.Object({ from: name, to: name, byMs: Type.Number({ minimum: 1, maximum: 2000 }) }),
+  slow: Type.Object({ from: nameSchema, to: nameSchema, byMs: Type.Number({ minimum: 1, maximum: 2000 }) }),
   /** Restores the link between two nodes by removing any injected cut or delay. */
-  mend: Type.Object({ from: name, to: name }),
+  mend: Type.Object({ from: nameSchema, to: nameSchema }),
   /** Removes all injected cuts, delays and partitions. */
   heal: Type.Object({}),
   /** Sets the network conditions: the loss ratio and maximum latency for all datagrams. */
   weather: Type.Object({
-    lossRatio: ratio,
+    lossRatio: ratioSchema,
     latencyMsMax: Type.Number({ minimum: 1, maximum: 2000 }),
   }),
   /** Sets the drift of the node's host clock, in microseconds per second. */
@@ -41,7 +41,7 @@ export const actionTable = {
    * Requests preemption along a route. Each intersection turns green when the vehicle is due there.
    */
   preempt: Type.Object({
-    route: Type.Array(Type.Object({ intersection: name, group: name }), {
+    route: Type.Array(Type.Object({ intersection: nameSchema, group: nameSchema }), {
       minItems: 1,
       maxItems: 30,
     }),

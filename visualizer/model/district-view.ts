@@ -18,7 +18,7 @@ import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { type NetworkView, quietNetwork } from './network-view.ts';
+import { type NetworkView, faultFreeNetwork } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
 
 /** Maximum numbers of log entries and notes that a view retains for display. */
@@ -26,7 +26,7 @@ export const LOG_MAX = 200;
 export const NOTES_MAX = 300;
 
 /** Status of a node's process. It is `unknown` until a journal line reports on the node. */
-export type Standing = 'unknown' | 'up' | 'stalled' | 'down';
+export type ProcessStatus = 'unknown' | 'up' | 'stalled' | 'down';
 export type Role = 'leader' | 'candidate' | 'backup' | 'leaderless' | 'down' | 'unknown';
 
 /** A peer's entry in one node's membership view. */
@@ -48,7 +48,7 @@ export interface Rate {
   readonly perSecond: number | undefined;
 }
 
-export interface Step {
+export interface LastTransition {
   readonly atMs: number;
   readonly from: unknown;
 }
@@ -57,7 +57,7 @@ export interface NodeView {
   readonly node: string;
   /** The intersection that the node controls. */
   readonly intersection: string | undefined;
-  readonly standing: Standing;
+  readonly standing: ProcessStatus;
   readonly pid: number | undefined;
   readonly incarnation: number | undefined;
   readonly group: string | undefined;
@@ -79,7 +79,7 @@ export interface NodeView {
   /** Current state of each machine, keyed by machine name. */
   readonly machines: Readonly<Record<string, unknown>>;
   /** Time and source state of each machine's most recent transition. */
-  readonly steps: Readonly<Record<string, Step>>;
+  readonly steps: Readonly<Record<string, LastTransition>>;
   readonly said: Rate;
   readonly heard: Rate;
   readonly trouble: string | undefined;
@@ -116,13 +116,13 @@ export interface Streets {
   readonly names?: Readonly<Record<string, string>>;
 }
 
-export const streetsOf = ({ intersections, links, numbered }: District): Streets => {
+export const extractStreets = ({ intersections, links, numbered }: District): Streets => {
   const named = numbered?.intersections.flatMap(({ id, name }) => (name ? [[id, name]] : [])) ?? [];
   return { intersections, links, ...(named.length > 0 && { names: Object.fromEntries(named) }) };
 };
 
 /** Formats an intersection for display: its id, followed by its name if it has one. */
-export const placeOf = ({ names = {} }: Streets, id: string): string =>
+export const formatIntersection = ({ names = {} }: Streets, id: string): string =>
   Object.hasOwn(names, id) ? `${id} ${names[id]}` : id;
 
 export interface DistrictView {
@@ -145,10 +145,10 @@ export interface DistrictView {
   traffic: TrafficView | undefined;
 }
 
-const noRate: Rate = { sinceMs: 0, bytes: 0, perSecond: undefined };
+const initialRate: Rate = { sinceMs: 0, bytes: 0, perSecond: undefined };
 
 /** Creates the view of a node for which only the intersection is known. */
-export const unknownNode = (node: string, intersection: string | undefined): NodeView => ({
+export const createNodeView = (node: string, intersection: string | undefined): NodeView => ({
   node,
   intersection,
   standing: 'unknown',
@@ -168,20 +168,20 @@ export const unknownNode = (node: string, intersection: string | undefined): Nod
   view: new Map(),
   machines: {},
   steps: {},
-  said: noRate,
-  heard: noRate,
+  said: initialRate,
+  heard: initialRate,
   trouble: undefined,
 });
 
 /** Creates the initial district view, before any journal line is applied. */
-export const emptyView = (name: string, streets: Streets): DistrictView => {
+export const createEmptyView = (name: string, streets: Streets): DistrictView => {
   const district: DistrictView = {
     t: 0,
     name,
     streets: { intersections: [], links: [] },
     nodes: new Map(),
     intersections: new Map(),
-    network: quietNetwork,
+    network: faultFreeNetwork,
     voters: [],
     log: [],
     plan: undefined,
@@ -200,41 +200,41 @@ export const addStreets = (
   { intersections, links, names }: Streets,
 ): void => {
   const known = new Set(district.streets.intersections.map(({ id }) => id));
-  const fresh = intersections.filter(({ id }) => !known.has(id));
-  if (fresh.length === 0) return;
-  for (const intersection of fresh) {
+  const added = intersections.filter(({ id }) => !known.has(id));
+  if (added.length === 0) return;
+  for (const intersection of added) {
     // The intersection's lamp states may already have been reported.
-    const shown = district.intersections.get(intersection.id);
+    const existing = district.intersections.get(intersection.id);
     const dark = { lamps: undefined, sinceMs: district.t };
-    district.intersections.set(intersection.id, shown ?? dark);
+    district.intersections.set(intersection.id, existing ?? dark);
     for (const node of nodesOf(intersection)) {
-      const known = district.nodes.get(node) ?? unknownNode(node, intersection.id);
+      const known = district.nodes.get(node) ?? createNodeView(node, intersection.id);
       district.nodes.set(node, { ...known, intersection: intersection.id });
     }
   }
-  const is =
+  const matchesLink =
     ({ from, to }: Link) =>
-    (one: Link) =>
-      one.from === from && one.to === to;
+    (other: Link) =>
+      other.from === from && other.to === to;
   district.streets = {
     ...district.streets,
     ...(names && { names }),
-    intersections: [...district.streets.intersections, ...fresh],
+    intersections: [...district.streets.intersections, ...added],
     links: [
       ...district.streets.links,
-      ...links.filter((link) => !district.streets.links.some(is(link))),
+      ...links.filter((link) => !district.streets.links.some(matchesLink(link))),
     ],
   };
 };
 
-export const copyOf = (district: DistrictView): DistrictView => ({
+export const copyView = (district: DistrictView): DistrictView => ({
   ...district,
   nodes: new Map(district.nodes),
   intersections: new Map(district.intersections),
 });
 
 /** Returns the top-level state name of an XState state value. */
-export const outermost = (value: unknown): string | undefined =>
+export const topLevelStateOf = (value: unknown): string | undefined =>
   typeof value === 'string'
     ? value
     : typeof value === 'object' && value !== null
@@ -244,14 +244,14 @@ export const outermost = (value: unknown): string | undefined =>
 export const roleOf = (node: NodeView): Role => {
   if (node.standing === 'down') return 'down';
   if (node.standing === 'unknown') return 'unknown';
-  const election = outermost(node.machines['election']);
+  const election = topLevelStateOf(node.machines['election']);
   if (election === 'leader' || node.leader === node.node) return 'leader';
   if (election === 'candidate' || election === 'prospective') return 'candidate';
   return node.leader === undefined ? 'leaderless' : 'backup';
 };
 
 /** Returns the operator overrides that are active at the view's time. */
-export const standingOrders = ({ orders, t }: Pick<DistrictView, 'orders' | 't'>): Order[] =>
+export const listActiveOrders = ({ orders, t }: Pick<DistrictView, 'orders' | 't'>): Order[] =>
   orders.filter(({ untilMs }) => untilMs === undefined || untilMs > t);
 
 /** Returns the leader with the highest term, or undefined if no node is a leader. */

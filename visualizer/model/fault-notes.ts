@@ -11,17 +11,17 @@ export type FaultNote =
   | { readonly kind: 'drifting'; readonly node: string; readonly ppm: number }
   | { readonly kind: 'network'; readonly change: (network: NetworkView) => NetworkView };
 
-type Read = (...words: string[]) => FaultNote;
+type NoteParser = (...captures: string[]) => FaultNote;
 
 const network = (change: (network: NetworkView) => NetworkView): FaultNote => ({
   kind: 'network',
   change,
 });
 
-const without = ({ cuts }: NetworkView, from: string, to: string) =>
+const removeCut = ({ cuts }: NetworkView, from: string, to: string) =>
   cuts.filter(([a, b]) => a !== from || b !== to);
 
-const NOTES: readonly (readonly [RegExp, Read])[] = [
+const NOTE_PARSERS: readonly (readonly [RegExp, NoteParser])[] = [
   [/^kill (\S+?)(?:, host and all)?$/, (node = '') => ({ kind: 'killed', node })],
   [/^start (\S+)(?: with an empty disk)?$/, (node = '') => ({ kind: 'started', node })],
   [/^stop (\S+)$/, (node = '') => ({ kind: 'stopping', node })],
@@ -36,48 +36,48 @@ const NOTES: readonly (readonly [RegExp, Read])[] = [
   [
     /^cut (\S+) → (\S+)$/,
     (from = '', to = '') =>
-      network((now) => ({ ...now, cuts: [...without(now, from, to), [from, to]] })),
+      network((current) => ({ ...current, cuts: [...removeCut(current, from, to), [from, to]] })),
   ],
   [
     /^mend (\S+) → (\S+)$/,
-    (from = '', to = '') => network((now) => ({ ...now, cuts: without(now, from, to) })),
+    (from = '', to = '') => network((current) => ({ ...current, cuts: removeCut(current, from, to) })),
   ],
   [
     /^slow (\S+) → (\S+) by (\S+) ms$/,
     (from = '', to = '', ms = '0') =>
-      network((now) => {
-        const others = now.slow.filter(([a, b]) => a !== from || b !== to);
+      network((current) => {
+        const others = current.slow.filter(([a, b]) => a !== from || b !== to);
         const byMs = Number(ms);
-        return { ...now, slow: byMs > 0 ? [...others, [from, to, byMs] as const] : others };
+        return { ...current, slow: byMs > 0 ? [...others, [from, to, byMs] as const] : others };
       }),
   ],
   [
     /^partition (.+)$/,
     (text = '') => {
       const sides = text.split(' | ').map((side) => side.split('+'));
-      return network((now) => ({ ...now, sides }));
+      return network((current) => ({ ...current, sides }));
     },
   ],
-  [/^reunite$/, () => network((now) => ({ ...now, sides: [] }))],
-  [/^heal$/, () => network((now) => ({ ...now, sides: [], cuts: [], slow: [] }))],
+  [/^reunite$/, () => network((current) => ({ ...current, sides: [] }))],
+  [/^heal$/, () => network((current) => ({ ...current, sides: [], cuts: [], slow: [] }))],
   [
     /^network (\{.*\})$/,
     (text = '{}') => {
       const { lossRatio, latencyMsMax } = JSON.parse(text) as Partial<NetworkView>;
-      return network((now) => ({
-        ...now,
-        lossRatio: lossRatio ?? now.lossRatio,
-        latencyMsMax: latencyMsMax ?? now.latencyMsMax,
+      return network((current) => ({
+        ...current,
+        lossRatio: lossRatio ?? current.lossRatio,
+        latencyMsMax: latencyMsMax ?? current.latencyMsMax,
       }));
     },
   ],
 ];
 
 /** Parses a fault note. Returns undefined if the message does not affect the district view. */
-export const readFaultNote = (message: string): FaultNote | undefined => {
-  for (const [pattern, read] of NOTES) {
-    const found = pattern.exec(message);
-    if (found) return read(...found.slice(1));
+export const parseFaultNote = (message: string): FaultNote | undefined => {
+  for (const [pattern, parse] of NOTE_PARSERS) {
+    const match = pattern.exec(message);
+    if (match) return parse(...match.slice(1));
   }
   return undefined;
 };

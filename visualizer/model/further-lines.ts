@@ -10,30 +10,30 @@ interface Span {
   readonly toMs: number;
 }
 
-interface Further {
+interface ReadResult {
   /** True if the caller must discard the results of earlier reads. */
-  readonly isAnew: boolean;
+  readonly isReset: boolean;
   readonly lines: readonly JournalLine[];
 }
 
-export class FurtherLines {
-  #about: readonly unknown[] = [];
+export class IncrementalReader {
+  #dependencies: readonly unknown[] = [];
   #span: Span = { fromMs: 0, toMs: 0 };
 
   /**
    * Returns the new lines in the window. The reader resets if the history or any element of
    * `dependencies` has changed, or if the window has jumped in time.
    */
-  read(history: History, about: readonly unknown[], wanted: Span): Further {
+  read(history: History, dependencies: readonly unknown[], requested: Span): ReadResult {
     // Clamp the window to the end of the journal, because later lines have not arrived yet.
-    const span = { fromMs: wanted.fromMs, toMs: Math.min(wanted.toMs, history.lastMs) };
+    const span = { fromMs: requested.fromMs, toMs: Math.min(requested.toMs, history.lastMs) };
     const { fromMs, toMs } = this.#span;
-    const all = [history, ...about];
+    const keys = [history, ...dependencies];
     const isSame =
-      all.length === this.#about.length && all.every((one, k) => one === this.#about[k]);
-    const goesOn = isSame && span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
-    this.#about = all;
+      keys.length === this.#dependencies.length && keys.every((key, k) => key === this.#dependencies[k]);
+    const isContinuation = isSame && span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
+    this.#dependencies = keys;
     this.#span = span;
-    return { isAnew: !goesOn, lines: history.between(goesOn ? toMs : span.fromMs, span.toMs) };
+    return { isReset: !isContinuation, lines: history.between(isContinuation ? toMs : span.fromMs, span.toMs) };
   }
 }

@@ -5,13 +5,13 @@
  */
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import {
-  approachesOf,
-  around,
-  distinct,
+  findApproaches,
+  findSurroundings,
+  distinctDirections,
   dot,
-  placesOf,
-  rankOf,
-  SAME_STREET,
+  indexPositions,
+  computeLaneRank,
+  SAME_STREET_COSINE,
   type Vector,
 } from '../../simulation/traffic/approaches.ts';
 
@@ -25,14 +25,14 @@ export interface Head {
   /** Zero-based lane index, counted from the middle of the street to the kerb. */
   readonly lane: number;
   /** True if the head's approach is unknown. Such a head is drawn at a corner. */
-  readonly isLost: boolean;
+  readonly hasUnknownApproach: boolean;
   /**
    * Directions of the head's arrow: any combination of `s` (straight), `l` (left) and `r` (right).
    */
   readonly turns: string;
 }
 
-export interface Crossing {
+export interface IntersectionLayout {
   readonly id: string;
   readonly at: Vector;
   readonly heads: readonly Head[];
@@ -40,63 +40,63 @@ export interface Crossing {
   readonly stubs: readonly Vector[];
 }
 
-export const crossingsOf = (
+export const layOutIntersections = (
   intersections: readonly Intersection[],
   links: readonly Link[],
-): Crossing[] => {
-  const places = placesOf(intersections);
+): IntersectionLayout[] => {
+  const positions = indexPositions(intersections);
   return intersections.map((intersection) => {
-    const here = around(intersection, links, places);
-    const { at, streets } = here;
+    const surroundings = findSurroundings(intersection, links, positions);
+    const { centre: at, streets } = surroundings;
     const entries = intersection.groups.map((group) => ({
       group,
-      approaches: approachesOf(group, here),
+      approaches: findApproaches(group, surroundings),
     }));
-    const heads = headsOf(entries);
-    const approached = heads.filter(({ isLost }) => !isLost).map(({ towards }) => towards);
-    const stubs = distinct(approached).filter(
-      (towards) => !streets.some((street) => dot(street, towards) > SAME_STREET),
+    const heads = layOutHeads(entries);
+    const approached = heads.filter(({ hasUnknownApproach }) => !hasUnknownApproach).map(({ towards }) => towards);
+    const stubs = distinctDirections(approached).filter(
+      (towards) => !streets.some((street) => dot(street, towards) > SAME_STREET_COSINE),
     );
     return { id: intersection.id, at, heads, stubs };
   });
 };
 
-interface Entry {
+interface GroupApproaches {
   readonly group: Group;
   readonly approaches: readonly Vector[];
 }
 
-interface Placed {
+interface HeadPosition {
   readonly group: Group;
   readonly towards: Vector;
-  readonly isLost: boolean;
+  readonly hasUnknownApproach: boolean;
 }
 
-const headsOf = (entries: readonly Entry[]): Head[] => {
-  const placed = entries.flatMap(({ group, approaches }) =>
-    approaches.map((towards) => ({ group, towards, isLost: false })),
+const layOutHeads = (entries: readonly GroupApproaches[]): Head[] => {
+  const onApproaches = entries.flatMap(({ group, approaches }) =>
+    approaches.map((towards) => ({ group, towards, hasUnknownApproach: false })),
   );
-  const lost = entries.filter(({ approaches }) => approaches.length === 0);
+  const unassigned = entries.filter(({ approaches }) => approaches.length === 0);
   // Signal groups without a known approach are drawn between the streets.
-  const spread = lost.map(({ group }, k) => {
-    const angle = Math.PI / 4 + (2 * Math.PI * k) / Math.max(4, lost.length);
-    return { group, towards: { x: Math.sin(angle), y: Math.cos(angle) }, isLost: true };
+  const atCorners = unassigned.map(({ group }, k) => {
+    const angle = Math.PI / 4 + (2 * Math.PI * k) / Math.max(4, unassigned.length);
+    return { group, towards: { x: Math.sin(angle), y: Math.cos(angle) }, hasUnknownApproach: true };
   });
-  const byStreet = new Map<string, Placed[]>();
-  for (const one of [...placed, ...spread]) {
-    const isWalk = one.group.kind === 'pedestrian';
-    const key = `${one.towards.x.toFixed(2)} ${one.towards.y.toFixed(2)} ${isWalk}`;
-    byStreet.set(key, [...(byStreet.get(key) ?? []), one]);
+  const byStreet = new Map<string, HeadPosition[]>();
+  for (const head of [...onApproaches, ...atCorners]) {
+    const isPedestrian = head.group.kind === 'pedestrian';
+    const key = `${head.towards.x.toFixed(2)} ${head.towards.y.toFixed(2)} ${isPedestrian}`;
+    byStreet.set(key, [...(byStreet.get(key) ?? []), head]);
   }
   return [...byStreet.values()].flatMap((side) =>
     side
-      .map((one) => ({ ...one, turns: turnsOf(one.group) }))
-      .sort((a, b) => rankOf(a.turns) - rankOf(b.turns) || (a.group.id < b.group.id ? -1 : 1))
-      .map(({ group, towards, isLost, turns }, lane) => ({
+      .map((head) => ({ ...head, turns: turnsOf(head.group) }))
+      .sort((a, b) => computeLaneRank(a.turns) - computeLaneRank(b.turns) || (a.group.id < b.group.id ? -1 : 1))
+      .map(({ group, towards, hasUnknownApproach, turns }, lane) => ({
         group: group.id,
         kind: group.kind,
         towards,
-        isLost,
+        hasUnknownApproach,
         lane,
         turns,
       })),
@@ -128,4 +128,4 @@ export const toPane = ({ at, scale }: Camera, { width, height }: Size, point: Ve
  * Distance from the intersection centre to the stop lines, in intersection radii. Stop lines are
  * drawn behind the signal heads.
  */
-export const STOP = 1.5;
+export const STOP_LINE_RADII = 1.5;

@@ -10,8 +10,8 @@
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from './apply-line.ts';
-import { copyOf, type DistrictView } from './district-view.ts';
-import { type Opening, snapshotOf, viewOf } from './snapshot.ts';
+import { copyView, type DistrictView } from './district-view.ts';
+import { type JournalSnapshot, createSnapshot, restoreView } from './snapshot.ts';
 
 /**
  * Default maximum number of retained journal lines: about 100 MB, or ten minutes of output from a
@@ -38,7 +38,7 @@ export interface HistoryOptions {
 interface Cursor {
   readonly segment: Segment;
   readonly count: number;
-  readonly picture: DistrictView;
+  readonly view: DistrictView;
 }
 
 export class History {
@@ -52,14 +52,14 @@ export class History {
   #cursor: Cursor | undefined;
 
   constructor(
-    opening: Opening,
+    snapshot: JournalSnapshot,
     { linesMax = LINES_MAX, segmentLines = SEGMENT_LINES }: HistoryOptions = {},
   ) {
     this.#linesMax = linesMax;
     this.#segmentLines = segmentLines;
-    this.#latest = viewOf(opening);
+    this.#latest = restoreView(snapshot);
     this.#lastMs = this.#latest.t;
-    this.append(opening.lines ?? []);
+    this.append(snapshot.lines ?? []);
   }
 
   /** Number of retained lines. */
@@ -84,9 +84,9 @@ export class History {
   append(lines: readonly JournalLine[]): void {
     for (const line of lines) this.#add(line);
     while (this.#count > this.#linesMax && this.#segments.length > 1) {
-      const gone = this.#segments.shift()?.lines.length ?? 0;
-      this.#count -= gone;
-      this.#dropped += gone;
+      const droppedCount = this.#segments.shift()?.lines.length ?? 0;
+      this.#count -= droppedCount;
+      this.#dropped += droppedCount;
     }
   }
 
@@ -95,17 +95,17 @@ export class History {
    * the caller may retain it.
    */
   at(atMs: number): DistrictView {
-    if (atMs >= this.#lastMs) return copyOf(this.#latest);
+    if (atMs >= this.#lastMs) return copyView(this.#latest);
     const segment = this.#segmentAt(atMs);
-    if (!segment) return copyOf(this.#segments[0]?.keyframe ?? this.#latest);
-    const count = upTo(segment.times, atMs);
-    const near = this.#cursor;
-    const canGoOn = near?.segment === segment && near.count <= count;
-    const from: Cursor = canGoOn ? near : { segment, count: 0, picture: segment.keyframe };
-    const picture = copyOf(from.picture);
-    for (const line of segment.lines.slice(from.count, count)) applyLine(picture, line);
-    this.#cursor = { segment, count, picture };
-    return copyOf(picture);
+    if (!segment) return copyView(this.#segments[0]?.keyframe ?? this.#latest);
+    const count = countUpTo(segment.times, atMs);
+    const cursor = this.#cursor;
+    const canResume = cursor?.segment === segment && cursor.count <= count;
+    const from: Cursor = canResume ? cursor : { segment, count: 0, view: segment.keyframe };
+    const view = copyView(from.view);
+    for (const line of segment.lines.slice(from.count, count)) applyLine(view, line);
+    this.#cursor = { segment, count, view };
+    return copyView(view);
   }
 
   /**
@@ -115,11 +115,11 @@ export class History {
   between(fromMs: number, untilMs: number, limit = Number.POSITIVE_INFINITY): JournalLine[] {
     const found: JournalLine[][] = [];
     let count = 0;
-    for (let place = this.#segments.length - 1; place >= 0 && count < limit; place -= 1) {
-      const { lines, times } = this.#segments[place] as Segment;
-      const some = lines.slice(upTo(times, fromMs), upTo(times, untilMs));
-      count += some.length;
-      found.unshift(some);
+    for (let index = this.#segments.length - 1; index >= 0 && count < limit; index -= 1) {
+      const { lines, times } = this.#segments[index] as Segment;
+      const inRange = lines.slice(countUpTo(times, fromMs), countUpTo(times, untilMs));
+      count += inRange.length;
+      found.unshift(inRange);
       if ((times[0] ?? 0) <= fromMs) break;
     }
     const all = found.flat();
@@ -130,18 +130,18 @@ export class History {
    * Returns the time of the first line after `fromMs` that matches `predicate`. If `isBackward` is
    * set, returns the time of the last matching line before `fromMs`.
    */
-  timeOf(is: (line: JournalLine) => boolean, fromMs: number, isBack = false): number | undefined {
+  findTime(predicate: (line: JournalLine) => boolean, fromMs: number, isBackward = false): number | undefined {
     const start = this.#segments.findIndex(({ times }) => (times.at(-1) ?? 0) >= fromMs);
     const first = start < 0 ? this.#segments.length - 1 : start;
-    const step = isBack ? -1 : 1;
-    for (let place = first; place >= 0 && place < this.#segments.length; place += step) {
-      const { lines, times } = this.#segments[place] as Segment;
-      const accepts = (k: number) =>
-        isBack
-          ? (times[k] as number) < fromMs && is(lines[k] as JournalLine)
-          : (times[k] as number) > fromMs && is(lines[k] as JournalLine);
-      const places = [...lines.keys()];
-      const found = isBack ? places.findLast(accepts) : places.find(accepts);
+    const step = isBackward ? -1 : 1;
+    for (let index = first; index >= 0 && index < this.#segments.length; index += step) {
+      const { lines, times } = this.#segments[index] as Segment;
+      const matches = (k: number) =>
+        isBackward
+          ? (times[k] as number) < fromMs && predicate(lines[k] as JournalLine)
+          : (times[k] as number) > fromMs && predicate(lines[k] as JournalLine);
+      const indices = [...lines.keys()];
+      const found = isBackward ? indices.findLast(matches) : indices.find(matches);
       if (found !== undefined) return times[found];
     }
     return undefined;
@@ -151,16 +151,16 @@ export class History {
    * Returns all retained data as a snapshot, for saving or sending. A `History` created from the
    * snapshot produces the same views.
    */
-  opening(): Opening {
+  toSnapshot(): JournalSnapshot {
     const first = this.#segments[0];
     const lines = this.#segments.flatMap((segment) => segment.lines);
-    return { ...snapshotOf(first?.keyframe ?? this.#latest), lines };
+    return { ...createSnapshot(first?.keyframe ?? this.#latest), lines };
   }
 
   #add(line: JournalLine): void {
     let segment = this.#segments.at(-1);
     if (!segment || segment.lines.length >= this.#segmentLines) {
-      segment = { keyframe: copyOf(this.#latest), lines: [], times: [] };
+      segment = { keyframe: copyView(this.#latest), lines: [], times: [] };
       this.#segments.push(segment);
     }
     this.#lastMs = Math.max(this.#lastMs, line.t);
@@ -183,7 +183,7 @@ export class History {
 }
 
 /** Counts the timestamps in the sorted array that are less than or equal to `atMs`. */
-const upTo = (times: readonly number[], atMs: number): number => {
+const countUpTo = (times: readonly number[], atMs: number): number => {
   let [low, high] = [0, times.length];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -11,46 +11,46 @@ import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { DistrictView } from './district-view.ts';
 
-export interface KnownLamps {
+export interface ResolvedLamps {
   readonly lamps: Lamps | undefined;
   /**
    * True if the lamp states are inferred from the node's stage or mode instead of reported by a
    * lamp driver.
    */
-  readonly isTold: boolean;
+  readonly isInferred: boolean;
 }
 
-export const lampsOf = (district: DistrictView, intersection: Intersection): KnownLamps => {
+export const resolveLamps = (district: DistrictView, intersection: Intersection): ResolvedLamps => {
   const { lamps } = district.intersections.get(intersection.id) ?? {};
-  if (lamps) return { lamps, isTold: false };
-  const [server = '', ...others] = nodesOf(intersection);
-  const { stage: told, mode = '' } = district.nodes.get(server) ?? {};
+  if (lamps) return { lamps, isInferred: false };
+  const [node = '', ...others] = nodesOf(intersection);
+  const { stage: stageId, mode = '' } = district.nodes.get(node) ?? {};
   if (others.length === 0 && (mode === 'flash' || mode === 'dark')) {
-    return { lamps: orderedLamps(intersection, mode), isTold: true };
+    return { lamps: computeOverrideLamps(intersection, mode), isInferred: true };
   }
   const { stages, adaptiveStages = [] } = intersection;
-  const stage = [...stages, ...adaptiveStages].find(({ id }) => id === told);
+  const stage = [...stages, ...adaptiveStages].find(({ id }) => id === stageId);
   // At a shared intersection, one node's stage does not determine the lamps of all signal groups.
-  if (!stage || others.length > 0) return { lamps: undefined, isTold: false };
+  if (!stage || others.length > 0) return { lamps: undefined, isInferred: false };
   const lampOf = (group: string) => {
     if (stage.green.includes(group)) return 'green';
     return stage.permissive?.includes(group) ? 'greenPermissive' : 'red';
   };
   const inferred = intersection.groups.map(({ id }) => [id, lampOf(id)] as const);
-  return { lamps: Object.fromEntries(inferred), isTold: true };
+  return { lamps: Object.fromEntries(inferred), isInferred: true };
 };
 
-const FLASHES = { red: 'flashingRed', amber: 'flashingAmber', dark: 'dark' } as const;
+const FLASH_LAMPS = { red: 'flashingRed', amber: 'flashingAmber', dark: 'dark' } as const;
 
 /**
  * Computes the lamp states for a flash or dark override in the same way as the lamp driver
  * (`cabinet/heads.ts`).
  */
-const orderedLamps = ({ groups }: Intersection, mode: 'flash' | 'dark'): Lamps => {
-  const isDescribed = groups.some(({ flash }) => flash !== undefined);
+const computeOverrideLamps = ({ groups }: Intersection, mode: 'flash' | 'dark'): Lamps => {
+  const hasFlashSettings = groups.some(({ flash }) => flash !== undefined);
   const lampOf = ({ kind, flash }: Group): Lamp => {
     if (mode === 'dark') return 'dark';
-    if (isDescribed) return FLASHES[flash ?? 'red'];
+    if (hasFlashSettings) return FLASH_LAMPS[flash ?? 'red'];
     return kind === 'pedestrian' ? 'dark' : 'flashingAmber';
   };
   return Object.fromEntries(groups.map((group) => [group.id, lampOf(group)]));

@@ -15,7 +15,7 @@ export interface NetworkView {
   readonly latencyMsMax: number | undefined;
 }
 
-export const quietNetwork: NetworkView = {
+export const faultFreeNetwork: NetworkView = {
   cuts: [],
   slow: [],
   sides: [],

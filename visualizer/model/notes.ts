@@ -4,52 +4,52 @@
  * with a count.
  */
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { endedText, orderText } from '../../protocol/cluster/order-text.ts';
+import { formatEndedOverride, formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { NOTES_MAX, type Note, type NoteKind } from './district-view.ts';
-import { readFaultNote } from './fault-notes.ts';
+import { parseFaultNote } from './fault-notes.ts';
 
 /** Notes with identical text within this time window are merged. */
-const SAME_MS = 10_000;
+const MERGE_WINDOW_MS = 10_000;
 /** Number of recent notes that are searched for a duplicate. */
-const SAME_AMONG = 24;
+const MERGE_CANDIDATES_MAX = 24;
 
 /** Appends a note, or increments the count of a recent note with the same text. */
-export const withNote = (notes: readonly Note[], note: Note): readonly Note[] => {
-  for (let place = notes.length - 1; place >= Math.max(0, notes.length - SAME_AMONG); place -= 1) {
-    const known = notes[place] as Note;
-    if (note.t - known.t > SAME_MS) break;
-    if (known.text === note.text) return notes.with(place, { ...known, by: known.by + 1 });
+export const addNote = (notes: readonly Note[], note: Note): readonly Note[] => {
+  for (let index = notes.length - 1; index >= Math.max(0, notes.length - MERGE_CANDIDATES_MAX); index -= 1) {
+    const existing = notes[index] as Note;
+    if (note.t - existing.t > MERGE_WINDOW_MS) break;
+    if (existing.text === note.text) return notes.with(index, { ...existing, by: existing.by + 1 });
   }
   return [...notes.slice(1 - NOTES_MAX), note];
 };
 
 /** Creates the note for a journal line. Returns undefined if the line is not notable. */
-export const noteOf = (line: JournalLine): Note | undefined => {
-  const found = textOf(line);
-  return found && { t: line.t, kind: found[0], text: found[1], by: 1 };
+export const createNote = (line: JournalLine): Note | undefined => {
+  const description = describeLine(line);
+  return description && { t: line.t, kind: description[0], text: description[1], by: 1 };
 };
 
-type Told = readonly [NoteKind, string] | undefined;
+type Description = readonly [NoteKind, string] | undefined;
 
-const textOf = (line: JournalLine): Told => {
-  if (line.kind === 'fact') return factText(line.node, line.event);
-  if (line.kind === 'process') return processText(line);
+const describeLine = (line: JournalLine): Description => {
+  if (line.kind === 'fact') return describeLocalEvent(line.node, line.event);
+  if (line.kind === 'process') return describeProcessEvent(line);
   if (line.kind === 'error') {
     if (line.node !== 'city') return ['trouble', `${line.node}: ${line.message}`];
-    const kind = readFaultNote(line.message)?.kind;
+    const kind = parseFaultNote(line.message)?.kind;
     const isFault = kind === undefined || kind === 'network' || kind === 'drifting';
     return [isFault ? 'fault' : 'process', line.message];
   }
   return undefined;
 };
 
-const processText = ({ node, standing, how }: Extract<JournalLine, { kind: 'process' }>): Told => [
+const describeProcessEvent = ({ node, standing, how }: Extract<JournalLine, { kind: 'process' }>): Description => [
   'process',
   `${node} ${how ?? standing}`,
 ];
 
-const factText = (node: string, event: Fact): Told => {
+const describeLocalEvent = (node: string, event: Fact): Description => {
   switch (event.type) {
     case 'election.elected':
       return ['election', `${event.leader} elected leader in term ${event.term}`];
@@ -74,10 +74,10 @@ const factText = (node: string, event: Fact): Told => {
       const { command } = event;
       if (command.kind === 'plan.adopt') return ['plan', `plan ${command.plan.id} committed`];
       if (command.kind === 'order.give') {
-        return ['plan', `${command.intersection}: override set: ${orderText(command)}`];
+        return ['plan', `${command.intersection}: override set: ${formatOverride(command)}`];
       }
       if (command.kind === 'order.end') {
-        return ['plan', `${command.intersection}: override ended: ${endedText(command)}`];
+        return ['plan', `${command.intersection}: override ended: ${formatEndedOverride(command)}`];
       }
       if (command.kind !== 'preempt.call') return undefined;
       return ['plan', `preemption requested for ${command.group} at ${command.intersection}`];

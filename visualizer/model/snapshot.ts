@@ -6,7 +6,7 @@
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {
   type DistrictView,
-  emptyView,
+  createEmptyView,
   type NodeView,
   type PeerView,
   type Streets,
@@ -16,7 +16,7 @@ import {
  * A district view with arrays in place of maps, for JSON serialisation. Fields added in later
  * releases may be missing from older saved journals.
  */
-export type PlainView = Omit<DistrictView, 'nodes' | 'intersections' | 'alarms' | 'orders'> & {
+export type SerialisedView = Omit<DistrictView, 'nodes' | 'intersections' | 'alarms' | 'orders'> & {
   readonly alarms?: DistrictView['alarms'];
   readonly orders?: DistrictView['orders'];
   readonly nodes: readonly (Omit<NodeView, 'view'> & { view: readonly PeerView[] })[];
@@ -26,29 +26,29 @@ export type PlainView = Omit<DistrictView, 'nodes' | 'intersections' | 'alarms' 
   ])[];
 };
 
-export interface Opening {
+export interface JournalSnapshot {
   readonly name: string;
   readonly streets: Streets;
   /**
    * The initial district view. Present if the journal does not go back to the district's startup.
    */
-  readonly picture?: PlainView;
+  readonly picture?: SerialisedView;
   readonly lines?: readonly JournalLine[];
 }
 
-export const snapshotOf = (picture: DistrictView): Opening => {
-  const { nodes, intersections, name, streets } = picture;
-  const plain: PlainView = {
-    ...picture,
+export const createSnapshot = (district: DistrictView): JournalSnapshot => {
+  const { nodes, intersections, name, streets } = district;
+  const serialised: SerialisedView = {
+    ...district,
     nodes: [...nodes.values()].map((node) => ({ ...node, view: [...node.view.values()] })),
     intersections: [...intersections],
   };
-  return { name, streets, picture: plain };
+  return { name, streets, picture: serialised };
 };
 
 /** Restores the district view as it was before the snapshot's first line. */
-export const viewOf = ({ name, streets, picture }: Opening): DistrictView => {
-  if (!picture) return emptyView(name, streets);
+export const restoreView = ({ name, streets, picture }: JournalSnapshot): DistrictView => {
+  if (!picture) return createEmptyView(name, streets);
   const nodes = picture.nodes.map((node): [string, NodeView] => [
     node.node,
     { ...node, view: new Map(node.view.map((peer) => [peer.peer, peer])) },

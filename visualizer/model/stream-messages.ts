@@ -5,7 +5,7 @@
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action, ActionKind } from './actions.ts';
-import type { Opening } from './snapshot.ts';
+import type { JournalSnapshot } from './snapshot.ts';
 
 /** URL path of the WebSocket endpoint. */
 export const STREAM_PATH = '/stream';
@@ -13,13 +13,13 @@ export const STREAM_PATH = '/stream';
  * Maximum size of a client message, in bytes. The limit is small because a message contains only
  * one action.
  */
-export const PAGE_MESSAGE_BYTES_MAX = 16_384;
+export const CLIENT_MESSAGE_BYTES_MAX = 16_384;
 
 export type ServerMessage =
   /** The first message: a snapshot of the journal so far, and the supported actions. */
   | {
       readonly kind: 'began';
-      readonly opening: Opening;
+      readonly opening: JournalSnapshot;
       readonly can: readonly ActionKind[];
       /** If set, actions are disabled and this text gives the reason. */
       readonly readOnly?: string;
@@ -27,7 +27,7 @@ export type ServerMessage =
   | { readonly kind: 'lines'; readonly lines: readonly JournalLine[] }
   | { readonly kind: 'acted'; readonly ticket: number; readonly problem?: string };
 
-export interface PageMessage {
+export interface ClientMessage {
   readonly kind: 'act';
   readonly ticket: number;
   readonly token: string;

@@ -8,8 +8,8 @@
  */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { RoadTold, TrafficTold } from '../../protocol/journal/traffic-lines.ts';
-import { VEHICLE_NUMBERS } from '../../protocol/journal/traffic-lines.ts';
+import type { RoadRecord, TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
+import { VALUES_PER_VEHICLE } from '../../protocol/journal/traffic-lines.ts';
 
 /** Vehicle positions at one point in time, as a flat array with three numbers per vehicle. */
 export interface Sample {
@@ -19,7 +19,7 @@ export interface Sample {
 
 /** The traffic state. Available only if the journal contains traffic data. */
 export interface TrafficView {
-  readonly roads: readonly RoadTold[];
+  readonly roads: readonly RoadRecord[];
   readonly ordinaryPerHour: number;
   /** The two most recent samples, between which vehicle positions are interpolated. */
   readonly samples: readonly [Sample, Sample] | undefined;
@@ -27,11 +27,11 @@ export interface TrafficView {
    * Previous lane of each vehicle that is in the entry section of its road, keyed by vehicle id.
    */
   readonly cameFrom: Readonly<Record<number, number>>;
-  readonly figures: Omit<TrafficTold, 'vehicles'> | undefined;
+  readonly figures: Omit<TrafficRecord, 'vehicles'> | undefined;
 }
 
 /** Length of a road's entry section, as a fraction of the road's length. */
-export const BEGINNING = 1 / 3;
+export const ENTRY_SECTION_RATIO = 1 / 3;
 
 type Line = Extract<JournalLine, { kind: 'roads' | 'traffic' }>;
 
@@ -46,34 +46,34 @@ export const applyTraffic = (
   if (!before) return undefined;
   const { t, vehicles, kind: _, node: __, ...figures } = line;
   if (!vehicles) return { ...before, figures };
-  const now: Sample = { t, vehicles };
-  const was = before.samples?.[1] ?? { t, vehicles: [] };
-  return { ...before, figures, samples: [was, now], cameFrom: cameFrom(before, was, now) };
+  const current: Sample = { t, vehicles };
+  const previous = before.samples?.[1] ?? { t, vehicles: [] };
+  return { ...before, figures, samples: [previous, current], cameFrom: findPreviousLanes(before, previous, current) };
 };
 
 /** Returns the id, lane and position (in decimetres) of the vehicle at offset `k` of the sample. */
-const vehicleIn = ({ vehicles }: Sample, k: number): readonly [number, number, number] => [
+const readVehicle = ({ vehicles }: Sample, k: number): readonly [number, number, number] => [
   vehicles[k] as number,
   vehicles[k + 1] as number,
   vehicles[k + 2] as number,
 ];
 
 /** Maps each vehicle id to the vehicle's offset in the sample's flat array. */
-const placesOf = ({ vehicles }: Sample): Map<number, number> => {
-  const places = new Map<number, number>();
-  for (let k = 0; k < vehicles.length; k += VEHICLE_NUMBERS) places.set(vehicles[k] as number, k);
-  return places;
+const indexVehicles = ({ vehicles }: Sample): Map<number, number> => {
+  const offsets = new Map<number, number>();
+  for (let k = 0; k < vehicles.length; k += VALUES_PER_VEHICLE) offsets.set(vehicles[k] as number, k);
+  return offsets;
 };
 
-const cameFrom = ({ roads, cameFrom: known }: TrafficView, was: Sample, now: Sample) => {
-  const beginnings = beginningsOf(roads);
-  const former = placesOf(was);
+const findPreviousLanes = ({ roads, cameFrom: known }: TrafficView, previous: Sample, current: Sample) => {
+  const entrySectionsDm = computeEntrySectionsDm(roads);
+  const previousOffsets = indexVehicles(previous);
   const found: Record<number, number> = {};
-  for (let k = 0; k < now.vehicles.length; k += VEHICLE_NUMBERS) {
-    const [id, lane, dm] = vehicleIn(now, k);
-    if (dm > (beginnings[lane] ?? 0)) continue;
-    const place = former.get(id);
-    const before = place === undefined ? lane : (was.vehicles[place + 1] as number);
+  for (let k = 0; k < current.vehicles.length; k += VALUES_PER_VEHICLE) {
+    const [id, lane, dm] = readVehicle(current, k);
+    if (dm > (entrySectionsDm[lane] ?? 0)) continue;
+    const offset = previousOffsets.get(id);
+    const before = offset === undefined ? lane : (previous.vehicles[offset + 1] as number);
     const from = before === lane ? known[id] : before;
     if (from !== undefined) found[id] = from;
   }
@@ -81,55 +81,55 @@ const cameFrom = ({ roads, cameFrom: known }: TrafficView, was: Sample, now: Sam
 };
 
 /** Returns the length of each lane's entry section, in decimetres. */
-const beginningsOf = (roads: TrafficView['roads']): number[] => {
+const computeEntrySectionsDm = (roads: TrafficView['roads']): number[] => {
   const found: number[] = [];
   for (const { lanes, lengthM } of roads) {
-    for (const lane of lanes) found[lane] = lengthM * 10 * BEGINNING;
+    for (const lane of lanes) found[lane] = lengthM * 10 * ENTRY_SECTION_RATIO;
   }
   return found;
 };
 
 /** The interpolated position and state of a vehicle, for rendering. */
-export interface Driver {
+export interface VehiclePosition {
   readonly lane: number;
   /**
    * The vehicle's previous lane. Set only while the vehicle is in the entry section of its road.
    */
   readonly from: number | undefined;
   readonly m: number;
-  readonly stands: boolean;
+  readonly isStopped: boolean;
 }
 
 /** Returns the positions of all vehicles at `atMs`, interpolated between the last two samples. */
-export const driversAt = (traffic: TrafficView, atMs: number): Driver[] => {
+export const interpolateVehicles = (traffic: TrafficView, atMs: number): VehiclePosition[] => {
   if (!traffic.samples) return [];
-  const [was, now] = traffic.samples;
-  const former = placesOf(was);
+  const [previous, current] = traffic.samples;
+  const previousOffsets = indexVehicles(previous);
   const lengths: number[] = [];
   for (const { lanes, lengthM } of traffic.roads) for (const lane of lanes) lengths[lane] = lengthM;
-  const part = Math.min(1, Math.max(0, (atMs - now.t) / Math.max(1, now.t - was.t)));
-  const drivers: Driver[] = [];
-  for (let k = 0; k < now.vehicles.length; k += VEHICLE_NUMBERS) {
-    const [id, lane, dm] = vehicleIn(now, k);
-    const place = former.get(id);
+  const fraction = Math.min(1, Math.max(0, (atMs - current.t) / Math.max(1, current.t - previous.t)));
+  const positions: VehiclePosition[] = [];
+  for (let k = 0; k < current.vehicles.length; k += VALUES_PER_VEHICLE) {
+    const [id, lane, dm] = readVehicle(current, k);
+    const offset = previousOffsets.get(id);
     const m = dm / 10;
     const from = traffic.cameFrom[id];
-    if (place === undefined) {
+    if (offset === undefined) {
       // A new vehicle has no previous position, so interpolate from the start of its lane.
-      drivers.push({ lane, from, m: m * part, stands: false });
+      positions.push({ lane, from, m: m * fraction, isStopped: false });
       continue;
     }
-    const [, laneBefore, dmBefore] = vehicleIn(was, place);
+    const [, laneBefore, dmBefore] = readVehicle(previous, offset);
     const mBefore = dmBefore / 10;
     if (laneBefore === lane) {
-      drivers.push({ lane, from, m: mBefore + (m - mBefore) * part, stands: m === mBefore });
+      positions.push({ lane, from, m: mBefore + (m - mBefore) * fraction, isStopped: m === mBefore });
       continue;
     }
     const length = lengths[laneBefore] ?? 0;
-    const along = mBefore + (length - mBefore + m) * part;
+    const along = mBefore + (length - mBefore + m) * fraction;
     if (along < length)
-      drivers.push({ lane: laneBefore, from: undefined, m: along, stands: false });
-    else drivers.push({ lane, from: laneBefore, m: along - length, stands: false });
+      positions.push({ lane: laneBefore, from: undefined, m: along, isStopped: false });
+    else positions.push({ lane, from: laneBefore, m: along - length, isStopped: false });
   }
-  return drivers;
+  return positions;
 };

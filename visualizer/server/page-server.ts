@@ -13,22 +13,22 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { extname, join, relative, sep } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { installed } from '../../runtime/files/installation.ts';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
-  listenFrom,
-  refuse,
-  refuseUpgrade,
-  rejectionOf,
+  listenOnFreePort,
+  sendRejection,
+  rejectUpgrade,
+  checkRequest,
   requestTimeouts,
 } from '../../runtime/http/local-http.ts';
-import { PAGE_MESSAGE_BYTES_MAX, STREAM_PATH } from '../model/stream-messages.ts';
+import { CLIENT_MESSAGE_BYTES_MAX, STREAM_PATH } from '../model/stream-messages.ts';
 
 const HOST = '127.0.0.1';
 /** The first port to try if none is specified. */
 export const PAGE_PORT = 8642;
 /** Number of consecutive ports to try, because several districts may run on one host. */
-const PORTS_TRIED = 20;
+const PORT_ATTEMPTS = 20;
 /** Enough connections for 16 clients, each with a WebSocket and a few HTTP requests. */
 const CONNECTIONS_MAX = 128;
 
@@ -39,10 +39,10 @@ export interface PageServer {
 }
 
 /** Generates the secret token that authorises actions during one run. */
-export const newToken = (): string => randomBytes(18).toString('base64url');
+export const generateToken = (): string => randomBytes(18).toString('base64url');
 
 /** Handler for additional routes. Responds and returns true if it handles the path. */
-export type AnswerBeside = (path: string, response: ServerResponse) => boolean;
+export type RouteHandler = (path: string, response: ServerResponse) => boolean;
 
 /** The source of the messages that clients receive over their WebSockets. */
 interface Stream {
@@ -50,12 +50,12 @@ interface Stream {
   close(): void;
 }
 
-interface Serving {
+interface ServeOptions {
   readonly port?: number | undefined;
   /** The HTML file to serve at `/`. */
   readonly index?: string;
   readonly token?: string;
-  readonly beside?: AnswerBeside;
+  readonly beside?: RouteHandler;
 }
 
 /**
@@ -64,34 +64,34 @@ interface Serving {
  */
 export const servePage = async (
   stream: Stream,
-  { port, token, beside, index }: Serving,
+  { port, token, beside, index }: ServeOptions,
 ): Promise<PageServer> => {
-  const files = pageFiles(index);
+  const files = loadPageFiles(index);
   if (!files) throw new OperatorError('the web UI has not been built: run npm run build:page');
   const server = createServer(requestTimeouts);
   server.maxConnections = CONNECTIONS_MAX;
   const first = port ?? PAGE_PORT;
-  const tries = port === undefined ? PORTS_TRIED : 1;
-  const at = await listenFrom(server, HOST, { first, tries });
-  if (at === undefined) {
-    const which =
+  const tries = port === undefined ? PORT_ATTEMPTS : 1;
+  const boundPort = await listenOnFreePort(server, HOST, { first, tries });
+  if (boundPort === undefined) {
+    const reason =
       tries === 1 ? `port ${first} is in use` : `all ports tried from ${first} upwards are in use`;
     throw new OperatorError(
-      `cannot serve the web UI: ${which}; specify another port with --page-port`,
+      `cannot serve the web UI: ${reason}; specify another port with --page-port`,
     );
   }
-  const hosts = [`${HOST}:${at}`, `localhost:${at}`];
-  server.on('request', (request, response) => answer({ request, response, files, hosts, beside }));
+  const hosts = [`${HOST}:${boundPort}`, `localhost:${boundPort}`];
+  server.on('request', (request, response) => handleRequest({ request, response, files, hosts, beside }));
   const sockets = new WebSocketServer({
     noServer: true,
-    maxPayload: PAGE_MESSAGE_BYTES_MAX,
+    maxPayload: CLIENT_MESSAGE_BYTES_MAX,
     perMessageDeflate: false,
   });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    const refusal = strangeness(request, hosts);
+    const refusal = checkUpgrade(request, hosts);
     if (refusal !== undefined) {
-      refuseUpgrade(socket, refusal);
+      rejectUpgrade(socket, refusal);
       return;
     }
     sockets.handleUpgrade(request, socket, head, (client) => stream.join(client));
@@ -107,48 +107,48 @@ export const servePage = async (
   };
 };
 
-export interface Wanted {
+export interface WebUiOptions {
   readonly page: boolean;
   readonly pagePort?: number;
   /** True if the journal is printed to standard output, which must then contain no other lines. */
   readonly json?: true;
   readonly token: string;
   readonly print: (text: string) => void;
-  readonly beside?: AnswerBeside;
+  readonly beside?: RouteHandler;
 }
 
 /** True if the web UI should be served. With `--json`, it is served only if a port is specified. */
-export const isPageWanted = ({
+export const isWebUiEnabled = ({
   page,
   pagePort,
   json,
-}: Pick<Wanted, 'page' | 'pagePort' | 'json'>): boolean =>
+}: Pick<WebUiOptions, 'page' | 'pagePort' | 'json'>): boolean =>
   page && (json !== true || pagePort !== undefined);
 
 /**
  * Serves the web UI, if enabled, and prints its URL. If the server cannot start, the run continues
  * without it, unless a port was specified.
  */
-export const offerPage = async (
+export const startWebUi = async (
   stream: Stream,
-  wanted: Wanted,
+  options: WebUiOptions,
 ): Promise<PageServer | undefined> => {
-  const { pagePort: port, json, token, print, beside } = wanted;
-  if (!isPageWanted(wanted)) return undefined;
-  const say = json ? (text: string) => void process.stderr.write(`${text}\n`) : print;
+  const { pagePort: port, json, token, print, beside } = options;
+  if (!isWebUiEnabled(options)) return undefined;
+  const log = json ? (text: string) => void process.stderr.write(`${text}\n`) : print;
   try {
     const server = await servePage(stream, { port, token, ...(beside && { beside }) });
-    say(`Web UI: ${server.url}`);
+    log(`Web UI: ${server.url}`);
     return server;
   } catch (error) {
     if (port !== undefined || !(error instanceof OperatorError)) throw error;
-    say(`Web UI not available: ${error.message}`);
+    log(`Web UI not available: ${error.message}`);
     return undefined;
   }
 };
 
 /** Returns the reason for rejecting a WebSocket upgrade, or undefined if it is allowed. */
-const strangeness = (
+const checkUpgrade = (
   { url, headers: { host = '', origin } }: IncomingMessage,
   hosts: readonly string[],
 ): string | undefined => {
@@ -159,37 +159,37 @@ const strangeness = (
   return undefined;
 };
 
-interface Asked {
+interface RequestContext {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly files: ReadonlyMap<string, PageFile>;
   readonly hosts: readonly string[];
-  readonly beside: AnswerBeside | undefined;
+  readonly beside: RouteHandler | undefined;
 }
 
-const answer = ({ request, response, files, hosts, beside }: Asked): void => {
+const handleRequest = ({ request, response, files, hosts, beside }: RequestContext): void => {
   const { method, url = '/', headers } = request;
-  const rejection = rejectionOf(request, hosts);
+  const rejection = checkRequest(request, hosts);
   if (rejection) {
-    refuse(response, ...rejection);
+    sendRejection(response, ...rejection);
     return;
   }
   const path = url.split('?', 1)[0] ?? '/';
   const file = files.get(path);
   if (!file) {
-    if (!beside?.(path, response)) refuse(response, 404, 'not found');
+    if (!beside?.(path, response)) sendRejection(response, 404, 'not found');
     return;
   }
   response.writeHead(200, {
-    ...headersOf(file, headers.host ?? ''),
+    ...buildHeaders(file, headers.host ?? ''),
     'content-length': file.body.length,
   });
   response.end(method === 'HEAD' ? undefined : file.body);
 };
 
-const headersOf = ({ type, isFixed }: PageFile, host: string) => ({
+const buildHeaders = ({ type, isImmutable }: PageFile, host: string) => ({
   'content-type': type,
-  'cache-control': isFixed ? 'public, max-age=31536000, immutable' : 'no-store',
+  'cache-control': isImmutable ? 'public, max-age=31536000, immutable' : 'no-store',
   'content-security-policy': [
     "default-src 'none'",
     "script-src 'self'",
@@ -211,10 +211,10 @@ export interface PageFile {
   readonly type: string;
   readonly body: Buffer;
   /** True if the file name contains a content hash, so browsers may cache the file indefinitely. */
-  readonly isFixed: boolean;
+  readonly isImmutable: boolean;
 }
 
-const TYPES: Record<string, string> = {
+const CONTENT_TYPES: Record<string, string> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
@@ -222,30 +222,30 @@ const TYPES: Record<string, string> = {
   '.json': 'application/json',
 };
 
-const folder = installed('dist/page');
+const folder = resolvePackagePath('dist/page');
 
 /**
  * Loads the built web UI files, keyed by URL path, with `page` served at `/`. The files are read
  * once, and no request path can reach any other file. Returns undefined if the web UI has not been
  * built.
  */
-export const pageFiles = (page = 'index.html'): ReadonlyMap<string, PageFile> | undefined => {
+export const loadPageFiles = (page = 'index.html'): ReadonlyMap<string, PageFile> | undefined => {
   if (!existsSync(join(folder, page))) return undefined;
   const files = new Map<string, PageFile>();
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const file = join(entry.parentPath, entry.name);
     const path = `/${relative(folder, file).split(sep).join('/')}`;
-    const type = TYPES[extname(entry.name)] ?? 'application/octet-stream';
-    files.set(path, { type, body: readFileSync(file), isFixed: path.startsWith('/assets/') });
+    const type = CONTENT_TYPES[extname(entry.name)] ?? 'application/octet-stream';
+    files.set(path, { type, body: readFileSync(file), isImmutable: path.startsWith('/assets/') });
   }
   const index = files.get(`/${page}`);
-  if (index) files.set('/', { ...index, body: live(index.body) });
+  if (index) files.set('/', { ...index, body: markAsLive(index.body) });
   return files;
 };
 
 /** Sets the meta tag that switches the web UI to live mode. */
-const live = (index: Buffer): Buffer =>
+const markAsLive = (index: Buffer): Buffer =>
   Buffer.from(
     String(index).replace('name="greenwave" content="city"', 'name="greenwave" content="live"'),
   );

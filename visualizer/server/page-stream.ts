@@ -13,11 +13,11 @@ import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { BROKEN_RULE, ConnectedPages } from '../../runtime/http/connected-pages.ts';
+import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/connected-pages.ts';
 import { type Action, type ActionKind, actionSchema } from '../model/actions.ts';
-import { streetsOf } from '../model/district-view.ts';
+import { extractStreets } from '../model/district-view.ts';
 import { History } from '../model/history.ts';
-import type { PageMessage, ServerMessage } from '../model/stream-messages.ts';
+import type { ClientMessage, ServerMessage } from '../model/stream-messages.ts';
 
 /**
  * Number of lines retained for clients that connect later: about 15 MB, or a few minutes of a small
@@ -25,13 +25,13 @@ import type { PageMessage, ServerMessage } from '../model/stream-messages.ts';
  */
 const LINES_MAX = 60_000;
 /** Minimum interval between two batches. */
-const BATCH_MS = 40;
+const BATCH_INTERVAL_MS = 40;
 /** Maximum number of journal lines per message. */
 const BATCH_LINES = 2_000;
 /** Maximum number of actions that a client may send per second. */
 const ACTIONS_PER_SECOND_MAX = 10;
 
-export interface Doing {
+export interface ActionControl {
   readonly token: string;
   readonly can: readonly ActionKind[];
   /** Performs an action. Throws an error with the reason if the action fails. */
@@ -39,7 +39,7 @@ export interface Doing {
 }
 
 const isPageMessage = schemaCheck(
-  Type.Unsafe<PageMessage>(
+  Type.Unsafe<ClientMessage>(
     Type.Object(
       {
         kind: Type.Literal('act'),
@@ -54,19 +54,19 @@ const isPageMessage = schemaCheck(
 
 export class PageStream {
   readonly #history: History;
-  readonly #doing: Doing | string;
-  readonly #pages = new ConnectedPages();
-  #waiting: JournalLine[] = [];
+  readonly #control: ActionControl | string;
+  readonly #pages = new WebSocketClients();
+  #pendingLines: JournalLine[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   /**
    * `control` specifies the actions that clients may perform, or the reason why the stream is
    * read-only.
    */
-  constructor(district: District, doing: Doing | string) {
-    const opening = { name: district.name, streets: streetsOf(district) };
+  constructor(district: District, control: ActionControl | string) {
+    const opening = { name: district.name, streets: extractStreets(district) };
     this.#history = new History(opening, { linesMax: LINES_MAX });
-    this.#doing = doing;
+    this.#control = control;
   }
 
   /** Number of connected clients. */
@@ -74,22 +74,22 @@ export class PageStream {
     return this.#pages.size;
   }
 
-  tell(line: JournalLine): void {
+  append(line: JournalLine): void {
     this.#history.append([line]);
     if (this.#pages.size === 0) return;
-    this.#waiting.push(line);
-    this.#timer ??= setTimeout(this.#flush, BATCH_MS);
+    this.#pendingLines.push(line);
+    this.#timer ??= setTimeout(this.#flush, BATCH_INTERVAL_MS);
   }
 
   /** Adds a client. Sends it the retained history, and then every new line. */
   join(page: WebSocket): void {
-    if (!this.#pages.admits(page)) return;
+    if (!this.#pages.admit(page)) return;
     // Flush first: the history already includes the lines queued for the other clients.
     this.#flush();
-    const { lines = [], ...opening } = this.#history.opening();
-    const doing = this.#doing;
-    const may = typeof doing === 'string' ? { can: [], readOnly: doing } : { can: doing.can };
-    this.#send(page, { kind: 'began', opening, ...may });
+    const { lines = [], ...opening } = this.#history.toSnapshot();
+    const control = this.#control;
+    const permissions = typeof control === 'string' ? { can: [], readOnly: control } : { can: control.can };
+    this.#send(page, { kind: 'began', opening, ...permissions });
     for (let from = 0; from < lines.length; from += BATCH_LINES) {
       this.#send(page, { kind: 'lines', lines: lines.slice(from, from + BATCH_LINES) });
     }
@@ -100,8 +100,8 @@ export class PageStream {
       const now = Math.floor(performance.now() / 1000);
       actions = now === second ? actions + 1 : 1;
       second = now;
-      if (actions > ACTIONS_PER_SECOND_MAX) page.close(BROKEN_RULE, 'too many messages');
-      else void this.#hear(page, data, isBinary);
+      if (actions > ACTIONS_PER_SECOND_MAX) page.close(CLOSE_POLICY_VIOLATION, 'too many messages');
+      else void this.#handleMessage(page, data, isBinary);
     });
   }
 
@@ -113,41 +113,41 @@ export class PageStream {
   #flush = (): void => {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    const lines = this.#waiting;
-    this.#waiting = [];
+    const lines = this.#pendingLines;
+    this.#pendingLines = [];
     for (let from = 0; from < lines.length; from += BATCH_LINES) {
-      const word: ServerMessage = { kind: 'lines', lines: lines.slice(from, from + BATCH_LINES) };
-      this.#pages.sendAll(JSON.stringify(word));
+      const message: ServerMessage = { kind: 'lines', lines: lines.slice(from, from + BATCH_LINES) };
+      this.#pages.sendAll(JSON.stringify(message));
     }
   };
 
-  #send(page: WebSocket, word: ServerMessage): void {
-    this.#pages.send(page, JSON.stringify(word));
+  #send(page: WebSocket, message: ServerMessage): void {
+    this.#pages.send(page, JSON.stringify(message));
   }
 
-  async #hear(page: WebSocket, data: RawData, isBinary: boolean): Promise<void> {
-    const word = isBinary ? undefined : readPageMessage(String(data));
-    if (!word) {
-      page.close(BROKEN_RULE, 'not a valid action');
+  async #handleMessage(page: WebSocket, data: RawData, isBinary: boolean): Promise<void> {
+    const message = isBinary ? undefined : parsePageMessage(String(data));
+    if (!message) {
+      page.close(CLOSE_POLICY_VIOLATION, 'not a valid action');
       return;
     }
-    const problem = await this.#problemOf(word);
-    const { ticket } = word;
+    const problem = await this.#performAction(message);
+    const { ticket } = message;
     this.#send(page, { kind: 'acted', ticket, ...(problem !== undefined && { problem }) });
   }
 
   /**
    * Performs the action that a client requested. Returns an error message if it was not performed.
    */
-  async #problemOf({ token, action }: PageMessage): Promise<string | undefined> {
-    const doing = this.#doing;
-    if (typeof doing === 'string') return doing;
-    if (!isToken(token, doing.token))
+  async #performAction({ token, action }: ClientMessage): Promise<string | undefined> {
+    const control = this.#control;
+    if (typeof control === 'string') return control;
+    if (!isValidToken(token, control.token))
       return 'missing or invalid token: open the URL that greenwave up printed';
-    if (!doing.can.includes(action.kind))
+    if (!control.can.includes(action.kind))
       return `${action.kind} is not supported for real processes`;
     try {
-      await doing.act(action);
+      await control.act(action);
       return undefined;
     } catch (error) {
       return (error as Error).message;
@@ -155,7 +155,7 @@ export class PageStream {
   }
 }
 
-const readPageMessage = (text: string): PageMessage | undefined => {
+const parsePageMessage = (text: string): ClientMessage | undefined => {
   try {
     const value: unknown = JSON.parse(text);
     return isPageMessage.isValid(value) ? value : undefined;
@@ -164,7 +164,7 @@ const readPageMessage = (text: string): PageMessage | undefined => {
   }
 };
 
-const isToken = (given: string, token: string): boolean => {
-  const [a, b] = [Buffer.from(given), Buffer.from(token)];
+const isValidToken = (candidate: string, token: string): boolean => {
+  const [a, b] = [Buffer.from(candidate), Buffer.from(token)];
   return a.length === b.length && timingSafeEqual(a, b);
 };

@@ -5,7 +5,7 @@ import { leaderOf } from '../model/district-view.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
 export const FirstSteps = ({ model }: { model: ViewModel }) => {
-  const district = model.slow.value?.district;
+  const district = model.throttledFrame.value?.district;
   const leader = district && leaderOf(district)?.node;
   const down = [...(district?.nodes.values() ?? [])].filter(({ standing }) => standing === 'down');
   const { source } = model;

@@ -9,7 +9,7 @@ import { panes } from './panes.tsx';
 /** Time skipped by Shift + arrow key. */
 const JUMP_MS = 1000;
 
-export const KEYS: readonly (readonly [string, string])[] = [
+export const SHORTCUTS: readonly (readonly [string, string])[] = [
   ['Space', 'pause or resume'],
   ['← →', 'previous or next event (with Shift: skip one second)'],
   ['L', 'jump to live'],
@@ -19,27 +19,27 @@ export const KEYS: readonly (readonly [string, string])[] = [
   ['X', 'draw a line that partitions the network (map)'],
 ];
 
-export const useKeys = (model: ViewModel): void => {
+export const useKeyboardShortcuts = (model: ViewModel): void => {
   useEffect(() => {
-    const hear = (event: KeyboardEvent) => {
+    const onKeyDown = (event: KeyboardEvent) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
       if (event.target instanceof Element && event.target.closest('input, select, textarea'))
         return;
       // A focused button handles the space bar itself.
       const isButton = event.target instanceof Element && event.target.closest('button') !== null;
       if (isButton && event.key === ' ') return;
-      const act = actOf(model, event);
-      if (!act) return;
+      const handler = findHandler(model, event);
+      if (!handler) return;
       event.preventDefault();
-      act();
+      handler();
     };
-    addEventListener('keydown', hear);
-    return () => removeEventListener('keydown', hear);
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
   }, [model]);
 };
 
-const actOf = (model: ViewModel, { key, shiftKey }: KeyboardEvent): (() => void) | undefined => {
-  const jump = (ms: number) => () => model.pause((model.moment.value?.t ?? 0) + ms);
+const findHandler = (model: ViewModel, { key, shiftKey }: KeyboardEvent): (() => void) | undefined => {
+  const jump = (ms: number) => () => model.pause((model.frame.value?.t ?? 0) + ms);
   switch (key) {
     case ' ':
       return () => model.toggle();
@@ -49,7 +49,7 @@ const actOf = (model: ViewModel, { key, shiftKey }: KeyboardEvent): (() => void)
       return shiftKey ? jump(JUMP_MS) : () => model.step(false);
     case 'l':
     case 'End':
-      return () => model.live();
+      return () => model.goLive();
     default: {
       const view = views[Number(key) - 1];
       return view && (() => panes.show(0, view.id));

@@ -8,7 +8,7 @@ import type { DistrictView } from '../model/district-view.ts';
 import { isCut } from '../model/network-view.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
-const SLOW_MS = 300;
+const ADDED_DELAY_MS = 300;
 
 interface Props {
   readonly model: ViewModel;
@@ -17,22 +17,22 @@ interface Props {
 }
 
 export const LinkPanel = ({ model, district, node }: Props) => {
-  const [chosen, setChosen] = useState('');
-  const others = peersOf(district, node);
-  const peer = others.includes(chosen) ? chosen : others[0];
+  const [selectedPeer, setSelectedPeer] = useState('');
+  const others = listPeers(district, node);
+  const peer = others.includes(selectedPeer) ? selectedPeer : others[0];
   if (peer === undefined || !model.source.can('cut')) return null;
   const { network } = district;
   const slow = network.slow.find(([from, to]) => from === node && to === peer);
-  const between = { from: node, to: peer };
+  const endpoints = { from: node, to: peer };
   const link = `The link between ${node} and ${peer}`;
-  const actions: { text: string; action: Action; done: string }[] = [
-    { text: 'Disconnect', action: { kind: 'cut', ...between }, done: `${link} is down.` },
+  const actions: { text: string; action: Action; successText: string }[] = [
+    { text: 'Disconnect', action: { kind: 'cut', ...endpoints }, successText: `${link} is down.` },
     {
-      text: `Delay by ${SLOW_MS} ms`,
-      action: { kind: 'slow', ...between, byMs: SLOW_MS },
-      done: `${link} has ${SLOW_MS} ms of added delay.`,
+      text: `Delay by ${ADDED_DELAY_MS} ms`,
+      action: { kind: 'slow', ...endpoints, byMs: ADDED_DELAY_MS },
+      successText: `${link} has ${ADDED_DELAY_MS} ms of added delay.`,
     },
-    { text: 'Restore', action: { kind: 'mend', ...between }, done: `${link} is restored.` },
+    { text: 'Restore', action: { kind: 'mend', ...endpoints }, successText: `${link} is restored.` },
   ];
   const state = isCut(network, node, peer)
     ? 'disconnected'
@@ -46,7 +46,7 @@ export const LinkPanel = ({ model, district, node }: Props) => {
         <select
           aria-label="Peer node"
           value={peer}
-          onChange={({ currentTarget }) => setChosen(currentTarget.value)}
+          onChange={({ currentTarget }) => setSelectedPeer(currentTarget.value)}
         >
           {others.map((id) => (
             <option key={id} value={id}>
@@ -57,8 +57,8 @@ export const LinkPanel = ({ model, district, node }: Props) => {
         <span class="faint">{state}</span>
       </h2>
       <div class="action-buttons">
-        {actions.map(({ text, action, done }) => (
-          <button key={text} type="button" onClick={() => void model.act(action, done)}>
+        {actions.map(({ text, action, successText }) => (
+          <button key={text} type="button" onClick={() => void model.act(action, successText)}>
             {text}
           </button>
         ))}
@@ -68,14 +68,14 @@ export const LinkPanel = ({ model, district, node }: Props) => {
 };
 
 /** Lists all other nodes, starting with those at the same or a neighbouring intersection. */
-const peersOf = ({ nodes, streets }: DistrictView, node: string): string[] => {
+const listPeers = ({ nodes, streets }: DistrictView, node: string): string[] => {
   const own = nodes.get(node)?.intersection;
-  const near = new Set(
+  const neighbours = new Set(
     streets.links.flatMap(({ from, to }) => (from === own ? [to] : to === own ? [from] : [])),
   );
   const isNear = (id: string) => {
     const intersection = nodes.get(id)?.intersection;
-    return intersection !== undefined && (intersection === own || near.has(intersection));
+    return intersection !== undefined && (intersection === own || neighbours.has(intersection));
   };
   const others = [...nodes.keys()].filter((id) => id !== node);
   return [...others.filter(isNear), ...others.filter((id) => !isNear(id))];

@@ -3,17 +3,17 @@ import { useState } from 'preact/hooks';
 import type { ViewModel } from '../view-model/view-model.ts';
 
 export const NetworkPanel = ({ model }: { model: ViewModel }) => {
-  const network = model.slow.value?.district.network;
+  const network = model.throttledFrame.value?.district.network;
   if (!model.source.can('weather') && !model.source.can('heal')) return null;
-  const weather = {
+  const conditions = {
     loss: Math.round((network?.lossRatio ?? 0) * 100),
     latency: network?.latencyMsMax ?? 1,
   };
-  const change = ({ loss, latency }: typeof weather) => {
+  const setConditions = ({ loss, latency }: typeof conditions) => {
     const action = { kind: 'weather' as const, lossRatio: loss / 100, latencyMsMax: latency };
     void model.act(action, `Packet loss set to ${loss} % and maximum latency to ${latency} ms.`);
   };
-  const isHurt =
+  const hasFaults =
     network && (network.sides.length > 0 || network.cuts.length + network.slow.length > 0);
   const { node } = model.selection.value;
   return (
@@ -25,8 +25,8 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
         min={0}
         max={60}
         step={5}
-        value={weather.loss}
-        change={(loss) => change({ ...weather, loss })}
+        value={conditions.loss}
+        onChange={(loss) => setConditions({ ...conditions, loss })}
       />
       <Slider
         name="Delay"
@@ -34,8 +34,8 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
         min={1}
         max={401}
         step={20}
-        value={weather.latency}
-        change={(latency) => change({ ...weather, latency })}
+        value={conditions.latency}
+        onChange={(latency) => setConditions({ ...conditions, latency })}
       />
       <div class="action-buttons">
         <button
@@ -51,7 +51,7 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
         </button>
         <button
           type="button"
-          disabled={!isHurt}
+          disabled={!hasFaults}
           onClick={() =>
             void model.act({ kind: 'heal' }, 'All partitions and link faults were removed.')
           }
@@ -71,28 +71,28 @@ interface SliderProps {
   readonly max: number;
   readonly step: number;
   readonly value: number;
-  readonly change: (value: number) => void;
+  readonly onChange: (value: number) => void;
 }
 
 /** A slider that displays the current value, or the pending value while the user drags it. */
-const Slider = ({ name, unit, value, change, ...range }: SliderProps) => {
-  const [moved, setMoved] = useState<number>();
-  const shown = moved ?? value;
+const Slider = ({ name, unit, value, onChange, ...range }: SliderProps) => {
+  const [pending, setPending] = useState<number>();
+  const displayed = pending ?? value;
   return (
     <label class="slider">
       <span>{name}</span>
       <input
         type="range"
         {...range}
-        value={shown}
-        onInput={({ currentTarget }) => setMoved(Number(currentTarget.value))}
+        value={displayed}
+        onInput={({ currentTarget }) => setPending(Number(currentTarget.value))}
         onChange={({ currentTarget }) => {
-          change(Number(currentTarget.value));
-          setMoved(undefined);
+          onChange(Number(currentTarget.value));
+          setPending(undefined);
         }}
       />
       <output>
-        {shown} {unit}
+        {displayed} {unit}
       </output>
     </label>
   );

@@ -2,7 +2,7 @@
 import { useEffect } from 'preact/hooks';
 import type { ViewModel } from '../view-model/view-model.ts';
 
-const SHOWN_MS = 6000;
+const DISPLAY_DURATION_MS = 6000;
 
 export const NoticeLine = ({ model }: { model: ViewModel }) => {
   const notice = model.notice.value;
@@ -10,12 +10,12 @@ export const NoticeLine = ({ model }: { model: ViewModel }) => {
     if (!notice) return undefined;
     const timer = setTimeout(() => {
       model.notice.value = undefined;
-    }, SHOWN_MS);
+    }, DISPLAY_DURATION_MS);
     return () => clearTimeout(timer);
   }, [model, notice]);
   return (
     <div class="notice-place" role="status">
-      {notice && <p class={notice.isBad ? 'notice bad' : 'notice'}>{notice.text}</p>}
+      {notice && <p class={notice.isError ? 'notice bad' : 'notice'}>{notice.text}</p>}
     </div>
   );
 };

@@ -17,37 +17,37 @@ const openIds = signal<readonly string[]>(
     .slice(0, PANES_MAX),
 );
 
-const set = (ids: readonly string[]): void => {
+const setOpenIds = (ids: readonly string[]): void => {
   openIds.value = ids;
   history.replaceState(null, '', `#view=${ids.join('+')}`);
 };
 
 export const panes = {
-  show: (place: number, id: string) => set(openIds.value.map((was, k) => (k === place ? id : was))),
+  show: (paneIndex: number, id: string) => setOpenIds(openIds.value.map((current, k) => (k === paneIndex ? id : current))),
   /** Opens a second pane with a view that is not already open. */
   split: () => {
     const other = views.find(({ id }) => !openIds.value.includes(id));
-    if (other) set([...openIds.value, other.id]);
+    if (other) setOpenIds([...openIds.value, other.id]);
   },
-  close: (place: number) => set(openIds.value.toSpliced(place, 1)),
+  close: (paneIndex: number) => setOpenIds(openIds.value.toSpliced(paneIndex, 1)),
 };
 
 export const Panes = ({ model }: { model: ViewModel }) => {
-  if (openIds.value.length === 0) set([views[0]?.id ?? '']);
+  if (openIds.value.length === 0) setOpenIds([views[0]?.id ?? '']);
   const { value: ids } = openIds;
   const container = useRef<HTMLDivElement>(null);
-  const shown = ids.join(' ');
+  const openKey = ids.join(' ');
   // On a phone, not all tabs fit, so scroll the selected tab into view. The effect reads `openKey`
   // so that Biome accepts it as a dependency.
   useEffect(() => {
-    if (shown === '') return;
+    if (openKey === '') return;
     for (const tab of container.current?.querySelectorAll('[aria-selected=true]') ?? [])
       tab.scrollIntoView({ block: 'nearest', inline: 'nearest' });
-  }, [shown]);
+  }, [openKey]);
   return (
     <div class="panes" ref={container}>
-      {ids.map((id, place) => (
-        <section key={place} class="pane" aria-label={views.find((view) => view.id === id)?.title}>
+      {ids.map((id, paneIndex) => (
+        <section key={paneIndex} class="pane" aria-label={views.find((view) => view.id === id)?.title}>
           <div class="tabs" role="tablist">
             {views.map((view, k) => (
               <button
@@ -55,8 +55,8 @@ export const Panes = ({ model }: { model: ViewModel }) => {
                 type="button"
                 role="tab"
                 aria-selected={view.id === id}
-                title={place === 0 ? `${view.title} (${k + 1})` : view.title}
-                onClick={() => panes.show(place, view.id)}
+                title={paneIndex === 0 ? `${view.title} (${k + 1})` : view.title}
+                onClick={() => panes.show(paneIndex, view.id)}
               >
                 {view.title}
               </button>
@@ -77,7 +77,7 @@ export const Panes = ({ model }: { model: ViewModel }) => {
                 type="button"
                 title="Close this pane"
                 aria-label="Close this pane"
-                onClick={() => panes.close(place)}
+                onClick={() => panes.close(paneIndex)}
               >
                 <Icon name="close" />
               </button>
@@ -93,6 +93,6 @@ export const Panes = ({ model }: { model: ViewModel }) => {
 };
 
 const PaneBody = ({ id, model }: { id: string; model: ViewModel }) => {
-  const view = views.find((one) => one.id === id);
+  const view = views.find((candidate) => candidate.id === id);
   return view ? <view.Pane model={model} /> : null;
 };

@@ -8,7 +8,7 @@ import type { Stop } from '../../protocol/cluster/route.ts';
 import type { DistrictView } from '../model/district-view.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
-const FOR_S = 20;
+const PREEMPTION_DURATION_S = 20;
 /** Maximum route length allowed by the schema of the `preempt` action. */
 const STOPS_MAX = 30;
 
@@ -21,19 +21,19 @@ interface Props {
 /** The route being built. It persists while the user selects the next intersection. */
 const route = signal<readonly Stop[]>([]);
 
-const textOf = ({ intersection, group }: Stop) => `${intersection} ${group}`;
+const formatStop = ({ intersection, group }: Stop) => `${intersection} ${group}`;
 
 export const PreemptPanel = ({ model, district, intersection }: Props) => {
   const found = district.streets.intersections.find(({ id }) => id === intersection);
-  const [chosen, setChosen] = useState('');
+  const [selectedGroup, setSelectedGroup] = useState('');
   if (!found || !model.source.can('preempt')) return null;
   const groups = found.groups.filter(({ kind }) => kind !== 'pedestrian').map(({ id }) => id);
-  const group = groups.includes(chosen) ? chosen : (groups[0] ?? '');
+  const group = groups.includes(selectedGroup) ? selectedGroup : (groups[0] ?? '');
   const stop = { intersection, group };
-  const call = (stops: readonly Stop[]) =>
+  const requestPreemption = (stops: readonly Stop[]) =>
     model.act(
-      { kind: 'preempt', route: [...stops], forS: FOR_S },
-      `Preemption requested for ${stops.map(textOf).join(', then ')}.`,
+      { kind: 'preempt', route: [...stops], forS: PREEMPTION_DURATION_S },
+      `Preemption requested for ${stops.map(formatStop).join(', then ')}.`,
     );
   return (
     <section aria-label="Preemption">
@@ -42,7 +42,7 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
         <select
           aria-label="Signal group"
           value={group}
-          onChange={({ currentTarget }) => setChosen(currentTarget.value)}
+          onChange={({ currentTarget }) => setSelectedGroup(currentTarget.value)}
         >
           {groups.map((id) => (
             <option key={id} value={id}>
@@ -50,8 +50,8 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
             </option>
           ))}
         </select>
-        <button type="button" onClick={() => void call([stop])}>
-          Green for {FOR_S} s
+        <button type="button" onClick={() => void requestPreemption([stop])}>
+          Green for {PREEMPTION_DURATION_S} s
         </button>
         <button
           type="button"
@@ -64,23 +64,23 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
           Add to route
         </button>
       </div>
-      {route.value.length > 0 && <Route call={call} />}
+      {route.value.length > 0 && <Route onPreempt={requestPreemption} />}
     </section>
   );
 };
 
-const Route = ({ call }: { call: (stops: readonly Stop[]) => Promise<void> }) => {
+const Route = ({ onPreempt }: { onPreempt: (stops: readonly Stop[]) => Promise<void> }) => {
   const clear = () => {
     route.value = [];
   };
   return (
     <>
-      <p class="route">{route.value.map(textOf).join(' → ')}</p>
+      <p class="route">{route.value.map(formatStop).join(' → ')}</p>
       <div class="action-buttons">
         <button
           type="button"
           title="Each intersection turns green before the vehicle arrives"
-          onClick={() => void call(route.value).then(clear)}
+          onClick={() => void onPreempt(route.value).then(clear)}
         >
           Preempt route
         </button>

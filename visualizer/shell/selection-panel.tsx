@@ -2,8 +2,8 @@
 
 import { OrderList } from '../elements/order-list.tsx';
 import type { Action } from '../model/actions.ts';
-import { type NodeView, outermost, placeOf, roleOf, type Streets } from '../model/district-view.ts';
-import { milliseconds } from '../view-model/format.ts';
+import { type NodeView, topLevelStateOf, formatIntersection, roleOf, type Streets } from '../model/district-view.ts';
+import { formatMilliseconds } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { LinkPanel } from './link-panel.tsx';
 import { PreemptPanel } from './preempt-panel.tsx';
@@ -13,17 +13,17 @@ const STALL_S = 5;
 const DRIFT_PPM = 2000;
 
 export const SelectionPanel = ({ model }: { model: ViewModel }) => {
-  const moment = model.slow.value;
+  const frame = model.throttledFrame.value;
   const { node, intersection } = model.selection.value;
-  if (!moment) return null;
-  const { district } = moment;
+  if (!frame) return null;
+  const { district } = frame;
   const selected = node === undefined ? undefined : district.nodes.get(node);
   return (
     <>
       {selected && <NodePanel model={model} node={selected} streets={district.streets} />}
       {intersection !== undefined && <OrderList district={district} intersection={intersection} />}
       {intersection !== undefined && (
-        <SignalsPanel model={model} moment={moment} intersection={intersection} />
+        <SignalsPanel model={model} frame={frame} intersection={intersection} />
       )}
       {intersection !== undefined && (
         <PreemptPanel model={model} district={district} intersection={intersection} />
@@ -40,16 +40,16 @@ interface NodePanelProps {
 }
 
 const NodePanel = ({ model, node, streets }: NodePanelProps) => {
-  const place = node.intersection && placeOf(streets, node.intersection);
-  const isThere = node.standing !== 'down' && node.standing !== 'unknown';
-  const facts: (readonly [string, string | number | undefined])[] = [
+  const intersectionLabel = node.intersection && formatIntersection(streets, node.intersection);
+  const isRunning = node.standing !== 'down' && node.standing !== 'unknown';
+  const details: (readonly [string, string | number | undefined])[] = [
     ['Role', node.standing === 'stalled' ? 'suspended' : roleOf(node)],
     ['Leader', node.leader],
-    ['Term', isThere ? node.term : undefined],
-    ['Commit index', isThere ? node.commit : undefined],
+    ['Term', isRunning ? node.term : undefined],
+    ['Commit index', isRunning ? node.commit : undefined],
     ['Plan', node.plan],
     ['Stage', node.stage && `${node.stage} (${node.mode})`],
-    ['Clock error', node.boundMs === undefined ? undefined : `± ${milliseconds(node.boundMs)}`],
+    ['Clock error', node.boundMs === undefined ? undefined : `± ${formatMilliseconds(node.boundMs)}`],
     ['Clock drift', node.driftPpm === 0 ? undefined : `${node.driftPpm} µs/s`],
     ['Cluster', node.group],
     ['PID', node.pid],
@@ -57,10 +57,10 @@ const NodePanel = ({ model, node, streets }: NodePanelProps) => {
   return (
     <section aria-label={`Node ${node.node}`}>
       <h2>
-        {node.node} <span class="faint">{place}</span>
+        {node.node} <span class="faint">{intersectionLabel}</span>
       </h2>
       <dl class="facts">
-        {facts.map(
+        {details.map(
           ([name, value]) =>
             value !== undefined && (
               <div key={name}>
@@ -82,55 +82,55 @@ const NodeActions = ({ model, node: view }: { model: ViewModel; node: NodeView }
   const isDrifting = view.driftPpm !== 0;
   const isDown = standing === 'down';
   const ppm = isDrifting ? 0 : DRIFT_PPM;
-  const actions: { text: string; title: string; action: Action; done: string; isOff: boolean }[] = [
+  const actions: { text: string; title: string; action: Action; successText: string; isDisabled: boolean }[] = [
     {
       text: 'Kill',
       title: 'Terminate the node immediately with SIGKILL, without notifying its peers',
       action: { kind: 'kill', node },
-      done: `${node} was killed.`,
-      isOff: isDown,
+      successText: `${node} was killed.`,
+      isDisabled: isDown,
     },
     {
       text: 'Stop',
       title: 'Shut the node down gracefully, transferring leadership if it is the leader',
       action: { kind: 'stop', node },
-      done: `${node} is shutting down.`,
-      isOff: isDown,
+      successText: `${node} is shutting down.`,
+      isDisabled: isDown,
     },
     {
       text: `Suspend for ${STALL_S} s`,
       title: 'Suspend the process with SIGSTOP, then resume it with SIGCONT',
       action: { kind: 'stall', node, forS: STALL_S },
-      done: `${node} is suspended for ${STALL_S} s.`,
-      isOff: isDown,
+      successText: `${node} is suspended for ${STALL_S} s.`,
+      isDisabled: isDown,
     },
     {
       text: 'Restart',
       title: 'Restart the node with its persisted state',
       action: { kind: 'restart', node },
-      done: `${node} is starting.`,
-      isOff: !isDown,
+      successText: `${node} is starting.`,
+      isDisabled: !isDown,
     },
     {
       text: isDrifting ? 'Correct clock' : 'Skew clock',
       title: `Turn a host clock drift of ${DRIFT_PPM} µs/s on or off`,
       action: { kind: 'drift', node, ppm },
-      done: `Clock drift of ${node} set to ${ppm} µs/s.`,
-      isOff: false,
+      successText: `Clock drift of ${node} set to ${ppm} µs/s.`,
+      isDisabled: false,
     },
   ];
-  const offered = actions.filter(({ action }) => model.source.can(action.kind));
-  if (offered.length === 0) return null;
+  const supported = actions.filter(({ action }) => model.source.can(action.kind));
+  if (supported.length === 0) return null;
   return (
     <fieldset class="action-buttons" aria-label={`Fault injection for ${node}`}>
-      {offered.map(({ text, title, action, done, isOff }) => (
+      {supported.map(({ text, title, action, successText, isDisabled }) => (
         <button
           key={action.kind}
           type="button"
           class={action.kind === 'kill' ? 'bad' : ''}
           title={title}
-          disabled={isOff}
-          onClick={() => void model.act(action, done)}
+          disabled={isDisabled}
+          onClick={() => void model.act(action, successText)}
         >
           {text}
         </button>
@@ -149,7 +149,7 @@ const Machines = ({ node: { machines } }: { node: NodeView }) => {
         {names.map((name) => (
           <div key={name} title={JSON.stringify(machines[name])}>
             <dt>{name}</dt>
-            <dd>{stateText(machines[name])}</dd>
+            <dd>{formatStateValue(machines[name])}</dd>
           </div>
         ))}
       </dl>
@@ -161,8 +161,8 @@ const Machines = ({ node: { machines } }: { node: NodeView }) => {
  * Formats a state value as a dotted path, such as `follower.waiting`. For a parallel state, only
  * the first region is shown.
  */
-const stateText = (value: unknown): string => {
-  const name = outermost(value) ?? '';
+const formatStateValue = (value: unknown): string => {
+  const name = topLevelStateOf(value) ?? '';
   if (typeof value !== 'object' || value === null) return name;
-  return `${name}.${stateText((value as Record<string, unknown>)[name])}`;
+  return `${name}.${formatStateValue((value as Record<string, unknown>)[name])}`;
 };

@@ -3,7 +3,7 @@
 import type { Source } from '../sources/source.ts';
 import type { SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
-import { useKeys } from './keys.ts';
+import { useKeyboardShortcuts } from './keys.ts';
 import { NoticeLine } from './notice-line.tsx';
 import { Panes } from './panes.tsx';
 import { SidePanel } from './side-panel.tsx';
@@ -12,16 +12,16 @@ import { TopBar } from './top-bar.tsx';
 
 interface Props {
   readonly model: ViewModel;
-  readonly go: (place: SourceAddress) => void;
-  readonly open: (source: Source) => void;
+  readonly onNavigate: (address: SourceAddress) => void;
+  readonly onOpen: (source: Source) => void;
 }
 
-export const Shell = ({ model, go, open }: Props) => {
-  useKeys(model);
+export const Shell = ({ model, onNavigate, onOpen }: Props) => {
+  useKeyboardShortcuts(model);
   return (
     <div class="shell">
-      <TopBar model={model} go={go} open={open} />
-      <LinkLine model={model} />
+      <TopBar model={model} onNavigate={onNavigate} onOpen={onOpen} />
+      <DisconnectedBanner model={model} />
       <main>
         <Panes model={model} />
         <SidePanel model={model} />
@@ -36,12 +36,12 @@ export const Shell = ({ model, go, open }: Props) => {
  * A full-width banner that appears when the connection is lost, because the views are then out of
  * date.
  */
-const LinkLine = ({ model }: { model: ViewModel }) => {
-  const link = model.linked.value;
-  if (link.state !== 'lost') return null;
+const DisconnectedBanner = ({ model }: { model: ViewModel }) => {
+  const connection = model.connection.value;
+  if (connection.state !== 'lost') return null;
   return (
     <p class="link-line" role="alert">
-      <strong>Disconnected.</strong> {link.why}. Showing the last known state.
+      <strong>Disconnected.</strong> {connection.reason}. Showing the last known state.
     </p>
   );
 };

@@ -7,9 +7,9 @@ import { NetworkPanel } from './network-panel.tsx';
 import { SelectionPanel } from './selection-panel.tsx';
 
 export const SidePanel = ({ model }: { model: ViewModel }) => {
-  const moment = model.slow.value;
+  const frame = model.throttledFrame.value;
   const { node, intersection } = model.selection.value;
-  const isNode = node !== undefined && moment?.district.nodes.has(node) === true;
+  const isNode = node !== undefined && frame?.district.nodes.has(node) === true;
   const isSelected = isNode || intersection !== undefined;
   const { readOnly } = model.source;
   return (

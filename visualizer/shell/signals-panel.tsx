@@ -4,41 +4,41 @@
  */
 import { useEffect, useState } from 'preact/hooks';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import { changeText, type GroupForecast } from '../../protocol/signal-forecast.ts';
-import type { Moment, ViewModel } from '../view-model/view-model.ts';
+import { formatExpectedChange, type GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { PlaybackFrame, ViewModel } from '../view-model/view-model.ts';
 
 interface Props {
   readonly model: ViewModel;
-  readonly moment: Moment;
+  readonly frame: PlaybackFrame;
   readonly intersection: string;
 }
 
-export const SignalsPanel = ({ model, moment, intersection }: Props) => {
-  const [known, setKnown] = useState<{ of: string; groups: readonly GroupForecast[] }>();
-  const { streets, intersections } = moment.district;
+export const SignalsPanel = ({ model, frame, intersection }: Props) => {
+  const [forecast, setForecast] = useState<{ of: string; groups: readonly GroupForecast[] }>();
+  const { streets, intersections } = frame.district;
   const found = streets.intersections.find(({ id }) => id === intersection);
-  const isNow = moment.isLive || moment.t >= model.endMs;
+  const isNow = frame.isLive || frame.t >= model.endMs;
   useEffect(() => {
     if (!found || !isNow || !model.source.forecastOf) return;
     const forecasts = nodesOf(found).map((node) => model.source.forecastOf?.(node));
     Promise.all(forecasts).then((all) => {
-      setKnown({ of: intersection, groups: all.flatMap((one) => one ?? []) });
+      setForecast({ of: intersection, groups: all.flatMap((groups) => groups ?? []) });
     });
-  }, [moment, intersection]);
-  if (!found || !isNow || known?.of !== intersection || known.groups.length === 0) return null;
+  }, [frame, intersection]);
+  if (!found || !isNow || forecast?.of !== intersection || forecast.groups.length === 0) return null;
   const lamps = intersections.get(intersection)?.lamps;
   return (
     <section aria-label={`Signals at ${intersection}`}>
       <h2>Signals</h2>
       <dl class="facts">
-        {known.groups.map(({ group, isGreen: isLit, greenStart, greenEnd }) => {
+        {forecast.groups.map(({ group, isGreen: isLit, greenStart, greenEnd }) => {
           const change = isLit ? greenEnd : greenStart;
           const lamp = isLit ? 'green' : lamps?.[group] === 'amber' ? 'amber' : 'red';
           return (
             <div key={group}>
               <dt>{group}</dt>
               <dd>
-                <span class={`lamp ${lamp}`}>{lamp}</span> {change && changeText(change)}
+                <span class={`lamp ${lamp}`}>{lamp}</span> {change && formatExpectedChange(change)}
               </dd>
             </div>
           );

@@ -6,22 +6,22 @@ import { signal } from '@preact/signals';
 
 export type Theme = 'auto' | 'light' | 'dark';
 
-const KEY = 'greenwave-theme';
+const STORAGE_KEY = 'greenwave-theme';
 const THEMES: readonly Theme[] = ['auto', 'light', 'dark'];
 
 export const theme = signal<Theme>('auto');
 
-const set = (next: Theme): void => {
+const setTheme = (next: Theme): void => {
   theme.value = next;
   document.documentElement.dataset['theme'] = next;
 };
 
 export const applyTheme = (): void => {
-  const kept = localStorage.getItem(KEY);
-  set(THEMES.find((one) => one === kept) ?? 'auto');
+  const stored = localStorage.getItem(STORAGE_KEY);
+  setTheme(THEMES.find((candidate) => candidate === stored) ?? 'auto');
 };
 
-export const turnTheme = (): void => {
-  set(THEMES[(THEMES.indexOf(theme.value) + 1) % THEMES.length] ?? 'auto');
-  localStorage.setItem(KEY, theme.value);
+export const cycleTheme = (): void => {
+  setTheme(THEMES[(THEMES.indexOf(theme.value) + 1) % THEMES.length] ?? 'auto');
+  localStorage.setItem(STORAGE_KEY, theme.value);
 };

@@ -5,16 +5,16 @@
 
 import { Icon } from '../elements/icon.tsx';
 import type { Note } from '../model/district-view.ts';
-import { journalText } from '../sources/file-source.ts';
-import { timeText } from '../view-model/format.ts';
+import { serialiseJournal } from '../sources/file-source.ts';
+import { formatTimestamp } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
 const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30];
 
 export const TimeBar = ({ model }: { model: ViewModel }) => {
-  const moment = model.slow.value;
+  const frame = model.throttledFrame.value;
   const mode = model.mode.value;
-  const isStill = mode.kind === 'still';
+  const isPaused = mode.kind === 'still';
   return (
     <footer class="time-bar">
       <div class="buttons" role="toolbar" aria-label="Time">
@@ -29,11 +29,11 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
         <button
           type="button"
           class="play"
-          title={isStill ? 'Resume (space)' : 'Pause (space)'}
-          aria-label={isStill ? 'Resume' : 'Pause'}
+          title={isPaused ? 'Resume (space)' : 'Pause (space)'}
+          aria-label={isPaused ? 'Resume' : 'Pause'}
           onClick={() => model.toggle()}
         >
-          <Icon name={isStill ? 'play' : 'pause'} />
+          <Icon name={isPaused ? 'play' : 'pause'} />
         </button>
         <button
           type="button"
@@ -48,14 +48,14 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
           class="live"
           aria-pressed={mode.kind === 'live'}
           title="Jump to the latest state (L)"
-          onClick={() => model.live()}
+          onClick={() => model.goLive()}
         >
           <span aria-hidden="true">●</span> {model.source.kind === 'file' ? 'End' : 'Live'}
         </button>
       </div>
-      {moment && <Track model={model} />}
+      {frame && <Timeline model={model} />}
       <output class="clock" aria-label="Time">
-        {moment ? timeText(moment.t) : '–'}
+        {frame ? formatTimestamp(frame.t) : '–'}
       </output>
       <select
         aria-label="Speed"
@@ -63,24 +63,24 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
         value={String(model.speed.value)}
         onChange={({ currentTarget }) => model.setSpeed(Number(currentTarget.value))}
       >
-        {SPEEDS.map((times) => (
-          <option key={times} value={String(times)}>
-            {times} ×
+        {SPEEDS.map((speed) => (
+          <option key={speed} value={String(speed)}>
+            {speed} ×
           </option>
         ))}
       </select>
-      <Keep model={model} />
+      <ExportButtons model={model} />
     </footer>
   );
 };
 
 /** The journal's timeline, with markers for elections, faults and process events. */
-const Track = ({ model }: { model: ViewModel }) => {
-  const moment = model.slow.value;
-  if (!moment) return null;
-  const { history, t, district } = moment;
+const Timeline = ({ model }: { model: ViewModel }) => {
+  const frame = model.throttledFrame.value;
+  if (!frame) return null;
+  const { history, t, district } = frame;
   const [first, last] = [history.firstMs, Math.max(model.endMs, history.firstMs + 1)];
-  const part = (atMs: number) => ((atMs - first) / (last - first)) * 100;
+  const toPercent = (atMs: number) => ((atMs - first) / (last - first)) * 100;
   const isMarked = ({ kind, t: at }: Note) =>
     at >= first && (kind === 'election' || kind === 'fault' || kind === 'process');
   return (
@@ -88,7 +88,7 @@ const Track = ({ model }: { model: ViewModel }) => {
       <input
         type="range"
         aria-label="Playback position"
-        aria-valuetext={timeText(t)}
+        aria-valuetext={formatTimestamp(t)}
         min={first}
         max={last}
         step="1"
@@ -100,8 +100,8 @@ const Track = ({ model }: { model: ViewModel }) => {
           <line
             key={`${note.t} ${note.text}`}
             class={note.kind}
-            x1={part(note.t)}
-            x2={part(note.t)}
+            x1={toPercent(note.t)}
+            x2={toPercent(note.t)}
             y1="0"
             y2="1"
           />
@@ -112,13 +112,13 @@ const Track = ({ model }: { model: ViewModel }) => {
 };
 
 /** Buttons to save the journal and to copy a link to the current point in time. */
-const Keep = ({ model }: { model: ViewModel }) => {
+const ExportButtons = ({ model }: { model: ViewModel }) => {
   const save = async () => {
-    const moment = model.moment.value;
-    if (!moment) return;
-    const { history, district } = moment;
+    const frame = model.frame.value;
+    if (!frame) return;
+    const { history, district } = frame;
     const contents = await model.source.allContents?.();
-    const file = new Blob([journalText(history.opening(), contents)], {
+    const file = new Blob([serialiseJournal(history.toSnapshot(), contents)], {
       type: 'application/x-ndjson',
     });
     const link = document.createElement('a');
@@ -128,8 +128,8 @@ const Keep = ({ model }: { model: ViewModel }) => {
     URL.revokeObjectURL(link.href);
   };
   const share = async () => {
-    const moment = model.moment.value;
-    const link = moment && model.source.linkTo?.(moment.t);
+    const frame = model.frame.value;
+    const link = frame && model.source.linkTo?.(frame.t);
     if (link === undefined) return;
     history.replaceState(null, '', link);
     const isCopied = await navigator.clipboard?.writeText(link).then(
@@ -139,7 +139,7 @@ const Keep = ({ model }: { model: ViewModel }) => {
     const text = isCopied
       ? 'Copied a link to this point in time.'
       : 'The URL in the address bar now links to this point in time.';
-    model.notice.value = { text, isBad: false };
+    model.notice.value = { text, isError: false };
   };
   return (
     <div class="keep">

@@ -5,25 +5,25 @@
 
 import { LogError } from '../../integrations/event-log/log-error.ts';
 import { Icon } from '../elements/icon.tsx';
-import { leaderOf, standingOrders } from '../model/district-view.ts';
-import { cityPlan } from '../sources/city-link.ts';
+import { leaderOf, listActiveOrders } from '../model/district-view.ts';
+import { parseSimulationQuery } from '../sources/city-link.ts';
 import { districts, isDistrictName } from '../sources/districts.ts';
 import { openEventLogs } from '../sources/event-log-source.ts';
-import { decodeJournal, FILE_BYTES_MAX, FileSource, readJournal } from '../sources/file-source.ts';
+import { decodeJournal, FILE_BYTES_MAX, FileSource, parseJournal } from '../sources/file-source.ts';
 import type { Source } from '../sources/source.ts';
-import { isServedLive, liveAddress, type SourceAddress } from '../sources/source-address.ts';
+import { isServedLive, resolveLiveAddress, type SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
-import { KEYS } from './keys.ts';
+import { SHORTCUTS } from './keys.ts';
 import { panes } from './panes.tsx';
-import { theme, turnTheme } from './theme.ts';
+import { theme, cycleTheme } from './theme.ts';
 
 interface Props {
   readonly model: ViewModel;
-  readonly go: (place: SourceAddress) => void;
-  readonly open: (source: Source) => void;
+  readonly onNavigate: (address: SourceAddress) => void;
+  readonly onOpen: (source: Source) => void;
 }
 
-export const TopBar = ({ model, go, open }: Props) => (
+export const TopBar = ({ model, onNavigate, onOpen }: Props) => (
   <header class="top-bar">
     <h1>
       <svg viewBox="0 0 32 20" width="32" height="20" aria-hidden="true">
@@ -33,19 +33,19 @@ export const TopBar = ({ model, go, open }: Props) => (
     </h1>
     <Summary model={model} />
     <span class="room" />
-    <SourceMenu model={model} go={go} open={open} />
+    <SourceMenu model={model} onNavigate={onNavigate} onOpen={onOpen} />
     <button
       type="button"
       title={`Theme: ${theme.value}`}
       aria-label={`Theme: ${theme.value}`}
-      onClick={turnTheme}
+      onClick={cycleTheme}
     >
       <Icon name={theme.value} />
     </button>
     <details class="help">
       <summary title="Keyboard shortcuts">?</summary>
       <dl>
-        {KEYS.map(([key, meaning]) => (
+        {SHORTCUTS.map(([key, meaning]) => (
           <div key={key} class="help-row">
             <dt>{key}</dt>
             <dd>{meaning}</dd>
@@ -60,33 +60,33 @@ export const TopBar = ({ model, go, open }: Props) => (
  * Maximum number of overridden intersections that are listed by name. Above this, only the count is
  * shown.
  */
-const NAMED_MAX = 3;
+const LISTED_INTERSECTIONS_MAX = 3;
 
 const Summary = ({ model }: { model: ViewModel }) => {
-  const link = model.linked.value;
-  const moment = model.slow.value;
-  if (!moment) return <p class="summary">{link.state === 'connecting' ? 'Connecting …' : ''}</p>;
-  const { district } = moment;
+  const connection = model.connection.value;
+  const frame = model.throttledFrame.value;
+  if (!frame) return <p class="summary">{connection.state === 'connecting' ? 'Connecting …' : ''}</p>;
+  const { district } = frame;
   // Controller event logs contain no information about nodes.
   if (model.source.logged) return <p class="summary">{district.name}</p>;
   const leader = leaderOf(district);
   // When several nodes report the same alarm about the same subject, count it once.
   const alarms = new Set(district.alarms.map(({ alarm, about, node }) => alarm + (about ?? node)));
-  const ordered = [...new Set(standingOrders(district).map((order) => order.intersection))].sort();
-  const up = [...district.nodes.values()].filter(({ standing }) => standing === 'up').length;
+  const overridden = [...new Set(listActiveOrders(district).map((order) => order.intersection))].sort();
+  const upCount = [...district.nodes.values()].filter(({ standing }) => standing === 'up').length;
   return (
     <p class="summary">
       <strong>{district.name}</strong>
       <span class="fact">
-        {up} of {district.nodes.size} nodes
+        {upCount} of {district.nodes.size} nodes
       </span>
       <span class={leader ? 'fact leader' : 'fact warn'} data-leader={leader?.node ?? ''}>
         {leader ? `★ leader ${leader.node}, term ${leader.term}` : '… no leader'}
       </span>
       {alarms.size > 0 && <span class="fact warn">alarms: {alarms.size}</span>}
-      {ordered.length > 0 && (
+      {overridden.length > 0 && (
         <span class="fact warn">
-          overrides: {ordered.length > NAMED_MAX ? ordered.length : ordered.join(', ')}
+          overrides: {overridden.length > LISTED_INTERSECTIONS_MAX ? overridden.length : overridden.join(', ')}
         </span>
       )}
     </p>
@@ -99,46 +99,46 @@ const openFiles = async (files: readonly File[]): Promise<Source> => {
   if (!file || files.reduce((sum, { size }) => sum + size, 0) > FILE_BYTES_MAX) {
     throw new Error('the input is too large to open in the browser');
   }
-  if (files.length > 1 || !isObject(await file.slice(0, 100).arrayBuffer())) {
+  if (files.length > 1 || !startsWithJsonObject(await file.slice(0, 100).arrayBuffer())) {
     const source = await openEventLogs(files);
     panes.show(0, 'measures');
     return source;
   }
   const text = decodeJournal(new Uint8Array(await file.arrayBuffer()));
-  return new FileSource(file.name, readJournal(text, file.name));
+  return new FileSource(file.name, parseJournal(text, file.name));
 };
 
 /**
  * True if the file starts with `{` in UTF-8 or UTF-16, ignoring any byte order mark and whitespace.
  */
-const isObject = (head: ArrayBuffer): boolean => {
+const startsWithJsonObject = (head: ArrayBuffer): boolean => {
   const ignored = [0, 9, 10, 13, 32, 0xef, 0xbb, 0xbf, 0xfe, 0xff];
   return [...new Uint8Array(head)].find((byte) => !ignored.includes(byte)) === 0x7b;
 };
 
-const SourceMenu = ({ model, go, open }: Props) => {
+const SourceMenu = ({ model, onNavigate, onOpen }: Props) => {
   const { kind, title } = model.source;
-  const choose = (value: string) => {
-    if (value === 'live') go(liveAddress(location));
+  const selectSource = (value: string) => {
+    if (value === 'live') onNavigate(resolveLiveAddress(location));
     else if (isDistrictName(value)) {
       const query = new URLSearchParams(location.search);
       query.set('district', value);
       query.delete('t');
       query.delete('done');
-      go({ kind: 'city', plan: cityPlan(query) });
+      onNavigate({ kind: 'city', plan: parseSimulationQuery(query) });
     }
   };
   const load = async (files: readonly File[]) => {
     if (files.length === 0) return;
     try {
-      open(await openFiles(files));
+      onOpen(await openFiles(files));
     } catch (error) {
       const names = files.map(({ name }) => name);
       const { message } = error as Error;
       // The message of a `LogError` already includes the file name.
       const text =
         error instanceof LogError ? message : `Cannot open ${names.join(', ')}: ${message}`;
-      model.notice.value = { text, isBad: true };
+      model.notice.value = { text, isError: true };
     }
   };
   return (
@@ -147,7 +147,7 @@ const SourceMenu = ({ model, go, open }: Props) => {
         aria-label="Source"
         value=""
         onChange={({ currentTarget }) => {
-          choose(currentTarget.value);
+          selectSource(currentTarget.value);
           currentTarget.value = '';
         }}
       >

@@ -2,7 +2,7 @@
  * Encodes and decodes shareable links to a point in a simulation. A link contains the seed, the
  * district, the time and the actions performed so far.
  */
-import type { CityPlan, PastAction } from './city-messages.ts';
+import type { SimulationSpec, PastAction } from './city-messages.ts';
 import { isDistrictName } from './districts.ts';
 
 /**
@@ -10,25 +10,25 @@ import { isDistrictName } from './districts.ts';
  * Larger values are clamped.
  */
 const UNTIL_MS_MAX = 3_600_000;
-const SEED = 7;
+const DEFAULT_SEED = 7;
 
 /** Parses the query string of a link. Invalid parameters are replaced by their defaults. */
-export const cityPlan = (query: URLSearchParams): CityPlan => {
-  const number = (name: string, otherwise: number, most: number) => {
-    const value = Number(query.get(name) ?? otherwise);
-    return Number.isFinite(value) && value >= 0 ? Math.min(most, value) : otherwise;
+export const parseSimulationQuery = (query: URLSearchParams): SimulationSpec => {
+  const parseNumber = (name: string, fallback: number, max: number) => {
+    const value = Number(query.get(name) ?? fallback);
+    return Number.isFinite(value) && value >= 0 ? Math.min(max, value) : fallback;
   };
   const district = query.get('district') ?? '';
   return {
-    seed: Math.floor(number('seed', SEED, Number.MAX_SAFE_INTEGER)),
+    seed: Math.floor(parseNumber('seed', DEFAULT_SEED, Number.MAX_SAFE_INTEGER)),
     district: isDistrictName(district) ? district : 'town9',
-    untilMs: number('t', 0, UNTIL_MS_MAX),
-    done: doneIn(query.get('done')),
+    untilMs: parseNumber('t', 0, UNTIL_MS_MAX),
+    done: parsePastActions(query.get('done')),
   };
 };
 
 /** Formats the query string of a link. */
-export const cityQuery = ({ seed, district, untilMs, done }: CityPlan): string =>
+export const formatSimulationQuery = ({ seed, district, untilMs, done }: SimulationSpec): string =>
   new URLSearchParams({
     district,
     seed: `${seed}`,
@@ -36,13 +36,13 @@ export const cityQuery = ({ seed, district, untilMs, done }: CityPlan): string =
     ...(done.length > 0 && { done: JSON.stringify(done) }),
   }).toString();
 
-const doneIn = (text: string | null): PastAction[] => {
+const parsePastActions = (text: string | null): PastAction[] => {
   try {
     const value: unknown = JSON.parse(text ?? '[]');
     if (!Array.isArray(value)) return [];
-    const isDone = (one: Partial<PastAction> | null) =>
-      typeof one?.atMs === 'number' && typeof one.deed?.kind === 'string';
-    return value.filter(isDone);
+    const isPastAction = (item: Partial<PastAction> | null) =>
+      typeof item?.atMs === 'number' && typeof item.deed?.kind === 'string';
+    return value.filter(isPastAction);
   } catch {
     return [];
   }

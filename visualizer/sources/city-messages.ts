@@ -2,7 +2,7 @@
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action } from '../model/actions.ts';
-import type { Opening } from '../model/snapshot.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { DistrictName } from './districts.ts';
 
 /**
@@ -14,7 +14,7 @@ export interface PastAction {
   readonly deed: Action;
 }
 
-export interface CityPlan {
+export interface SimulationSpec {
   readonly seed: number;
   readonly district: DistrictName;
   /**
@@ -25,8 +25,8 @@ export interface CityPlan {
   readonly done: readonly PastAction[];
 }
 
-export type ToCity =
-  | { readonly kind: 'begin'; readonly plan: CityPlan }
+export type WorkerRequest =
+  | { readonly kind: 'begin'; readonly plan: SimulationSpec }
   /** Advances virtual time by `ms`. The response is `ran`. */
   | { readonly kind: 'run'; readonly ms: number }
   | { readonly kind: 'act'; readonly ticket: number; readonly action: Action }
@@ -44,8 +44,8 @@ export type ToCity =
   /** Requests the contents of all cached messages. The response is `looked`. */
   | { readonly kind: 'readAll'; readonly ticket: number };
 
-export type FromCity =
-  | { readonly kind: 'began'; readonly opening: Opening }
+export type WorkerResponse =
+  | { readonly kind: 'began'; readonly opening: JournalSnapshot }
   | {
       readonly kind: 'ran';
       readonly nowMs: number;

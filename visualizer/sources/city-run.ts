@@ -9,101 +9,101 @@
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { callOf, legsOf } from '../../protocol/cluster/route.ts';
+import { createPreemptCommand, planRouteLegs } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
-import { type City, createCity } from '../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../simulation/district/city.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
-import { random } from '../../simulation/district/random.ts';
-import { DistrictTraffic, stamped } from '../../simulation/traffic/district-traffic.ts';
+import { createRandom } from '../../simulation/district/random.ts';
+import { DistrictTraffic, stampTrafficLine } from '../../simulation/traffic/district-traffic.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
-import { streetsOf } from '../model/district-view.ts';
-import type { Opening } from '../model/snapshot.ts';
-import { Contents } from './message-contents.ts';
+import { extractStreets } from '../model/district-view.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
+import { MessageContentsCache } from './message-contents.ts';
 
-type Concern = Parameters<ReturnType<City['place']>['stateOf']>[0];
+type MachineName = Parameters<ReturnType<Simulation['place']>['stateOf']>[0];
 
 /** Offset and drift limits of the simulated host clocks, typical of good crystal oscillators. */
 const CLOCKS = { offsetMsMax: 200, driftPpmMax: 30 };
 /** Start time and step size of the traffic model. No signal is green before the start time. */
-const TRAFFIC_FROM_MS = 5000;
-const TRAFFIC_MS = 1000;
+const TRAFFIC_START_MS = 5000;
+const TRAFFIC_STEP_MS = 1000;
 /**
  * Warm-up period during which vehicles queue before the signals start, so that the streets are not
  * empty at first.
  */
-const WAITED_S = 40;
+const WARM_UP_S = 40;
 /**
  * Maximum number of intersections for which the browser is fast enough to run actuated control,
  * which replans every second.
  */
-const SENSED_MAX = 50;
+const ACTUATED_INTERSECTIONS_MAX = 50;
 
-export class CityRun {
-  readonly #city: City;
-  readonly #contents = new Contents();
+export class SimulationRun {
+  readonly #simulation: Simulation;
+  readonly #contents = new MessageContentsCache();
   readonly #seed: number;
-  readonly #shown = new Map<string, Lamps>();
-  #life: DistrictTraffic | undefined;
+  readonly #lamps = new Map<string, Lamps>();
+  #traffic: DistrictTraffic | undefined;
   #perHour: number | undefined;
   #lines: JournalLine[] = [];
-  readonly #actions: { [K in ActionKind]: (action: Extract<Action, { kind: K }>) => void } = {
-    kill: ({ node }) => this.#city.kill(node),
-    restart: ({ node }) => this.#city.restart(node),
-    stop: ({ node }) => this.#city.stop(node),
-    stall: ({ node, forS }) => this.#city.stall(node, forS * 1000),
-    partition: ({ sides }) => this.#city.partition(sides),
+  readonly #actionHandlers: { [K in ActionKind]: (action: Extract<Action, { kind: K }>) => void } = {
+    kill: ({ node }) => this.#simulation.kill(node),
+    restart: ({ node }) => this.#simulation.restart(node),
+    stop: ({ node }) => this.#simulation.stop(node),
+    stall: ({ node, forS }) => this.#simulation.stall(node, forS * 1000),
+    partition: ({ sides }) => this.#simulation.partition(sides),
     cut: ({ from, to }) => {
-      this.#city.cut(from, to);
-      this.#city.cut(to, from);
+      this.#simulation.cut(from, to);
+      this.#simulation.cut(to, from);
     },
     slow: ({ from, to, byMs }) => this.#delay(from, to, byMs),
     mend: ({ from, to }) => {
-      this.#city.mend(from, to);
-      this.#city.mend(to, from);
+      this.#simulation.mend(from, to);
+      this.#simulation.mend(to, from);
       this.#delay(from, to, 0);
     },
-    heal: () => this.#city.heal(),
-    weather: ({ lossRatio, latencyMsMax }) => this.#city.weather({ lossRatio, latencyMsMax }),
-    drift: ({ node, ppm }) => this.#city.drift(node, ppm),
+    heal: () => this.#simulation.heal(),
+    weather: ({ lossRatio, latencyMsMax }) => this.#simulation.weather({ lossRatio, latencyMsMax }),
+    drift: ({ node, ppm }) => this.#simulation.drift(node, ppm),
     preempt: (action) => this.#preempt(action),
     demand: ({ perHour }) => {
       this.#perHour = perHour;
-      this.#life?.demand(perHour);
-      this.#note(faultNotes.demand(perHour));
+      this.#traffic?.setDemand(perHour);
+      this.#writeNote(faultNotes.demand(perHour));
     },
   };
 
   constructor({ seed, district }: { seed: number; district: District }) {
     this.#seed = seed;
-    this.#city = createCity({
+    this.#simulation = createSimulation({
       seed,
       district,
       clocks: CLOCKS,
-      journal: (line) => this.#hear(this.#contents.without(line)),
+      journal: (line) => this.#onJournalLine(this.#contents.extract(line)),
       hasContents: true,
     });
-    this.#city.start();
+    this.#simulation.start();
   }
 
-  get opening(): Opening {
-    const { district } = this.#city;
-    return { name: district.name, streets: streetsOf(district) };
+  get snapshot(): JournalSnapshot {
+    const { district } = this.#simulation;
+    return { name: district.name, streets: extractStreets(district) };
   }
 
   get nowMs(): number {
-    return this.#city.now();
+    return this.#simulation.now();
   }
 
   /** The first invariant violation, if any. A violation stops the simulation. */
   get violation(): string | undefined {
-    const [first] = this.#city.violations;
+    const [first] = this.#simulation.violations;
     return first && JSON.stringify(first);
   }
 
   /** Returns the journal lines produced since the previous call. */
-  take(): JournalLine[] {
+  takeLines(): JournalLine[] {
     const lines = this.#lines;
     this.#lines = [];
     return lines;
@@ -111,24 +111,24 @@ export class CityRun {
 
   /** Advances virtual time to `untilMs`. */
   async run(untilMs: number): Promise<void> {
-    if (!this.#life && untilMs >= TRAFFIC_FROM_MS) {
-      await this.#city.run(TRAFFIC_FROM_MS);
-      if (this.violation === undefined) this.#beginTraffic();
+    if (!this.#traffic && untilMs >= TRAFFIC_START_MS) {
+      await this.#simulation.run(TRAFFIC_START_MS);
+      if (this.violation === undefined) this.#startTraffic();
     }
-    await this.#city.run(untilMs);
+    await this.#simulation.run(untilMs);
   }
 
   /**
    * Returns the context of a node's machine as plain JSON, or undefined if the node is not running.
    */
   contextOf(node: string, machine: string): unknown {
-    if (!this.#city.ids.includes(node)) return undefined;
-    return this.#city.place(node).stateOf(machine as Concern)?.context;
+    if (!this.#simulation.ids.includes(node)) return undefined;
+    return this.#simulation.place(node).stateOf(machine as MachineName)?.context;
   }
 
   /** Returns the signal forecast of a node, or null if none is available. */
   forecastOf(node: string): GroupForecast[] | null {
-    return this.#city.ids.includes(node) ? this.#city.place(node).forecast() : null;
+    return this.#simulation.ids.includes(node) ? this.#simulation.place(node).forecast() : null;
   }
 
   /**
@@ -136,72 +136,72 @@ export class CityRun {
    * message id.
    */
   contentsOf(key: string): object | undefined {
-    return this.#contents.of(key);
+    return this.#contents.get(key);
   }
 
   /** Returns the contents of all cached messages, keyed by sender and message id. */
   allContents(): (readonly [string, object])[] {
-    return this.#contents.all();
+    return this.#contents.entries();
   }
 
   /** Performs an action at the current virtual time. Throws if the target node does not exist. */
   act(action: Action): void {
-    if ('node' in action && !this.#city.ids.includes(action.node)) {
+    if ('node' in action && !this.#simulation.ids.includes(action.node)) {
       throw new Error(`unknown node ${action.node}`);
     }
-    const doing = this.#actions[action.kind] as (action: Action) => void;
-    doing(action);
+    const handler = this.#actionHandlers[action.kind] as (action: Action) => void;
+    handler(action);
   }
 
-  #beginTraffic(): void {
-    const life = new DistrictTraffic({
-      district: this.#city.district,
-      chance: (name) => random(this.#seed, `traffic ${name}`).next,
-      startMs: TRAFFIC_FROM_MS,
-      waitedS: WAITED_S,
+  #startTraffic(): void {
+    const traffic = new DistrictTraffic({
+      district: this.#simulation.district,
+      random: (name) => createRandom(this.#seed, `traffic ${name}`).next,
+      startMs: TRAFFIC_START_MS,
+      warmUpS: WARM_UP_S,
       sensing: 'vehicles',
       perHour: this.#perHour,
-      tell: (line) => this.#lines.push(stamped(line, Math.floor(this.#city.now()))),
-      sense: (intersection, read) => {
-        const { length } = this.#city.district.intersections;
-        if (length <= SENSED_MAX) this.#city.sense(intersection, read);
+      onJournalLine: (line) => this.#lines.push(stampTrafficLine(line, Math.floor(this.#simulation.now()))),
+      onSensorFrame: (intersection, frame) => {
+        const { length } = this.#simulation.district.intersections;
+        if (length <= ACTUATED_INTERSECTIONS_MAX) this.#simulation.sense(intersection, frame);
       },
     });
-    this.#life = life;
-    for (const [id, lamps] of this.#shown) life.show(id, lamps, TRAFFIC_FROM_MS);
-    life.begin();
-    this.#letTrafficPass();
+    this.#traffic = traffic;
+    for (const [id, lamps] of this.#lamps) traffic.setLamps(id, lamps, TRAFFIC_START_MS);
+    traffic.emitRoads();
+    this.#stepTraffic();
   }
 
-  #hear(line: JournalLine): void {
+  #onJournalLine(line: JournalLine): void {
     this.#lines.push(line);
     if (line.kind !== 'lamps') return;
-    this.#shown.set(line.intersection, line.lamps);
-    this.#life?.show(line.intersection, line.lamps, this.#city.now());
+    this.#lamps.set(line.intersection, line.lamps);
+    this.#traffic?.setLamps(line.intersection, line.lamps, this.#simulation.now());
   }
 
-  #letTrafficPass = (): void => {
-    const nowMs = this.#city.now();
-    this.#life?.passTo(nowMs);
-    this.#city.at(nowMs + TRAFFIC_MS, this.#letTrafficPass);
+  #stepTraffic = (): void => {
+    const nowMs = this.#simulation.now();
+    this.#traffic?.advanceTo(nowMs);
+    this.#simulation.at(nowMs + TRAFFIC_STEP_MS, this.#stepTraffic);
   };
 
   /** Writes a note to the journal. Used to record changes in traffic demand. */
-  #note(message: string): void {
-    const t = Math.floor(this.#city.now());
+  #writeNote(message: string): void {
+    const t = Math.floor(this.#simulation.now());
     this.#lines.push({ t, node: 'city', kind: 'error', message });
   }
 
   /** Proposes the preemption calls through a running node, as an operator command would. */
   #preempt({ route, forS }: Extract<Action, { kind: 'preempt' }>): void {
-    const [asker] = this.#city.running();
-    if (asker === undefined) throw new Error('no node is running to accept the preemption request');
-    for (const leg of legsOf(this.#city.district, route, forS))
-      this.#city.place(asker).propose(callOf(leg));
+    const [proposer] = this.#simulation.running();
+    if (proposer === undefined) throw new Error('no node is running to accept the preemption request');
+    for (const leg of planRouteLegs(this.#simulation.district, route, forS))
+      this.#simulation.place(proposer).propose(createPreemptCommand(leg));
   }
 
   #delay(from: string, to: string, ms: number): void {
-    this.#city.delay(from, to, ms);
-    this.#city.delay(to, from, ms);
+    this.#simulation.delay(from, to, ms);
+    this.#simulation.delay(to, from, ms);
   }
 }

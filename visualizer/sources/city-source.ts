@@ -9,10 +9,10 @@
 
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Action } from '../model/actions.ts';
-import { cityQuery } from './city-link.ts';
-import type { CityPlan, FromCity, PastAction, ToCity } from './city-messages.ts';
+import { formatSimulationQuery } from './city-link.ts';
+import type { SimulationSpec, WorkerResponse, PastAction, WorkerRequest } from './city-messages.ts';
 import { districts } from './districts.ts';
-import type { CityClock, Source, SourceListener } from './source.ts';
+import type { SimulationClock, Source, SourceListener } from './source.ts';
 
 /**
  * Maximum elapsed time that one animation frame accounts for. If frames take longer, the simulation
@@ -20,46 +20,46 @@ import type { CityClock, Source, SourceListener } from './source.ts';
  */
 const FRAME_MS_MAX = 100;
 
-export class CitySource implements Source {
+export class SimulationSource implements Source {
   readonly kind = 'city';
   readonly title: string;
   readonly readOnly = undefined;
-  readonly pump: CityClock;
-  readonly #plan: CityPlan;
+  readonly clock: SimulationClock;
+  readonly #spec: SimulationSpec;
   readonly #worker = new Worker(new URL('./city-worker.ts', import.meta.url), { type: 'module' });
-  readonly #waiting = new Map<number, (answer: Acted) => void>();
-  readonly #looking = new Map<number, (context: unknown) => void>();
-  readonly #done: PastAction[];
-  #sink: SourceListener | undefined;
+  readonly #pendingActions = new Map<number, (response: ActionResponse) => void>();
+  readonly #pendingQueries = new Map<number, (context: unknown) => void>();
+  readonly #pastActions: PastAction[];
+  #listener: SourceListener | undefined;
   #speed = 1;
-  #tickets = 0;
+  #lastTicket = 0;
   #isReady = false;
   #isClosed = false;
-  #frameMs: number | undefined;
+  #lastFrameMs: number | undefined;
 
-  constructor(plan: CityPlan) {
-    this.#plan = plan;
-    this.#done = [...plan.done];
-    this.title = `${districts[plan.district].title}, seed ${plan.seed}`;
-    this.pump = {
-      setSpeed: (times) => {
-        this.#speed = times;
+  constructor(spec: SimulationSpec) {
+    this.#spec = spec;
+    this.#pastActions = [...spec.done];
+    this.title = `${districts[spec.district].title}, seed ${spec.seed}`;
+    this.clock = {
+      setSpeed: (speed) => {
+        this.#speed = speed;
       },
-      step: (ms) => this.#tell({ kind: 'run', ms }),
+      step: (ms) => this.#send({ kind: 'run', ms }),
     };
   }
 
-  open(sink: SourceListener): void {
-    this.#sink = sink;
-    sink.link({ state: 'connecting' });
-    this.#worker.addEventListener('message', ({ data }: MessageEvent<FromCity>) =>
-      this.#hear(data),
+  open(listener: SourceListener): void {
+    this.#listener = listener;
+    listener.onConnectionState({ state: 'connecting' });
+    this.#worker.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) =>
+      this.#onMessage(data),
     );
     this.#worker.addEventListener('error', ({ message = 'the worker could not be loaded' }) => {
-      sink.link({ state: 'lost', why: `The simulation failed: ${message}` });
+      listener.onConnectionState({ state: 'lost', reason: `The simulation failed: ${message}` });
     });
-    this.#tell({ kind: 'begin', plan: this.#plan });
-    requestAnimationFrame(this.#frame);
+    this.#send({ kind: 'begin', plan: this.#spec });
+    requestAnimationFrame(this.#onAnimationFrame);
   }
 
   close(): void {
@@ -72,81 +72,81 @@ export class CitySource implements Source {
   }
 
   act(action: Action): Promise<void> {
-    const ticket = ++this.#tickets;
-    this.#tell({ kind: 'act', ticket, action });
+    const ticket = ++this.#lastTicket;
+    this.#send({ kind: 'act', ticket, action });
     return new Promise((resolve, reject) => {
-      this.#waiting.set(ticket, ({ atMs, problem }) => {
+      this.#pendingActions.set(ticket, ({ atMs, problem }) => {
         if (problem !== undefined) return reject(new Error(problem));
-        this.#done.push({ atMs, deed: action });
+        this.#pastActions.push({ atMs, deed: action });
         resolve();
       });
     });
   }
 
   contextOf(node: string, machine: string): Promise<unknown> {
-    const ticket = ++this.#tickets;
-    this.#tell({ kind: 'look', ticket, node, machine });
-    return new Promise((resolve) => this.#looking.set(ticket, resolve));
+    const ticket = ++this.#lastTicket;
+    this.#send({ kind: 'look', ticket, node, machine });
+    return new Promise((resolve) => this.#pendingQueries.set(ticket, resolve));
   }
 
   forecastOf(node: string): Promise<readonly GroupForecast[] | null> {
-    const ticket = ++this.#tickets;
-    this.#tell({ kind: 'forecast', ticket, node });
+    const ticket = ++this.#lastTicket;
+    this.#send({ kind: 'forecast', ticket, node });
     return new Promise((resolve) =>
-      this.#looking.set(ticket, (found) => resolve(found as GroupForecast[] | null)),
+      this.#pendingQueries.set(ticket, (result) => resolve(result as GroupForecast[] | null)),
     );
   }
 
   contentsOf(key: string): Promise<object | undefined> {
-    const ticket = ++this.#tickets;
-    this.#tell({ kind: 'read', ticket, key });
+    const ticket = ++this.#lastTicket;
+    this.#send({ kind: 'read', ticket, key });
     return new Promise((resolve) =>
-      this.#looking.set(ticket, (found) => resolve(found as object | undefined)),
+      this.#pendingQueries.set(ticket, (result) => resolve(result as object | undefined)),
     );
   }
 
   allContents(): Promise<ReadonlyMap<string, object>> {
-    const ticket = ++this.#tickets;
-    this.#tell({ kind: 'readAll', ticket });
+    const ticket = ++this.#lastTicket;
+    this.#send({ kind: 'readAll', ticket });
     return new Promise((resolve) =>
-      this.#looking.set(ticket, (found) => resolve(new Map(found as [string, object][]))),
+      this.#pendingQueries.set(ticket, (result) => resolve(new Map(result as [string, object][]))),
     );
   }
 
   linkTo(atMs: number): string {
     const url = new URL(location.href);
-    const done = this.#done.filter((one) => one.atMs <= atMs);
-    url.search = cityQuery({ ...this.#plan, untilMs: atMs, done });
+    const done = this.#pastActions.filter((action) => action.atMs <= atMs);
+    url.search = formatSimulationQuery({ ...this.#spec, untilMs: atMs, done });
     url.hash = '';
     return url.href;
   }
 
-  #tell(word: ToCity): void {
-    this.#worker.postMessage(word);
+  #send(message: WorkerRequest): void {
+    this.#worker.postMessage(message);
   }
 
-  #hear(word: FromCity): void {
-    const sink = this.#sink;
-    if (!sink) return;
-    if (word.kind === 'began') {
-      sink.began(word.opening);
-      sink.link({ state: 'open' });
-    } else if (word.kind === 'ran') {
+  #onMessage(message: WorkerResponse): void {
+    const listener = this.#listener;
+    if (!listener) return;
+    if (message.kind === 'began') {
+      listener.onSnapshot(message.opening);
+      listener.onConnectionState({ state: 'open' });
+    } else if (message.kind === 'ran') {
       this.#isReady = true;
-      sink.lines(word.lines);
-      sink.reached(word.nowMs);
-      if (word.violation === undefined) return;
-      sink.link({
+      listener.onLines(message.lines);
+      listener.onTimeAdvanced(message.nowMs);
+      if (message.violation === undefined) return;
+      listener.onConnectionState({
         state: 'lost',
-        why: `The simulation stopped after an invariant violation: ${word.violation}`,
+        reason: `The simulation stopped after an invariant violation: ${message.violation}`,
       });
       this.close();
-    } else if (word.kind === 'looked') {
-      this.#looking.get(word.ticket)?.(word.context);
-      this.#looking.delete(word.ticket);
+    } else if (message.kind === 'looked') {
+      this.#pendingQueries.get(message.ticket)?.(message.context);
+      this.#pendingQueries.delete(message.ticket);
     } else {
-      this.#waiting.get(word.ticket)?.(word);
-      this.#waiting.delete(word.ticket);
+      this.#pendingActions.get(message.ticket)?.(message);
+      this.#pendingActions.delete(message.ticket);
     }
   }
 
@@ -154,16 +154,16 @@ export class CitySource implements Source {
    * Advances the simulation by the time elapsed since the previous frame, once the previous step
    * has completed.
    */
-  #frame = (atMs: number): void => {
+  #onAnimationFrame = (atMs: number): void => {
     if (this.#isClosed) return;
-    requestAnimationFrame(this.#frame);
-    const passedMs = Math.min(FRAME_MS_MAX, atMs - (this.#frameMs ?? atMs));
-    if (!this.#isReady && this.#frameMs !== undefined) return;
-    this.#frameMs = atMs;
-    if (!this.#isReady || this.#speed === 0 || passedMs <= 0) return;
+    requestAnimationFrame(this.#onAnimationFrame);
+    const elapsedMs = Math.min(FRAME_MS_MAX, atMs - (this.#lastFrameMs ?? atMs));
+    if (!this.#isReady && this.#lastFrameMs !== undefined) return;
+    this.#lastFrameMs = atMs;
+    if (!this.#isReady || this.#speed === 0 || elapsedMs <= 0) return;
     this.#isReady = false;
-    this.#tell({ kind: 'run', ms: passedMs * this.#speed });
+    this.#send({ kind: 'run', ms: elapsedMs * this.#speed });
   };
 }
 
-type Acted = Extract<FromCity, { kind: 'acted' }>;
+type ActionResponse = Extract<WorkerResponse, { kind: 'acted' }>;

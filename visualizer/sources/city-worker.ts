@@ -3,80 +3,80 @@
  * only on request.
  */
 
-import type { CityPlan, FromCity, ToCity } from './city-messages.ts';
-import { CityRun } from './city-run.ts';
-import { districtNamed } from './districts.ts';
+import type { SimulationSpec, WorkerResponse, WorkerRequest } from './city-messages.ts';
+import { SimulationRun } from './city-run.ts';
+import { createDemoDistrict } from './districts.ts';
 
 /** Virtual time between progress reports while fast-forwarding to the time in a link. */
-const PIECE_MS = 1000;
+const PROGRESS_INTERVAL_MS = 1000;
 
-const tell = (word: FromCity) => postMessage(word);
+const send = (message: WorkerResponse) => postMessage(message);
 
-let run: CityRun | undefined;
+let run: SimulationRun | undefined;
 
-const ran = (now: CityRun): FromCity => {
-  const { violation } = now;
-  const common = { kind: 'ran' as const, nowMs: now.nowMs, lines: now.take() };
+const createProgressReport = (simulation: SimulationRun): WorkerResponse => {
+  const { violation } = simulation;
+  const common = { kind: 'ran' as const, nowMs: simulation.nowMs, lines: simulation.takeLines() };
   return violation === undefined ? common : { ...common, violation };
 };
 
-const begin = async (plan: CityPlan): Promise<void> => {
-  run = new CityRun({ seed: plan.seed, district: districtNamed(plan.district) });
-  tell({ kind: 'began', opening: run.opening });
-  for (const { atMs, deed } of plan.done) {
-    await passTo(run, atMs);
-    run.act(deed);
+const start = async (spec: SimulationSpec): Promise<void> => {
+  run = new SimulationRun({ seed: spec.seed, district: createDemoDistrict(spec.district) });
+  send({ kind: 'began', opening: run.snapshot });
+  for (const { atMs, deed: action } of spec.done) {
+    await fastForward(run, atMs);
+    run.act(action);
   }
   // Journal timestamps are whole milliseconds, so run to the end of the target millisecond.
-  await passTo(run, plan.untilMs > 0 ? Math.floor(plan.untilMs) + 1 : 0);
-  tell(ran(run));
+  await fastForward(run, spec.untilMs > 0 ? Math.floor(spec.untilMs) + 1 : 0);
+  send(createProgressReport(run));
 };
 
-const passTo = async (now: CityRun, untilMs: number): Promise<void> => {
-  while (now.nowMs + PIECE_MS < untilMs && now.violation === undefined) {
-    await now.run(now.nowMs + PIECE_MS);
-    tell({ kind: 'ran', nowMs: now.nowMs, lines: now.take() });
+const fastForward = async (simulation: SimulationRun, untilMs: number): Promise<void> => {
+  while (simulation.nowMs + PROGRESS_INTERVAL_MS < untilMs && simulation.violation === undefined) {
+    await simulation.run(simulation.nowMs + PROGRESS_INTERVAL_MS);
+    send({ kind: 'ran', nowMs: simulation.nowMs, lines: simulation.takeLines() });
   }
-  await now.run(untilMs);
+  await simulation.run(untilMs);
 };
 
-const hear = async (word: ToCity): Promise<void> => {
-  if (word.kind === 'begin') return begin(word.plan);
+const handleMessage = async (message: WorkerRequest): Promise<void> => {
+  if (message.kind === 'begin') return start(message.plan);
   if (!run) return;
-  if (word.kind === 'run') {
-    await run.run(run.nowMs + word.ms);
-    tell(ran(run));
+  if (message.kind === 'run') {
+    await run.run(run.nowMs + message.ms);
+    send(createProgressReport(run));
     return;
   }
-  if (word.kind === 'look') {
-    const { ticket, node, machine } = word;
-    tell({ kind: 'looked', ticket, context: run.contextOf(node, machine) });
+  if (message.kind === 'look') {
+    const { ticket, node, machine } = message;
+    send({ kind: 'looked', ticket, context: run.contextOf(node, machine) });
     return;
   }
-  if (word.kind === 'forecast') {
-    tell({ kind: 'looked', ticket: word.ticket, context: run.forecastOf(word.node) });
+  if (message.kind === 'forecast') {
+    send({ kind: 'looked', ticket: message.ticket, context: run.forecastOf(message.node) });
     return;
   }
-  if (word.kind === 'read') {
-    tell({ kind: 'looked', ticket: word.ticket, context: run.contentsOf(word.key) });
+  if (message.kind === 'read') {
+    send({ kind: 'looked', ticket: message.ticket, context: run.contentsOf(message.key) });
     return;
   }
-  if (word.kind === 'readAll') {
-    tell({ kind: 'looked', ticket: word.ticket, context: run.allContents() });
+  if (message.kind === 'readAll') {
+    send({ kind: 'looked', ticket: message.ticket, context: run.allContents() });
     return;
   }
-  const { ticket, action } = word;
-  const acted = { kind: 'acted' as const, ticket, atMs: run.nowMs };
+  const { ticket, action } = message;
+  const response = { kind: 'acted' as const, ticket, atMs: run.nowMs };
   try {
     run.act(action);
-    tell(acted);
+    send(response);
   } catch (error) {
-    tell({ ...acted, problem: (error as Error).message });
+    send({ ...response, problem: (error as Error).message });
   }
 };
 
 // Handle messages sequentially, because the simulation must not be modified during a step.
-let last = Promise.resolve();
-addEventListener('message', ({ data }: MessageEvent<ToCity>) => {
-  last = last.then(() => hear(data));
+let queue = Promise.resolve();
+addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
+  queue = queue.then(() => handleMessage(data));
 });

@@ -4,7 +4,7 @@ import shared from '../../districts/shared.json' with { type: 'json' };
 import { ConfigError } from '../../protocol/assert.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/whole-district.ts';
-import { town } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/town.ts';
 
 const parseDistrict = (file: unknown): District => {
   const result = checkDistrict(file);
@@ -13,12 +13,12 @@ const parseDistrict = (file: unknown): District => {
 };
 
 export const districts = {
-  town9: { title: 'Town (9 intersections)', create: () => town(9) },
+  town9: { title: 'Town (9 intersections)', create: () => createDistrict(9) },
   arterial: { title: 'Arterial (6 intersections)', create: () => parseDistrict(arterial) },
   shared: { title: 'One shared intersection', create: () => parseDistrict(shared) },
-  town25: { title: 'Town (25 intersections)', create: () => town(25) },
-  town100: { title: 'Town (100 intersections)', create: () => town(100) },
-  town200: { title: 'Town (200 intersections)', create: () => town(200) },
+  town25: { title: 'Town (25 intersections)', create: () => createDistrict(25) },
+  town100: { title: 'Town (100 intersections)', create: () => createDistrict(100) },
+  town200: { title: 'Town (200 intersections)', create: () => createDistrict(200) },
 };
 
 export type DistrictName = keyof typeof districts;
@@ -26,4 +26,4 @@ export type DistrictName = keyof typeof districts;
 export const isDistrictName = (name: string): name is DistrictName =>
   Object.hasOwn(districts, name);
 
-export const districtNamed = (name: DistrictName): District => districts[name].create();
+export const createDemoDistrict = (name: DistrictName): District => districts[name].create();

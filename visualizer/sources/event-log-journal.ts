@@ -21,7 +21,7 @@ import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { EndReason, GreenEnd } from '../model/measures/green-ends.ts';
-import type { Opening } from '../model/snapshot.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { LoggedPhases } from './source.ts';
 
 const LAMPS: ReadonlyMap<number, Lamp> = new Map([
@@ -31,9 +31,9 @@ const LAMPS: ReadonlyMap<number, Lamp> = new Map([
   [WALK, 'green'],
   [PEDESTRIAN_CLEARANCE, 'red'],
 ]);
-const isForWalkers = (code: number) => code === WALK || code === PEDESTRIAN_CLEARANCE;
+const isPedestrianCode = (code: number) => code === WALK || code === PEDESTRIAN_CLEARANCE;
 const groupOf = ({ code, parameter }: LogEvent) =>
-  isForWalkers(code) ? `${parameter} walk` : `${parameter}`;
+  isPedestrianCode(code) ? `${parameter} walk` : `${parameter}`;
 
 /**
  * Distance between cabinets on the map, in metres. Event logs contain no positions, so cabinets are
@@ -42,36 +42,36 @@ const groupOf = ({ code, parameter }: LogEvent) =>
 const SPACING_M = 300;
 
 /** Converts log events into a journal. `events` must be in chronological order. */
-export const journalOfLog = (
+export const convertEventLog = (
   name: string,
   events: readonly LogEvent[],
   detectors: readonly Detector[],
-): { opening: Opening; logged: LoggedPhases } => {
-  const shown = new Map<string, Record<string, Lamp>>();
+): { opening: JournalSnapshot; logged: LoggedPhases } => {
+  const lampsByDevice = new Map<string, Record<string, Lamp>>();
   for (const event of events) {
     if (!LAMPS.has(event.code)) continue;
-    const lamps = shown.get(event.device) ?? {};
-    shown.set(event.device, lamps);
+    const lamps = lampsByDevice.get(event.device) ?? {};
+    lampsByDevice.set(event.device, lamps);
     lamps[groupOf(event)] = 'red';
   }
-  const intersections = [...shown].map(([id, lamps], k) =>
-    intersectionOf(id, Object.keys(lamps), k),
+  const intersections = [...lampsByDevice].map(([id, lamps], k) =>
+    createIntersection(id, Object.keys(lamps), k),
   );
   const lines: JournalLine[] = [];
   for (const event of events) {
     const lamp = LAMPS.get(event.code);
     if (lamp === undefined) continue;
     const { device } = event;
-    const lamps = { ...shown.get(device), [groupOf(event)]: lamp };
-    shown.set(device, lamps);
-    const t = localTime(event.at);
+    const lamps = { ...lampsByDevice.get(device), [groupOf(event)]: lamp };
+    lampsByDevice.set(device, lamps);
+    const t = toLocalTime(event.at);
     const last = lines.at(-1);
     if (last?.kind === 'lamps' && last.intersection === device && last.t === t) lines.pop();
     lines.push({ t, node: device, kind: 'lamps', intersection: device, lamps });
   }
   return {
     opening: { name, streets: { intersections, links: [] }, lines },
-    logged: loggedIn(events, detectors),
+    logged: collectPhaseData(events, detectors),
   };
 };
 
@@ -79,15 +79,15 @@ export const journalOfLog = (
  * Shifts a log timestamp so that the web UI, which formats times in the browser's time zone,
  * displays the cabinet's local time.
  */
-const localTime = (at: number): number => at + new Date(at).getTimezoneOffset() * 60_000;
+const toLocalTime = (at: number): number => at + new Date(at).getTimezoneOffset() * 60_000;
 
-const byNumber = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+const compareNumerically = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
 
-const intersectionOf = (id: string, groups: readonly string[], place: number): Intersection => ({
+const createIntersection = (id: string, groups: readonly string[], index: number): Intersection => ({
   id,
   node: id,
-  position: [place * SPACING_M, 0],
-  groups: [...groups].sort(byNumber).map((group) => ({
+  position: [index * SPACING_M, 0],
+  groups: [...groups].sort(compareNumerically).map((group) => ({
     id: group,
     kind: group.endsWith(' walk') ? 'pedestrian' : 'vehicle',
     minGreenS: 0,
@@ -106,7 +106,7 @@ const REASONS: ReadonlyMap<number, EndReason> = new Map([
   [FORCE_OFF, 'forceOff'],
 ]);
 
-const loggedIn = (events: readonly LogEvent[], detectors: readonly Detector[]): LoggedPhases => {
+const collectPhaseData = (events: readonly LogEvent[], detectors: readonly Detector[]): LoggedPhases => {
   const key = (device: string, channel: number) => `${channel} ${device}`;
   const phases = new Map<string, string[]>();
   for (const { device, phase, purpose, channel } of detectors) {
@@ -114,21 +114,21 @@ const loggedIn = (events: readonly LogEvent[], detectors: readonly Detector[]): 
     const at = key(device, channel);
     phases.set(at, [...(phases.get(at) ?? []), `${phase}`]);
   }
-  const found = new Map<string, Map<string, { arrivals: number[]; ends: GreenEnd[] }>>();
-  const phaseOf = (device: string, group: string) => {
-    const own = found.get(device) ?? new Map<string, { arrivals: number[]; ends: GreenEnd[] }>();
-    found.set(device, own);
-    const phase = own.get(group) ?? { arrivals: [], ends: [] };
-    own.set(group, phase);
+  const byDevice = new Map<string, Map<string, { arrivals: number[]; ends: GreenEnd[] }>>();
+  const getOrCreatePhase = (device: string, group: string) => {
+    const byGroup = byDevice.get(device) ?? new Map<string, { arrivals: number[]; ends: GreenEnd[] }>();
+    byDevice.set(device, byGroup);
+    const phase = byGroup.get(group) ?? { arrivals: [], ends: [] };
+    byGroup.set(group, phase);
     return phase;
   };
   for (const { at, device, code, parameter } of events) {
     const reason = REASONS.get(code);
-    if (reason) phaseOf(device, `${parameter}`).ends.push({ atMs: localTime(at), reason });
+    if (reason) getOrCreatePhase(device, `${parameter}`).ends.push({ atMs: toLocalTime(at), reason });
     if (code !== DETECTOR_ON) continue;
     for (const group of phases.get(key(device, parameter)) ?? []) {
-      phaseOf(device, group).arrivals.push(localTime(at));
+      getOrCreatePhase(device, group).arrivals.push(toLocalTime(at));
     }
   }
-  return found;
+  return byDevice;
 };

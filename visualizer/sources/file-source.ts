@@ -7,8 +7,8 @@
 import { InputDecoder } from '../../protocol/input-text.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from '../model/apply-line.ts';
-import { emptyView, type Streets } from '../model/district-view.ts';
-import type { Opening } from '../model/snapshot.ts';
+import { createEmptyView, type Streets } from '../model/district-view.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { LoggedPhases, Source, SourceListener } from './source.ts';
 
 /** Maximum size of a file that the web UI can load, in bytes. */
@@ -24,66 +24,66 @@ export const decodeJournal = (bytes: Uint8Array): string => new InputDecoder().w
  * Parses a journal. Throws an error that identifies the first invalid line. A truncated last line
  * is ignored, because the writer may still be running or may have been killed.
  */
-export const readJournal = (text: string, name: string): Opening => {
+export const parseJournal = (text: string, name: string): JournalSnapshot => {
   const lines: JournalLine[] = [];
-  let opening: Opening | undefined;
-  const all = text.split('\n');
-  if (all.length > 1 && isCutOff(all.at(-1) ?? '')) all.pop();
-  for (const [place, line] of all.entries()) {
+  let opening: JournalSnapshot | undefined;
+  const rawLines = text.split('\n');
+  if (rawLines.length > 1 && isTruncated(rawLines.at(-1) ?? '')) rawLines.pop();
+  for (const [index, line] of rawLines.entries()) {
     if (line.trim() === '') continue;
-    const read = readLine(line, place + 1);
-    if ('opening' in read) opening = read.opening;
-    else lines.push(read);
+    const parsed = parseLine(line, index + 1);
+    if ('opening' in parsed) opening = parsed.opening;
+    else lines.push(parsed);
   }
   if (lines.length === 0) throw new Error('the journal is empty');
-  return { name, ...(opening ?? { streets: streetsIn(lines) }), lines };
+  return { name, ...(opening ?? { streets: reconstructStreets(lines) }), lines };
 };
 
-const isCutOff = (line: string): boolean => line.startsWith('{') && !line.trimEnd().endsWith('}');
+const isTruncated = (line: string): boolean => line.startsWith('{') && !line.trimEnd().endsWith('}');
 
 /** Reconstructs the street layout from the replicated log events anywhere in a journal. */
-const streetsIn = (lines: readonly JournalLine[]): Streets => {
-  const district = emptyView('', { intersections: [], links: [] });
+const reconstructStreets = (lines: readonly JournalLine[]): Streets => {
+  const district = createEmptyView('', { intersections: [], links: [] });
   for (const line of lines) {
     if (line.kind === 'fact' && line.event.type.startsWith('replica.')) applyLine(district, line);
   }
   return district.streets;
 };
 
-const readLine = (text: string, number: number): JournalLine | { opening: Opening } => {
+const parseLine = (text: string, lineNumber: number): JournalLine | { opening: JournalSnapshot } => {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
-    throw new Error(`line ${number} is not valid JSON`);
+    throw new Error(`line ${lineNumber} is not valid JSON`);
   }
   if (typeof value === 'object' && value !== null) {
-    if ('opening' in value) return value as { opening: Opening };
+    if ('opening' in value) return value as { opening: JournalSnapshot };
     if ('kind' in value && value.kind === 'summary') return value as JournalLine;
     const isLine =
       't' in value && typeof value.t === 'number' && 'node' in value && 'kind' in value;
     if (isLine) return value as unknown as JournalLine;
   }
-  throw new Error(`line ${number} is not a journal line: t, node or kind is missing`);
+  throw new Error(`line ${lineNumber} is not a journal line: t, node or kind is missing`);
 };
 
 /**
  * Message contents that are stored separately from their journal lines, keyed by sender and message
  * id.
  */
-export type SaidContents = ReadonlyMap<string, object>;
+export type MessageContents = ReadonlyMap<string, object>;
 
 /** Serialises a journal in the format that `parseJournal` reads. */
-export const journalText = (
-  { lines = [], ...opening }: Opening,
-  contents: SaidContents = new Map(),
+export const serialiseJournal = (
+  { lines = [], ...opening }: JournalSnapshot,
+  contents: MessageContents = new Map(),
 ): string => {
-  const whole = (line: JournalLine): JournalLine => {
+  const attachContents = (line: JournalLine): JournalLine => {
     if (line.kind !== 'said' || line.contents !== undefined) return line;
-    const says = contents.get(`${line.node} ${line.id}`);
-    return says === undefined ? line : { ...line, contents: says };
+    const cached = contents.get(`${line.node} ${line.id}`);
+    return cached === undefined ? line : { ...line, contents: cached };
   };
-  return [{ opening }, ...lines.map(whole)].map((line) => `${JSON.stringify(line)}\n`).join('');
+  return [{ opening }, ...lines.map(attachContents)].map((line) => `${JSON.stringify(line)}\n`).join('');
 };
 
 export class FileSource implements Source {
@@ -91,17 +91,17 @@ export class FileSource implements Source {
   readonly title: string;
   readonly readOnly = 'a saved journal cannot be modified';
   readonly logged?: LoggedPhases;
-  readonly #opening: Opening;
+  readonly #snapshot: JournalSnapshot;
 
-  constructor(title: string, opening: Opening, logged?: LoggedPhases) {
+  constructor(title: string, snapshot: JournalSnapshot, logged?: LoggedPhases) {
     this.title = title;
-    this.#opening = opening;
+    this.#snapshot = snapshot;
     if (logged) this.logged = logged;
   }
 
-  open(sink: SourceListener): void {
-    sink.began(this.#opening);
-    sink.link({ state: 'ended' });
+  open(listener: SourceListener): void {
+    listener.onSnapshot(this.#snapshot);
+    listener.onConnectionState({ state: 'ended' });
   }
 
   close(): void {}

@@ -4,22 +4,22 @@
  * data.
  */
 import type { Action, ActionKind } from '../model/actions.ts';
-import { type PageMessage, type ServerMessage, STREAM_PATH } from '../model/stream-messages.ts';
+import { type ClientMessage, type ServerMessage, STREAM_PATH } from '../model/stream-messages.ts';
 import type { Source, SourceListener } from './source.ts';
 
 /** Delay before reconnecting after the connection is lost. */
-const AGAIN_MS = 1_000;
-const NO_TOKEN = 'open the URL printed by greenwave up, which contains the access token';
+const RECONNECT_DELAY_MS = 1_000;
+const NO_TOKEN_MESSAGE = 'open the URL printed by greenwave up, which contains the access token';
 
 export class LiveSource implements Source {
   readonly kind = 'live';
   readonly #host: string;
   readonly #token: string | undefined;
-  readonly #waiting = new Map<number, (problem: string | undefined) => void>();
+  readonly #pendingActions = new Map<number, (problem: string | undefined) => void>();
   #socket: WebSocket | undefined;
-  #can: ReadonlySet<ActionKind> = new Set();
+  #supportedActions: ReadonlySet<ActionKind> = new Set();
   #readOnly: string | undefined;
-  #tickets = 0;
+  #lastTicket = 0;
   #isClosed = false;
 
   constructor(host: string, token: string | undefined) {
@@ -32,23 +32,23 @@ export class LiveSource implements Source {
   }
 
   get readOnly(): string | undefined {
-    return this.#readOnly ?? (this.#token === undefined ? NO_TOKEN : undefined);
+    return this.#readOnly ?? (this.#token === undefined ? NO_TOKEN_MESSAGE : undefined);
   }
 
-  open(sink: SourceListener): void {
-    sink.link({ state: 'connecting' });
+  open(listener: SourceListener): void {
+    listener.onConnectionState({ state: 'connecting' });
     const socket = new WebSocket(`ws://${this.#host}${STREAM_PATH}`);
     this.#socket = socket;
     socket.addEventListener('message', ({ data }: MessageEvent<string>) =>
-      this.#hear(JSON.parse(data) as ServerMessage, sink),
+      this.#onMessage(JSON.parse(data) as ServerMessage, listener),
     );
     socket.addEventListener('close', ({ code, reason }) => {
-      for (const answer of this.#waiting.values()) answer('the connection was lost');
-      this.#waiting.clear();
+      for (const settle of this.#pendingActions.values()) settle('the connection was lost');
+      this.#pendingActions.clear();
       if (this.#isClosed) return;
-      const why = reason === '' ? `No response from ${this.#host} (close code ${code})` : reason;
-      sink.link({ state: 'lost', why });
-      setTimeout(() => this.#isClosed || this.open(sink), AGAIN_MS);
+      const description = reason === '' ? `No response from ${this.#host} (close code ${code})` : reason;
+      listener.onConnectionState({ state: 'lost', reason: description });
+      setTimeout(() => this.#isClosed || this.open(listener), RECONNECT_DELAY_MS);
     });
   }
 
@@ -58,7 +58,7 @@ export class LiveSource implements Source {
   }
 
   can(kind: ActionKind): boolean {
-    return this.#can.has(kind);
+    return this.#supportedActions.has(kind);
   }
 
   act(action: Action): Promise<void> {
@@ -66,32 +66,32 @@ export class LiveSource implements Source {
     if (this.#readOnly !== undefined) return Promise.reject(new Error(readOnly));
     const socket = this.#socket;
     if (socket?.readyState !== WebSocket.OPEN) return Promise.reject(new Error('not connected'));
-    const ticket = ++this.#tickets;
+    const ticket = ++this.#lastTicket;
     // Send the action even without a token, because authorisation is the server's responsibility.
-    const word: PageMessage = { kind: 'act', ticket, token: this.#token ?? '', action };
-    socket.send(JSON.stringify(word));
+    const message: ClientMessage = { kind: 'act', ticket, token: this.#token ?? '', action };
+    socket.send(JSON.stringify(message));
     return new Promise((resolve, reject) => {
-      this.#waiting.set(ticket, (problem) => {
+      this.#pendingActions.set(ticket, (problem) => {
         if (problem === undefined) resolve();
         else reject(new Error(problem));
       });
     });
   }
 
-  #hear(word: ServerMessage, sink: SourceListener): void {
-    switch (word.kind) {
+  #onMessage(message: ServerMessage, listener: SourceListener): void {
+    switch (message.kind) {
       case 'began':
-        this.#can = new Set(word.can);
-        this.#readOnly = word.readOnly;
-        sink.began(word.opening);
-        sink.link({ state: 'open' });
+        this.#supportedActions = new Set(message.can);
+        this.#readOnly = message.readOnly;
+        listener.onSnapshot(message.opening);
+        listener.onConnectionState({ state: 'open' });
         return;
       case 'lines':
-        sink.lines(word.lines);
+        listener.onLines(message.lines);
         return;
       case 'acted':
-        this.#waiting.get(word.ticket)?.(word.problem);
-        this.#waiting.delete(word.ticket);
+        this.#pendingActions.get(message.ticket)?.(message.problem);
+        this.#pendingActions.delete(message.ticket);
         return;
     }
   }

@@ -8,27 +8,27 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 /** Maximum number of cached messages: a few minutes' worth for a generated district. */
 const MESSAGES_MAX = 20_000;
 
-export class Contents {
-  readonly #kept = new Map<string, object>();
+export class MessageContentsCache {
+  readonly #cache = new Map<string, object>();
 
   /** Caches the message contents of a journal line, and returns the line without them. */
-  without(line: JournalLine): JournalLine {
+  extract(line: JournalLine): JournalLine {
     if (line.kind !== 'said' || line.contents === undefined) return line;
     const { contents, ...rest } = line;
-    this.#kept.set(`${line.node} ${line.id}`, contents);
-    if (this.#kept.size > MESSAGES_MAX) {
-      const [oldest] = this.#kept.keys();
-      if (oldest !== undefined) this.#kept.delete(oldest);
+    this.#cache.set(`${line.node} ${line.id}`, contents);
+    if (this.#cache.size > MESSAGES_MAX) {
+      const [oldest] = this.#cache.keys();
+      if (oldest !== undefined) this.#cache.delete(oldest);
     }
     return rest;
   }
 
   /** Returns all cached contents, keyed by sender and message id. */
-  all(): (readonly [string, object])[] {
-    return [...this.#kept];
+  entries(): (readonly [string, object])[] {
+    return [...this.#cache];
   }
 
-  of(key: string): object | undefined {
-    return this.#kept.get(key);
+  get(key: string): object | undefined {
+    return this.#cache.get(key);
   }
 }

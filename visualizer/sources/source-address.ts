@@ -3,40 +3,40 @@
  * of a live district sets.
  */
 
-import { cityPlan } from './city-link.ts';
-import type { CityPlan } from './city-messages.ts';
-import { CitySource } from './city-source.ts';
+import { parseSimulationQuery } from './city-link.ts';
+import type { SimulationSpec } from './city-messages.ts';
+import { SimulationSource } from './city-source.ts';
 import { LiveSource } from './live-source.ts';
 import type { Source } from './source.ts';
 
 export type SourceAddress =
-  | { readonly kind: 'city'; readonly plan: CityPlan }
+  | { readonly kind: 'city'; readonly plan: SimulationSpec }
   | { readonly kind: 'live'; readonly host: string; readonly token: string | undefined };
 
 /** Key of the access token in `sessionStorage`, which limits the token to this browser tab. */
 const TOKEN_KEY = 'greenwave-token';
 
-export const sourceAt = (address: SourceAddress): Source =>
+export const createSource = (address: SourceAddress): Source =>
   address.kind === 'city'
-    ? new CitySource(address.plan)
+    ? new SimulationSource(address.plan)
     : new LiveSource(address.host, address.token);
 
 /**
  * Selects the live district if the server streams one. Selects a simulation if it does not, or if
  * the URL has a `district` parameter.
  */
-export const sourceAddressOf = (address: Location): SourceAddress => {
+export const resolveSourceAddress = (address: Location): SourceAddress => {
   const query = new URLSearchParams(address.search);
   return isServedLive() && !query.has('district')
-    ? liveAddress(address)
-    : { kind: 'city', plan: cityPlan(query) };
+    ? resolveLiveAddress(address)
+    : { kind: 'city', plan: parseSimulationQuery(query) };
 };
 
 /** Returns the address of the live district that the web UI's server streams. */
-export const liveAddress = (address: Location): SourceAddress => ({
+export const resolveLiveAddress = (address: Location): SourceAddress => ({
   kind: 'live',
   host: address.host,
-  token: tokenOf(address),
+  token: loadToken(address),
 });
 
 /** True if the web UI's server streams a live district. */
@@ -48,11 +48,11 @@ export const isServedLive = (): boolean =>
  * fragment to a server, but the token is still removed from the URL so that users do not share it
  * by accident.
  */
-const tokenOf = ({ hash, pathname, search }: Location): string | undefined => {
-  const given = new URLSearchParams(hash.slice(1)).get('token');
-  if (given !== null) {
-    sessionStorage.setItem(TOKEN_KEY, given);
+const loadToken = ({ hash, pathname, search }: Location): string | undefined => {
+  const urlToken = new URLSearchParams(hash.slice(1)).get('token');
+  if (urlToken !== null) {
+    sessionStorage.setItem(TOKEN_KEY, urlToken);
     history.replaceState(null, '', pathname + search);
   }
-  return given ?? sessionStorage.getItem(TOKEN_KEY) ?? undefined;
+  return urlToken ?? sessionStorage.getItem(TOKEN_KEY) ?? undefined;
 };

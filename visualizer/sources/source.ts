@@ -6,32 +6,32 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { GreenEnd } from '../model/measures/green-ends.ts';
-import type { Opening } from '../model/snapshot.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
 
-export type Link =
+export type ConnectionState =
   | { readonly state: 'connecting' | 'open' | 'ended' }
   /**
    * The source is disconnected, and `reason` is a human-readable explanation. A live source
    * reconnects automatically.
    */
-  | { readonly state: 'lost'; readonly why: string };
+  | { readonly state: 'lost'; readonly reason: string };
 
 /**
  * Callbacks that a source invokes. `onSnapshot` is called first, and again whenever the source
  * restarts.
  */
 export interface SourceListener {
-  began(opening: Opening): void;
-  lines(lines: readonly JournalLine[]): void;
+  onSnapshot(snapshot: JournalSnapshot): void;
+  onLines(lines: readonly JournalLine[]): void;
   /** Reports the current time in milliseconds, which may be later than the last journal line. */
-  reached(atMs: number): void;
-  link(link: Link): void;
+  onTimeAdvanced(atMs: number): void;
+  onConnectionState(connection: ConnectionState): void;
 }
 
 /** Controls the virtual time of an in-browser simulation. */
-export interface CityClock {
+export interface SimulationClock {
   /** Sets the speed in virtual seconds per real second. A speed of 0 pauses the simulation. */
-  setSpeed(times: number): void;
+  setSpeed(speed: number): void;
   /** Advances virtual time by a single step of `ms` milliseconds. */
   step(ms: number): void;
 }
@@ -50,7 +50,7 @@ export interface Source {
   /** Short display name of the source. */
   readonly title: string;
   /** Starts delivering data to the listener. Called once. */
-  open(sink: SourceListener): void;
+  open(listener: SourceListener): void;
   close(): void;
   /** True if the source currently supports this kind of action. */
   can(kind: ActionKind): boolean;
@@ -59,7 +59,7 @@ export interface Source {
   /** Performs an action. On failure, rejects with an error that gives the reason. */
   act(action: Action): Promise<void>;
   /** The virtual clock. Present only for an in-browser simulation. */
-  readonly pump?: CityClock;
+  readonly clock?: SimulationClock;
   /**
    * Returns the current context of a node's machine. Available only for an in-browser simulation:
    * journals omit contexts, which would dominate their size.

@@ -4,14 +4,14 @@
  * Timestamps at or above this threshold are Unix times. Smaller ones are simulation times, which
  * start at 0.
  */
-const EPOCH_MS = 1e11;
+const UNIX_TIME_MS_MIN = 1e11;
 
 /**
  * Formats a timestamp as a local time of day, such as `12:07:31.250`, or as the elapsed time in a
  * simulation.
  */
-export const timeText = (t: number): string => {
-  if (t >= EPOCH_MS) {
+export const formatTimestamp = (t: number): string => {
+  if (t >= UNIX_TIME_MS_MIN) {
     const date = new Date(t);
     return `${date.toLocaleTimeString('en-GB')}.${String(date.getMilliseconds()).padStart(3, '0')}`;
   }
@@ -26,9 +26,9 @@ export const timeText = (t: number): string => {
  * Formats the expiry time of an override, such as `until 17:30`, adding the date if it is not
  * today. In a simulation, uses the elapsed time.
  */
-export const endText = (untilMs: number | undefined, t: number): string => {
+export const formatExpiry = (untilMs: number | undefined, t: number): string => {
   if (untilMs === undefined) return 'until further notice';
-  if (untilMs < EPOCH_MS) return `until ${timeText(untilMs).slice(0, -'.000'.length)}`;
+  if (untilMs < UNIX_TIME_MS_MIN) return `until ${formatTimestamp(untilMs).slice(0, -'.000'.length)}`;
   const [end, now] = [new Date(untilMs), new Date(t)];
   const time = end.toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
   const isToday = end.toDateString() === now.toDateString();
@@ -36,12 +36,12 @@ export const endText = (untilMs: number | undefined, t: number): string => {
   return `until ${isToday ? time : `${day}, ${time}`}`;
 };
 
-export const bytesText = (perSecond: number | undefined): string => {
+export const formatByteRate = (perSecond: number | undefined): string => {
   if (perSecond === undefined) return '';
   return perSecond < 1000
     ? `${Math.round(perSecond)} B/s`
     : `${(perSecond / 1000).toFixed(1)} kB/s`;
 };
 
-export const milliseconds = (ms: number): string =>
+export const formatMilliseconds = (ms: number): string =>
   ms < 10 ? `${ms.toFixed(1)} ms` : `${Math.round(ms)} ms`;

@@ -11,11 +11,11 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action } from '../model/actions.ts';
 import type { DistrictView } from '../model/district-view.ts';
 import { History } from '../model/history.ts';
-import type { Opening } from '../model/snapshot.ts';
-import type { Link, Source, SourceListener } from '../sources/source.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
+import type { ConnectionState, Source, SourceListener } from '../sources/source.ts';
 
 /** A point in time in the journal, with the district view at that time. */
-export interface Moment {
+export interface PlaybackFrame {
   readonly t: number;
   readonly district: DistrictView;
   readonly history: History;
@@ -27,7 +27,7 @@ export interface Moment {
  * The playback mode. `still` is paused at `atMs`. `replay` plays from `atMs` until it catches up
  * with the current time.
  */
-export type Mode =
+export type PlaybackMode =
   | { readonly kind: 'live' }
   | { readonly kind: 'still' | 'replay'; readonly atMs: number };
 
@@ -38,11 +38,11 @@ export interface Selection {
 
 export interface Notice {
   readonly text: string;
-  readonly isBad: boolean;
+  readonly isError: boolean;
 }
 
 /** Update interval for tables and text. Faster updates would be unreadable. */
-const SLOW_MS = 200;
+const THROTTLE_INTERVAL_MS = 200;
 /**
  * Virtual time by which a step advances a paused simulation that has no later event in its journal.
  */
@@ -50,38 +50,38 @@ const STEP_MS = 100;
 
 export class ViewModel implements SourceListener {
   readonly source: Source;
-  readonly linked: Signal<Link> = signal<Link>({ state: 'connecting' });
-  readonly mode: Signal<Mode> = signal<Mode>({ kind: 'live' });
+  readonly connection: Signal<ConnectionState> = signal<ConnectionState>({ state: 'connecting' });
+  readonly mode: Signal<PlaybackMode> = signal<PlaybackMode>({ kind: 'live' });
   readonly speed: Signal<number> = signal(1);
   readonly selection: Signal<Selection> = signal<Selection>({});
   readonly notice: Signal<Notice | undefined> = signal<Notice | undefined>(undefined);
-  readonly #moment = signal<Moment | undefined>(undefined);
-  readonly #slow = signal<Moment | undefined>(undefined);
+  readonly #playbackFrame = signal<PlaybackFrame | undefined>(undefined);
+  readonly #throttledFrame = signal<PlaybackFrame | undefined>(undefined);
   #history: History | undefined;
   #reachedMs = 0;
   #isStale = true;
-  #slowAtMs = 0;
-  #frameMs = 0;
+  #throttledAtMs = 0;
+  #lastAnimationFrameMs = 0;
   #isClosed = false;
 
-  constructor(source: Source, { stillMs }: { stillMs?: number | undefined } = {}) {
+  constructor(source: Source, { pausedAtMs }: { pausedAtMs?: number | undefined } = {}) {
     this.source = source;
-    if (stillMs !== undefined) this.mode.value = { kind: 'still', atMs: stillMs };
-    this.source.pump?.setSpeed(stillMs === undefined ? 1 : 0);
+    if (pausedAtMs !== undefined) this.mode.value = { kind: 'still', atMs: pausedAtMs };
+    this.source.clock?.setSpeed(pausedAtMs === undefined ? 1 : 0);
     source.open(this);
-    requestAnimationFrame(this.#frame);
+    requestAnimationFrame(this.#onAnimationFrame);
   }
 
   /**
    * The displayed playback frame. Updated on every animation frame in which something has changed.
    */
-  get moment(): ReadonlySignal<Moment | undefined> {
-    return this.#moment;
+  get frame(): ReadonlySignal<PlaybackFrame | undefined> {
+    return this.#playbackFrame;
   }
 
   /** The displayed playback frame, throttled to a few updates per second for tables and text. */
-  get slow(): ReadonlySignal<Moment | undefined> {
-    return this.#slow;
+  get throttledFrame(): ReadonlySignal<PlaybackFrame | undefined> {
+    return this.#throttledFrame;
   }
 
   close(): void {
@@ -89,18 +89,18 @@ export class ViewModel implements SourceListener {
     this.source.close();
   }
 
-  began(opening: Opening): void {
-    this.#history = new History(opening);
+  onSnapshot(snapshot: JournalSnapshot): void {
+    this.#history = new History(snapshot);
     this.#reachedMs = this.#history.lastMs;
     this.#isStale = true;
   }
 
-  lines(lines: readonly JournalLine[]): void {
+  onLines(lines: readonly JournalLine[]): void {
     this.#history?.append(lines);
     this.#isStale = true;
   }
 
-  reached(atMs: number): void {
+  onTimeAdvanced(atMs: number): void {
     this.#reachedMs = atMs;
     this.#isStale = true;
   }
@@ -110,22 +110,22 @@ export class ViewModel implements SourceListener {
     return Math.max(this.#reachedMs, this.#history?.lastMs ?? 0);
   }
 
-  live(): void {
-    this.#go({ kind: 'live' });
+  goLive(): void {
+    this.#setMode({ kind: 'live' });
   }
 
   /** Pauses playback at `atMs`, which defaults to the displayed time. */
-  pause(atMs: number = this.#moment.value?.t ?? this.endMs): void {
+  pause(atMs: number = this.#playbackFrame.value?.t ?? this.endMs): void {
     const first = this.#history?.firstMs ?? 0;
-    this.#go({ kind: 'still', atMs: Math.min(Math.max(atMs, first), this.endMs) });
+    this.#setMode({ kind: 'still', atMs: Math.min(Math.max(atMs, first), this.endMs) });
   }
 
   /** Resumes playback from the displayed time. */
   play(): void {
     const { value: mode } = this.mode;
     if (mode.kind !== 'still') return;
-    if (mode.atMs >= this.endMs) this.live();
-    else this.#go({ kind: 'replay', atMs: mode.atMs });
+    if (mode.atMs >= this.endMs) this.goLive();
+    else this.#setMode({ kind: 'replay', atMs: mode.atMs });
   }
 
   toggle(): void {
@@ -134,70 +134,70 @@ export class ViewModel implements SourceListener {
   }
 
   /** Steps to the next event, or to the previous one if `isBackward` is set. */
-  step(isBack: boolean): void {
-    const atMs = this.#moment.value?.t ?? this.endMs;
+  step(isBackward: boolean): void {
+    const atMs = this.#playbackFrame.value?.t ?? this.endMs;
     this.pause(atMs);
-    const next = this.#history?.timeOf(isStep, atMs, isBack);
+    const next = this.#history?.findTime(isStepTarget, atMs, isBackward);
     if (next !== undefined) this.pause(next);
-    else if (!isBack && this.source.pump) {
-      this.source.pump.step(STEP_MS);
+    else if (!isBackward && this.source.clock) {
+      this.source.clock.step(STEP_MS);
       this.mode.value = { kind: 'still', atMs: atMs + STEP_MS };
     }
   }
 
-  setSpeed(times: number): void {
-    this.speed.value = times;
-    this.#go(this.mode.value);
+  setSpeed(speed: number): void {
+    this.speed.value = speed;
+    this.#setMode(this.mode.value);
   }
 
   /** Performs an action and displays its result as a notice. */
-  async act(action: Action, done: string): Promise<void> {
+  async act(action: Action, successText: string): Promise<void> {
     try {
       await this.source.act(action);
-      this.notice.value = { text: done, isBad: false };
+      this.notice.value = { text: successText, isError: false };
     } catch (error) {
-      this.notice.value = { text: `Action failed: ${(error as Error).message}`, isBad: true };
+      this.notice.value = { text: `Action failed: ${(error as Error).message}`, isError: true };
     }
   }
 
-  link(link: Link): void {
-    this.linked.value = link;
+  onConnectionState(connection: ConnectionState): void {
+    this.connection.value = connection;
   }
 
-  #go(mode: Mode): void {
+  #setMode(mode: PlaybackMode): void {
     this.mode.value = mode;
     // An in-browser simulation is paused while the user views the past.
-    this.source.pump?.setSpeed(mode.kind === 'live' ? this.speed.value : 0);
+    this.source.clock?.setSpeed(mode.kind === 'live' ? this.speed.value : 0);
     this.#isStale = true;
   }
 
-  #frame = (nowMs: number): void => {
+  #onAnimationFrame = (nowMs: number): void => {
     if (this.#isClosed) return;
-    requestAnimationFrame(this.#frame);
-    const passedMs = Math.min(250, nowMs - this.#frameMs);
-    this.#frameMs = nowMs;
+    requestAnimationFrame(this.#onAnimationFrame);
+    const elapsedMs = Math.min(250, nowMs - this.#lastAnimationFrameMs);
+    this.#lastAnimationFrameMs = nowMs;
     const { value: mode } = this.mode;
     if (mode.kind === 'replay') {
-      const atMs = mode.atMs + passedMs * this.speed.value;
-      if (atMs >= this.endMs) this.live();
-      else this.#go({ kind: 'replay', atMs });
+      const atMs = mode.atMs + elapsedMs * this.speed.value;
+      if (atMs >= this.endMs) this.goLive();
+      else this.#setMode({ kind: 'replay', atMs });
     }
-    if (this.#isStale) this.#look();
-    const isDue = nowMs - this.#slowAtMs >= SLOW_MS || this.mode.value.kind === 'still';
-    if (isDue && this.#slow.value !== this.#moment.value) {
-      this.#slowAtMs = nowMs;
-      this.#slow.value = this.#moment.value;
+    if (this.#isStale) this.#updateFrame();
+    const isDue = nowMs - this.#throttledAtMs >= THROTTLE_INTERVAL_MS || this.mode.value.kind === 'still';
+    if (isDue && this.#throttledFrame.value !== this.#playbackFrame.value) {
+      this.#throttledAtMs = nowMs;
+      this.#throttledFrame.value = this.#playbackFrame.value;
     }
   };
 
-  #look(): void {
+  #updateFrame(): void {
     const history = this.#history;
     if (!history) return;
     this.#isStale = false;
     const { value: mode } = this.mode;
     const isLive = mode.kind === 'live';
     const t = isLive ? this.endMs : mode.atMs;
-    this.#moment.value = { t, district: history.at(t), history, isLive };
+    this.#playbackFrame.value = { t, district: history.at(t), history, isLive };
   }
 }
 
@@ -205,7 +205,7 @@ export class ViewModel implements SourceListener {
  * True if stepping stops at this line. Stepping skips routine lines: messages, traffic, clock
  * synchronisation and leases.
  */
-const isStep = (line: JournalLine): boolean => {
+const isStepTarget = (line: JournalLine): boolean => {
   if (/^(said|heard|roads|traffic)$/.test(line.kind)) return false;
   return line.kind !== 'fact' || !/^(timekeeper|lease)\./.test(line.event.type);
 };

@@ -7,18 +7,18 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   type DistrictNumbers,
   numbersOf,
-  planNumberIn,
+  createPlanNumberLookup,
 } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { crashFolder } from '../../../runtime/crash-report.ts';
 import { CLOCK_UPDATED, POWER_RESTORED } from '../event-codes.ts';
 import { cabinetFile } from '../files/cabinet-files.ts';
 import type { CabinetEvent } from '../recording/cabinet-event.ts';
-import { controllerEvents } from '../recording/controller-events.ts';
-import { lampEvents } from '../recording/lamp-events.ts';
+import { createControllerEvents } from '../recording/controller-events.ts';
+import { createLampEvents } from '../recording/lamp-events.ts';
 import { type EventRecorder, recordEvents } from './event-recorder.ts';
 
-interface Folders {
+interface FolderOptions {
   readonly eventLog?: string;
   readonly crashes?: string;
 }
@@ -27,7 +27,7 @@ interface Folders {
  * Returns the event log directory. By default it is a sibling of the crash report directory, which
  * is in the writable state directory of a service.
  */
-export const eventLogFolder = (district: District, { eventLog, crashes }: Folders): string =>
+export const eventLogFolder = (district: District, { eventLog, crashes }: FolderOptions): string =>
   eventLog ?? join(dirname(crashes ?? crashFolder(district)), 'event-log');
 
 interface RecordingOptions {
@@ -36,14 +36,14 @@ interface RecordingOptions {
   readonly report: (message: string, intersection: string) => void;
 }
 
-const numbersAt = (district: District, numbers: DistrictNumbers, { id }: Intersection) => {
+const requireNumbers = (district: District, numbers: DistrictNumbers, { id }: Intersection) => {
   const own = numbers.intersections.get(id);
   if (!own) throw new Error(`${id} is not an intersection of ${district.name}`);
-  return { own, planNumber: planNumberIn(numbers) };
+  return { own, planNumber: createPlanNumberLookup(numbers) };
 };
 
 export interface LampRecorders {
-  readonly shown: (intersection: string, lamps: Lamps) => void;
+  readonly record: (intersection: string, lamps: Lamps) => void;
   readonly end: () => Promise<void>;
 }
 
@@ -52,25 +52,25 @@ export const recordLamps = (
   intersections: readonly Intersection[],
   { district, folder, report }: RecordingOptions,
 ): LampRecorders => {
-  const clock = clockEvents();
+  const hostEvents = createHostEvents();
   const numbers = numbersOf(district);
   const logs = new Map(
     intersections.map((intersection) => {
       const { id } = intersection;
-      const { shown, passed } = lampEvents(
+      const { update, collectDue } = createLampEvents(
         intersection,
-        numbersAt(district, numbers, intersection).own,
+        requireNumbers(district, numbers, intersection).own,
       );
       const recorder = recordEvents({
         file: cabinetFile(folder, id, 'lamps'),
-        passed: (now) => [...passed(now), ...clock.of(id, now)],
+        collectDue: (now) => [...collectDue(now), ...hostEvents.poll(id, now)],
         report: (message) => report(message, id),
       });
-      return [id, { shown, recorder }] as const;
+      return [id, { shown: update, recorder }] as const;
     }),
   );
   return {
-    shown: (id, lamps) => {
+    record: (id, lamps) => {
       const log = logs.get(id);
       log?.recorder.add(log.shown(Date.now(), lamps));
     },
@@ -81,7 +81,7 @@ export const recordLamps = (
 };
 
 export interface NodeRecorder extends Pick<EventRecorder, 'end'> {
-  readonly see: (event: BusEvent) => void;
+  readonly record: (event: BusEvent) => void;
 }
 
 /** Starts recording the event log of a node. Recording continues across the node's incarnations. */
@@ -91,41 +91,41 @@ export const recordNode = (
   { district, folder, report }: RecordingOptions,
 ): NodeRecorder => {
   const { id } = intersection;
-  const { own: numbers, planNumber } = numbersAt(district, numbersOf(district), intersection);
-  const { see, passed } = controllerEvents(node, { intersection, numbers, planNumber });
+  const { own: numbers, planNumber } = requireNumbers(district, numbersOf(district), intersection);
+  const { handle, collectDue } = createControllerEvents(node, { intersection, numbers, planNumber });
   const recorder = recordEvents({
     file: cabinetFile(folder, id, `node-${node}`),
-    passed,
+    collectDue,
     report: (message) => report(message, id),
   });
   return {
-    see: (event) => {
-      if (Object.hasOwn(facts, event.type)) recorder.add(see(event as Fact, Date.now()));
+    record: (event) => {
+      if (Object.hasOwn(facts, event.type)) recorder.add(handle(event as Fact, Date.now()));
     },
     end: recorder.end,
   };
 };
 
 /** If the host's uptime is below this limit, a "power restored" event is logged. In seconds. */
-const STARTED_S = 300;
+const RECENT_BOOT_S = 300;
 /** Minimum clock adjustment that is logged as an event. In milliseconds. */
-const CORRECTION_MS_MIN = 1_000;
-const SECONDS_MAX = 255;
+const CLOCK_STEP_MS_MIN = 1_000;
+const CLOCK_STEP_S_MAX = 255;
 
 /** Creates a detector for two host events: a recent boot, and a step of the system clock. */
-const clockEvents = () => {
+const createHostEvents = () => {
   const offset = () => Date.now() - performance.now();
   const offsets = new Map<string, number>();
-  const of = (intersection: string, at: number): CabinetEvent[] => {
-    const before = offsets.get(intersection);
-    const present = offset();
-    offsets.set(intersection, present);
-    if (before === undefined) {
-      return uptime() < STARTED_S ? [{ at, code: POWER_RESTORED, parameter: 1 }] : [];
+  const poll = (intersection: string, at: number): CabinetEvent[] => {
+    const previous = offsets.get(intersection);
+    const current = offset();
+    offsets.set(intersection, current);
+    if (previous === undefined) {
+      return uptime() < RECENT_BOOT_S ? [{ at, code: POWER_RESTORED, parameter: 1 }] : [];
     }
-    const byMs = Math.abs(present - before);
-    const parameter = Math.min(SECONDS_MAX, Math.round(byMs / 1000));
-    return byMs < CORRECTION_MS_MIN ? [] : [{ at, code: CLOCK_UPDATED, parameter }];
+    const stepMs = Math.abs(current - previous);
+    const parameter = Math.min(CLOCK_STEP_S_MAX, Math.round(stepMs / 1000));
+    return stepMs < CLOCK_STEP_MS_MIN ? [] : [{ at, code: CLOCK_UPDATED, parameter }];
   };
-  return { of };
+  return { poll };
 };

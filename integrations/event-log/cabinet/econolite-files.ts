@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
 import type { LogEvent } from '../log-event.ts';
 import {
-  econoliteBytes,
-  econoliteHeader,
-  econoliteName,
+  encodeEconoliteEvents,
+  encodeEconoliteHeader,
+  econoliteFileName,
   hourOf,
 } from '../writing/econolite-bytes.ts';
 import type { CabinetLog } from './read-cabinet-log.ts';
@@ -21,12 +21,12 @@ export const writeEconolite = async (
   let events: LogEvent[] = [];
   const write = () => {
     if (events.length === 0) return;
-    const bytes = [econoliteHeader(device, hour, phases), econoliteBytes(events, hour)];
-    writeFileSync(join(folder, econoliteName(device, hour)), Buffer.concat(bytes));
+    const bytes = [encodeEconoliteHeader(device, hour, phases), encodeEconoliteEvents(events, hour)];
+    writeFileSync(join(folder, econoliteFileName(device, hour)), Buffer.concat(bytes));
     events = [];
   };
-  for await (const some of read({ since })) {
-    for (const event of some) {
+  for await (const batch of read({ since })) {
+    for (const event of batch) {
       if (hourOf(event.at) !== hour) write();
       hour = hourOf(event.at);
       events.push(event);

@@ -5,27 +5,27 @@
  * record counters.
  */
 
-import { causeOf } from '../../../runtime/files/system-errors.ts';
+import { describeCause } from '../../../runtime/files/system-errors.ts';
 import { appendText } from '../../../runtime/io/disk.ts';
 import type { CabinetEvent } from '../recording/cabinet-event.ts';
-import { recordText } from '../recording/records.ts';
+import { formatRecord } from '../recording/records.ts';
 
-const WRITE_MS = 2_000;
+const WRITE_INTERVAL_MS = 2_000;
 /**
  * Size at which a log file is rotated. Up to twice this amount stays on disk, which is several days
  * of events at a busy intersection.
  */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
-const RECORDS_WAITING_MAX = 450;
+const BUFFERED_RECORDS_MAX = 450;
 /** Limits the number of events that are lost if a record is truncated. */
 const EVENTS_IN_RECORD_MAX = 100;
 /** Maximum time to wait at shutdown for the last events to be written. In milliseconds. */
-const END_MS_MAX = 500;
+const FLUSH_TIMEOUT_MS = 500;
 
 export interface RecorderOptions {
   readonly file: string;
   /** Returns the time-triggered events that are due at `now`. */
-  readonly passed: (now: number) => readonly CabinetEvent[];
+  readonly collectDue: (now: number) => readonly CabinetEvent[];
   /** Called with an error message when writes to the log start to fail. */
   readonly report: (message: string) => void;
 }
@@ -36,23 +36,23 @@ export interface EventRecorder {
   readonly end: () => Promise<void>;
 }
 
-export const recordEvents = ({ file, passed, report }: RecorderOptions): EventRecorder => {
+export const recordEvents = ({ file, collectDue, report }: RecorderOptions): EventRecorder => {
   const run = Date.now().toString(36);
   let counter = 0;
   let events: CabinetEvent[] = [];
   let records: string[] = [];
   let writing: Promise<void> | undefined;
-  let isRefused = false;
+  let isFailing = false;
 
   const collect = () => {
-    events.push(...passed(Date.now()));
+    events.push(...collectDue(Date.now()));
     events.sort((one, other) => one.at - other.at);
     for (let k = 0; k < events.length; k += EVENTS_IN_RECORD_MAX) {
       counter += 1;
-      records.push(recordText({ run, counter, events: events.slice(k, k + EVENTS_IN_RECORD_MAX) }));
+      records.push(formatRecord({ run, counter, events: events.slice(k, k + EVENTS_IN_RECORD_MAX) }));
     }
     events = [];
-    records = records.slice(-RECORDS_WAITING_MAX);
+    records = records.slice(-BUFFERED_RECORDS_MAX);
   };
 
   const writeNow = async (): Promise<void> => {
@@ -62,10 +62,10 @@ export const recordEvents = ({ file, passed, report }: RecorderOptions): EventRe
       // disk.
       await appendText(file, `\n${written.join('\n')}\n`, FILE_BYTES_MAX);
       records = records.filter((record) => !written.includes(record));
-      isRefused = false;
+      isFailing = false;
     } catch (error) {
-      if (!isRefused) report(`cannot write the event log, will retry: ${file}: ${causeOf(error)}`);
-      isRefused = true;
+      if (!isFailing) report(`cannot write the event log, will retry: ${file}: ${describeCause(error)}`);
+      isFailing = true;
     }
   };
   const write = (): void => {
@@ -76,20 +76,20 @@ export const recordEvents = ({ file, passed, report }: RecorderOptions): EventRe
     });
   };
 
-  const timer = setInterval(write, WRITE_MS).unref();
+  const timer = setInterval(write, WRITE_INTERVAL_MS).unref();
   return {
-    add: (more) => void events.push(...more),
+    add: (newEvents) => void events.push(...newEvents),
     end: async () => {
       clearInterval(timer);
-      const all = async () => {
+      const flush = async () => {
         await writing;
         write();
         await writing;
       };
       await new Promise<void>((resolve) => {
-        const limit = setTimeout(resolve, END_MS_MAX);
-        void all().then(() => {
-          clearTimeout(limit);
+        const timeout = setTimeout(resolve, FLUSH_TIMEOUT_MS);
+        void flush().then(() => {
+          clearTimeout(timeout);
           resolve();
         });
       });

@@ -4,13 +4,13 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { readFailure } from '../../../runtime/files/system-errors.ts';
-import { cabinetRecords } from '../files/cabinet-files.ts';
+import { formatReadError } from '../../../runtime/files/system-errors.ts';
+import { openCabinetRecords } from '../files/cabinet-files.ts';
 import type { LogEvent } from '../log-event.ts';
 import { mergeRecords } from '../recording/merge-records.ts';
-import { wallClockIn } from '../recording/wall-clock.ts';
+import { createLocalTimeConverter } from '../recording/wall-clock.ts';
 
-interface LogPlace {
+interface CabinetLogOptions {
   readonly district: District;
   readonly intersection: Intersection;
   readonly folder: string;
@@ -18,7 +18,7 @@ interface LogPlace {
   readonly note: (text: string) => void;
 }
 
-interface Wanted {
+interface TimeRange {
   /** Start of the range, in local time at the intersection. */
   readonly since: number;
   /** End of the range, in milliseconds since the Unix epoch. */
@@ -32,36 +32,36 @@ export interface CabinetLog {
   /**
    * Yields the events in chronological order, in batches of a few minutes. Throws `OperatorError`.
    */
-  readonly read: (wanted: Wanted) => AsyncIterable<LogEvent[]>;
+  readonly read: (range: TimeRange) => AsyncIterable<LogEvent[]>;
 }
 
 /**
  * Margin for converting local time to UTC: the largest difference between time zones, plus one hour
  * for daylight saving time. In milliseconds.
  */
-const ZONES_MS = 27 * 3_600_000;
+const TIME_ZONE_MARGIN_MS = 27 * 3_600_000;
 
-export const openCabinetLog = ({ district, intersection, folder, note }: LogPlace): CabinetLog => {
+export const openCabinetLog = ({ district, intersection, folder, note }: CabinetLogOptions): CabinetLog => {
   const { id } = intersection;
   const numbers = numbersOf(district).intersections.get(id);
   const device = `${numbers?.device ?? id}`;
-  const onWall = wallClockIn(district.timeZone);
+  const toLocalTime = createLocalTimeConverter(district.timeZone);
   return {
     device,
     phases: [...new Set(numbers?.groups.values())].sort((one, other) => one - other),
     async *read({ since, untilMs = Number.POSITIVE_INFINITY }) {
-      const options = { sinceMs: since - ZONES_MS, note };
-      const records = await cabinetRecords(folder, id, options).catch((error) => {
+      const options = { sinceMs: since - TIME_ZONE_MARGIN_MS, note };
+      const records = await openCabinetRecords(folder, id, options).catch((error) => {
         const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
         throw new OperatorError(
           isMissing
             ? `${id} has no event log in ${folder}; the log is written on the host of its lamp driver`
-            : readFailure(folder, error),
+            : formatReadError(folder, error),
         );
       });
       for await (const events of mergeRecords(records)) {
         yield events.flatMap((event) => {
-          const at = onWall(event.at);
+          const at = toLocalTime(event.at);
           return event.at < untilMs && at >= since ? [{ ...event, at, device }] : [];
         });
       }

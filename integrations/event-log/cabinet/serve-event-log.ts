@@ -8,14 +8,14 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import {
-  listenFrom,
-  refuse,
-  rejectionOf,
+  listenOnFreePort,
+  sendRejection,
+  checkRequest,
   requestTimeouts,
 } from '../../../runtime/http/local-http.ts';
-import { parseClock } from '../formats/clock-text.ts';
+import { parseTimestamp } from '../formats/clock-text.ts';
 import { LATE_MS_MAX } from '../recording/merge-records.ts';
-import { MAXTIME_BEGIN, MAXTIME_END, maxtimeText } from '../writing/maxtime-text.ts';
+import { MAXTIME_BEGIN, MAXTIME_END, formatMaxtimeEvents } from '../writing/maxtime-text.ts';
 import type { CabinetLog } from './read-cabinet-log.ts';
 
 const HOST = '127.0.0.1';
@@ -31,13 +31,13 @@ export interface EventLogServer {
 export const serveEventLog = async (log: CabinetLog, port: number): Promise<EventLogServer> => {
   const server = createServer(requestTimeouts);
   server.maxConnections = CONNECTIONS_MAX;
-  const at = await listenFrom(server, HOST, { first: port, tries: 1 });
-  if (at === undefined)
+  const boundPort = await listenOnFreePort(server, HOST, { first: port, tries: 1 });
+  if (boundPort === undefined)
     throw new OperatorError(`port ${port} is in use; choose another port with --serve`);
-  const hosts = [`${HOST}:${at}`, `localhost:${at}`];
-  server.on('request', (request, response) => void answer({ request, response, log, hosts }));
+  const hosts = [`${HOST}:${boundPort}`, `localhost:${boundPort}`];
+  server.on('request', (request, response) => void handleRequest({ request, response, log, hosts }));
   return {
-    url: `http://${HOST}:${at}${PATH}`,
+    url: `http://${HOST}:${boundPort}${PATH}`,
     close: () => {
       server.close();
       server.closeAllConnections();
@@ -45,26 +45,26 @@ export const serveEventLog = async (log: CabinetLog, port: number): Promise<Even
   };
 };
 
-interface Asked {
+interface RequestContext {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly log: CabinetLog;
   readonly hosts: readonly string[];
 }
 
-const answer = async ({ request, response, log, hosts }: Asked): Promise<void> => {
-  const rejection = rejectionOf(request, hosts);
-  if (rejection) return refuse(response, ...rejection);
+const handleRequest = async ({ request, response, log, hosts }: RequestContext): Promise<void> => {
+  const rejection = checkRequest(request, hosts);
+  if (rejection) return sendRejection(response, ...rejection);
   const [path = '', query = ''] = (request.url ?? '').split('?');
-  if (path !== PATH) return refuse(response, 404, `not found: the event log is at ${PATH}`);
-  const given = new URLSearchParams(query).get('since');
-  const since = given === null ? Number.NEGATIVE_INFINITY : parseClock(given, 'monthFirst');
+  if (path !== PATH) return sendRejection(response, 404, `not found: the event log is at ${PATH}`);
+  const sinceText = new URLSearchParams(query).get('since');
+  const since = sinceText === null ? Number.NEGATIVE_INFINITY : parseTimestamp(sinceText, 'monthFirst');
   if (since === undefined)
-    return refuse(response, 400, 'invalid since parameter; use the format 05-12-2026 08:00:00.0');
+    return sendRejection(response, 400, 'invalid since parameter; use the format 05-12-2026 08:00:00.0');
   try {
     await send(response, log, since);
   } catch (error) {
-    refuse(response, 500, (error as Error).message);
+    sendRejection(response, 500, (error as Error).message);
   }
 };
 
@@ -75,25 +75,25 @@ const HEADERS = {
 };
 
 const send = async (response: ServerResponse, log: CabinetLog, since: number): Promise<void> => {
-  const parts = xmlOf(log, since);
+  const chunks = streamXml(log, since);
   // Read the first chunk before sending the status code, because the log may not exist.
-  const { value: begin } = await parts.next();
+  const { value: firstChunk } = await chunks.next();
   response.writeHead(200, HEADERS);
-  response.write(begin);
+  response.write(firstChunk);
   // The pipeline fails if the client disconnects, which needs no handling.
-  await pipeline(Readable.from(parts), response).catch(() => {});
+  await pipeline(Readable.from(chunks), response).catch(() => {});
 };
 
-async function* xmlOf(log: CabinetLog, since: number): AsyncGenerator<string> {
+async function* streamXml(log: CabinetLog, since: number): AsyncGenerator<string> {
   // Withhold the most recent events, so that a polling client does not miss one that is written
   // late.
   const untilMs = Date.now() - LATE_MS_MAX;
-  let first = 1;
-  let begin = MAXTIME_BEGIN;
+  let firstId = 1;
+  let prefix = MAXTIME_BEGIN;
   for await (const events of log.read({ since, untilMs })) {
-    yield begin + maxtimeText(events, first);
-    begin = '';
-    first += events.length;
+    yield prefix + formatMaxtimeEvents(events, firstId);
+    prefix = '';
+    firstId += events.length;
   }
-  yield begin + MAXTIME_END;
+  yield prefix + MAXTIME_END;
 }

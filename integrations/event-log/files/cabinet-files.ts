@@ -3,18 +3,18 @@ import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { TICK_MS } from '../recording/cabinet-event.ts';
-import { type CabinetRecord, readRecord } from '../recording/records.ts';
+import { type CabinetRecord, parseRecord } from '../recording/records.ts';
 
 /** Suffix of a log file that has been rotated. */
-const OLD = '.old';
-const ENDING = '.log';
+const ROTATED_SUFFIX = '.old';
+const EXTENSION = '.log';
 /** Bytes read in each step of the binary search. Enough for several records. */
 const SAMPLE_BYTES = 8_192;
 /**
  * Maximum time by which a record may precede the previous record, for example after a clock
  * adjustment. In milliseconds.
  */
-const UNORDERED_MS = 60 * 60_000;
+const OUT_OF_ORDER_MS_MAX = 60 * 60_000;
 
 /**
  * Returns the log directory of an intersection. The id is encoded because it may contain any
@@ -25,7 +25,7 @@ export const cabinetFolder = (folder: string, intersection: string): string =>
 
 /** Returns the log file of one process. `writer` identifies the lamp driver (`lamps`) or a node. */
 export const cabinetFile = (folder: string, intersection: string, writer: string): string =>
-  join(cabinetFolder(folder, intersection), `${encodeURIComponent(writer)}${ENDING}`);
+  join(cabinetFolder(folder, intersection), `${encodeURIComponent(writer)}${EXTENSION}`);
 
 export interface ReadOptions {
   /** Records before this time are skipped. In milliseconds since the Unix epoch. */
@@ -37,47 +37,47 @@ export interface ReadOptions {
 /**
  * Returns one stream of records for each process, oldest record first. Throws file system errors.
  */
-export const cabinetRecords = async (
+export const openCabinetRecords = async (
   folder: string,
   intersection: string,
   options: ReadOptions,
 ): Promise<AsyncIterable<CabinetRecord>[]> => {
-  const home = cabinetFolder(folder, intersection);
-  const files = await readdir(home);
+  const directory = cabinetFolder(folder, intersection);
+  const files = await readdir(directory);
   const writers = new Set(
-    files.map((name) => name.replace(OLD, '')).filter((name) => name.endsWith(ENDING)),
+    files.map((name) => name.replace(ROTATED_SUFFIX, '')).filter((name) => name.endsWith(EXTENSION)),
   );
-  const parts: OpenPart[][] = [];
+  const parts: OpenFile[][] = [];
   for (const name of [...writers].sort()) {
     // Open the current file first: a concurrent rotation then duplicates records instead of losing
     // them.
-    const present = [name, `${name}${OLD}`].filter((part) => files.includes(part));
-    const opened: OpenPart[] = [];
-    for (const part of present) {
-      const path = join(home, part);
+    const existing = [name, `${name}${ROTATED_SUFFIX}`].filter((part) => files.includes(part));
+    const opened: OpenFile[] = [];
+    for (const part of existing) {
+      const path = join(directory, part);
       opened.unshift({ path, file: await open(path) });
     }
     parts.push(opened);
   }
-  return parts.map((opened) => readParts(opened, options));
+  return parts.map((opened) => readWriterRecords(opened, options));
 };
 
 /**
  * Returns the time of the oldest stored event of an intersection, or `Infinity` if there is none.
  */
-export const keptSince = async (folder: string, intersection: string): Promise<number> => {
-  let keptMs = Number.POSITIVE_INFINITY;
+export const findOldestEventTime = async (folder: string, intersection: string): Promise<number> => {
+  let oldestMs = Number.POSITIVE_INFINITY;
   const options = { sinceMs: 0, note: () => {} };
-  for (const records of await cabinetRecords(folder, intersection, options)) {
+  for (const records of await openCabinetRecords(folder, intersection, options)) {
     for await (const { events } of records) {
-      keptMs = Math.min(keptMs, ...events.map(({ at }) => at));
+      oldestMs = Math.min(oldestMs, ...events.map(({ at }) => at));
       break;
     }
   }
-  return keptMs;
+  return oldestMs;
 };
 
-interface OpenPart {
+interface OpenFile {
   readonly path: string;
   readonly file: FileHandle;
 }
@@ -86,13 +86,13 @@ interface OpenPart {
  * Yields the records of one process without duplicates. A file can contain a record twice, because
  * a write with an unknown outcome is retried.
  */
-async function* readParts(
-  parts: readonly OpenPart[],
+async function* readWriterRecords(
+  parts: readonly OpenFile[],
   options: ReadOptions,
 ): AsyncGenerator<CabinetRecord> {
   const counters = new Map<string, number>();
   try {
-    for (const part of parts) yield* recordsOf(part, counters, options);
+    for (const part of parts) yield* readFileRecords(part, counters, options);
   } finally {
     // Close the files even if the caller stops iterating early.
     for (const { file } of parts) await file.close();
@@ -102,21 +102,21 @@ async function* readParts(
 /**
  * Yields the new records in one file. `counters` holds the last record counter of each process run.
  */
-async function* recordsOf(
-  { path, file }: OpenPart,
+async function* readFileRecords(
+  { path, file }: OpenFile,
   counters: Map<string, number>,
   { sinceMs, note }: ReadOptions,
 ): AsyncGenerator<CabinetRecord> {
   let damaged = 0;
-  const start = await startOf(file, sinceMs);
-  let isWhole = start === 0;
+  const start = await findStartOffset(file, sinceMs);
+  let isAtLineStart = start === 0;
   for await (const line of createInterface({ input: file.createReadStream({ start }) })) {
-    if (!isWhole) {
-      isWhole = true;
+    if (!isAtLineStart) {
+      isAtLineStart = true;
       continue;
     }
     if (line === '' || Number.parseInt(line, 10) * TICK_MS < sinceMs) continue;
-    const record = readRecord(line);
+    const record = parseRecord(line);
     if (!record) damaged += 1;
     else if (record.counter > (counters.get(record.run) ?? 0)) {
       counters.set(record.run, record.counter);
@@ -124,13 +124,13 @@ async function* recordsOf(
     }
   }
   if (damaged === 0) return;
-  const [records, them] =
+  const [records, pronoun] =
     damaged === 1 ? ['1 record was', 'it'] : [`${damaged} records were`, 'them'];
-  note(`${path}: ${records} skipped because a power failure or a full disk truncated ${them}`);
+  note(`${path}: ${records} skipped because a power failure or a full disk truncated ${pronoun}`);
 }
 
 /** Finds, by binary search, a file offset that precedes all records at or after `sinceMs`. */
-const startOf = async (file: FileHandle, sinceMs: number): Promise<number> => {
+const findStartOffset = async (file: FileHandle, sinceMs: number): Promise<number> => {
   const buffer = Buffer.alloc(SAMPLE_BYTES);
   let start = 0;
   let end = (await file.stat()).size;
@@ -139,7 +139,7 @@ const startOf = async (file: FileHandle, sinceMs: number): Promise<number> => {
     const { bytesRead } = await file.read(buffer, 0, SAMPLE_BYTES, middle);
     const [, tick] = /\n(\d+) /.exec(buffer.toString('latin1', 0, bytesRead)) ?? [];
     // Records are only approximately in chronological order, so the comparison has a margin.
-    const isEarlier = tick !== undefined && Number(tick) * TICK_MS < sinceMs - UNORDERED_MS;
+    const isEarlier = tick !== undefined && Number(tick) * TICK_MS < sinceMs - OUT_OF_ORDER_MS_MAX;
     if (isEarlier) start = middle;
     else end = middle;
   }

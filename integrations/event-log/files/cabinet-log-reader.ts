@@ -4,7 +4,7 @@
 
 import type { CabinetEvent } from '../recording/cabinet-event.ts';
 import { LATE_MS_MAX, mergeRecords } from '../recording/merge-records.ts';
-import { cabinetRecords, keptSince } from './cabinet-files.ts';
+import { openCabinetRecords, findOldestEventTime } from './cabinet-files.ts';
 
 export class CabinetLogReader {
   /** Maximum delay between an event and its appearance in the log. */
@@ -19,7 +19,7 @@ export class CabinetLogReader {
    * Yields batches of events in chronological order. The first events may be older than `sinceMs`.
    */
   async *events(intersection: string, sinceMs: number): AsyncIterable<readonly CabinetEvent[]> {
-    const records = await cabinetRecords(this.#folder, intersection, {
+    const records = await openCabinetRecords(this.#folder, intersection, {
       sinceMs,
       note: () => {},
     }).catch((error: NodeJS.ErrnoException) => {
@@ -32,6 +32,6 @@ export class CabinetLogReader {
 
   /** Returns the time of the oldest event that is retained for an intersection. */
   retainedSince(intersection: string): Promise<number> {
-    return keptSince(this.#folder, intersection);
+    return findOldestEventTime(this.#folder, intersection);
   }
 }

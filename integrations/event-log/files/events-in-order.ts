@@ -5,27 +5,27 @@
  * minutes of events are buffered.
  */
 import { compareEvents, type LogEvent } from '../log-event.ts';
-import type { SurveyedLog } from './survey.ts';
+import type { ScannedLog } from './survey.ts';
 
 const SLICE_MS = 5 * 60_000;
 
 /** Yields batches of a few minutes of events, sorted by time, code and parameter. */
-export async function* eventsInOrder(logs: readonly SurveyedLog[]): AsyncGenerator<LogEvent[]> {
+export async function* mergeLogs(logs: readonly ScannedLog[]): AsyncGenerator<LogEvent[]> {
   const withEvents = logs.filter(({ devices }) => devices.size > 0);
-  const waiting = withEvents.sort((one, other) => other.from - one.from);
-  let open: OpenLog[] = [];
+  const unopened = withEvents.sort((one, other) => other.from - one.from);
+  let open: LogCursor[] = [];
   try {
-    while (open.length > 0 || waiting.length > 0) {
-      const nexts = [...open.map(({ next }) => next), waiting.at(-1)?.from ?? Infinity];
-      const end = nexts.reduce((least, next) => Math.min(least, next)) + SLICE_MS;
-      for (let log = waiting.at(-1); log && log.from < end; log = waiting.at(-1)) {
-        open.push(new OpenLog(log.events()));
-        waiting.pop();
+    while (open.length > 0 || unopened.length > 0) {
+      const nextTimes = [...open.map(({ next }) => next), unopened.at(-1)?.from ?? Infinity];
+      const end = nextTimes.reduce((least, next) => Math.min(least, next)) + SLICE_MS;
+      for (let log = unopened.at(-1); log && log.from < end; log = unopened.at(-1)) {
+        open.push(new LogCursor(log.events()));
+        unopened.pop();
       }
       const events: LogEvent[] = [];
-      for (const log of open) await log.takeUntil(end, events);
+      for (const log of open) await log.readUntil(end, events);
       open = open.filter(({ next }) => next < Infinity);
-      yield withoutDoubles(events.sort(compareEvents));
+      yield removeDuplicates(events.sort(compareEvents));
     }
   } finally {
     // Files are still open if the caller stops iterating early.
@@ -34,12 +34,12 @@ export async function* eventsInOrder(logs: readonly SurveyedLog[]): AsyncGenerat
 }
 
 /** A read cursor in one log. */
-class OpenLog {
+class LogCursor {
   /** The time of the next event, or `Infinity` at the end of the log. */
   next = -Infinity;
   readonly #batches: AsyncIterator<readonly LogEvent[]>;
   #batch: readonly LogEvent[] = [];
-  #place = 0;
+  #index = 0;
 
   constructor(batches: AsyncIterable<readonly LogEvent[]>) {
     this.#batches = batches[Symbol.asyncIterator]();
@@ -49,10 +49,10 @@ class OpenLog {
     await this.#batches.return?.();
   }
 
-  async takeUntil(end: number, events: LogEvent[]): Promise<void> {
+  async readUntil(end: number, events: LogEvent[]): Promise<void> {
     for (;;) {
-      for (; this.#place < this.#batch.length; this.#place += 1) {
-        const event = this.#batch[this.#place] as LogEvent;
+      for (; this.#index < this.#batch.length; this.#index += 1) {
+        const event = this.#batch[this.#index] as LogEvent;
         this.next = event.at;
         if (event.at >= end) return;
         events.push(event);
@@ -62,7 +62,7 @@ class OpenLog {
         this.next = Infinity;
         return;
       }
-      [this.#batch, this.#place] = [value, 0];
+      [this.#batch, this.#index] = [value, 0];
     }
   }
 }
@@ -70,5 +70,5 @@ class OpenLog {
 /**
  * Removes duplicates from sorted events. Logs can overlap, and some controllers log an event twice.
  */
-const withoutDoubles = (events: readonly LogEvent[]): LogEvent[] =>
+const removeDuplicates = (events: readonly LogEvent[]): LogEvent[] =>
   events.filter((event, k) => k === 0 || compareEvents(events[k - 1] as LogEvent, event) !== 0);

@@ -6,28 +6,28 @@ import type { LogSource } from '../formats/log-source.ts';
 import { LogError } from '../log-error.ts';
 
 /** Logs are decompressed in memory. A controller's compressed file holds one hour, about 100 kB. */
-const UNPACKED_BYTES_MAX = 1024 ** 3;
+const DECOMPRESSED_BYTES_MAX = 1024 ** 3;
 
 /** Opens a log. May be called repeatedly. `note` receives warnings about skipped data. */
-export type OpenLog = (note: (text: string) => void) => Promise<LogSource>;
+export type LogOpener = (note: (text: string) => void) => Promise<LogSource>;
 
 /**
  * Returns a function that opens the log at `path`. Both functions throw `LogError` and file system
  * errors.
  */
-export const findLog = async (path: string): Promise<OpenLog> => {
-  const about = await stat(path);
-  if (about.isFile() || about.isDirectory()) return (note) => openFile(path, about.size, note);
+export const createLogOpener = async (path: string): Promise<LogOpener> => {
+  const stats = await stat(path);
+  if (stats.isFile() || stats.isDirectory()) return (note) => openFile(path, stats.size, note);
   // A pipe can be read only once, so its content is buffered.
   const bytes = await readFile(path);
-  return async (note) => memorySource(path, unpacked(path, bytes, note));
+  return async (note) => memorySource(path, decompress(path, bytes, note));
 };
 
 const openFile = async (path: string, size: number, note: (text: string) => void) => {
   const source = fileSource(path, size);
   const head = new Uint8Array(await source.slice(0, 2));
   return isCompressed(head)
-    ? memorySource(path, unpacked(path, await readFile(path), note))
+    ? memorySource(path, decompress(path, await readFile(path), note))
     : source;
 };
 
@@ -38,9 +38,9 @@ const openFile = async (path: string, size: number, note: (text: string) => void
 const isCompressed = ([first = 0, second = 0]: Uint8Array): boolean =>
   (first === 0x78 && (first * 256 + second) % 31 === 0) || (first === 0x1f && second === 0x8b);
 
-const unpacked = (path: string, bytes: Buffer, note: (text: string) => void): Buffer => {
+const decompress = (path: string, bytes: Buffer, note: (text: string) => void): Buffer => {
   if (!isCompressed(bytes)) return bytes;
-  const limit = { maxOutputLength: UNPACKED_BYTES_MAX };
+  const limit = { maxOutputLength: DECOMPRESSED_BYTES_MAX };
   try {
     return unzipSync(bytes, limit);
   } catch (error) {
@@ -98,7 +98,7 @@ const TIME_IN_NAME = /[-_. ]*(?:19|20)\d{2}[-_.]?\d{2}[-_.]?\d{2}(?:[-_.T ]*\d{2
  * Derives a device id for a log that contains none: the file name without its timestamp or, if that
  * is empty, the directory name. All logs of one controller therefore get the same id.
  */
-export const deviceOfFile = (path: string): string => {
+export const deviceIdFromPath = (path: string): string => {
   const name = basename(path).replace(/(\.(dat|datz|xml|csv|txt|gz|parquet))+$/i, '');
   return name.replace(TIME_IN_NAME, '') || basename(dirname(resolve(path)));
 };

@@ -1,5 +1,5 @@
 /** Converts errors from reading an event log or a detector file into user-facing errors. */
-import { unreadable } from '../../../runtime/files/district-file.ts';
+import { unreadableFileError } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { LogError } from '../log-error.ts';
 
@@ -9,6 +9,6 @@ export const withReadErrors = async <T>(file: string, read: () => Promise<T>): P
     return await read();
   } catch (error) {
     if (error instanceof LogError) throw new OperatorError(error.message);
-    throw error instanceof Error && 'code' in error ? unreadable(file, error) : error;
+    throw error instanceof Error && 'code' in error ? unreadableFileError(file, error) : error;
   }
 };

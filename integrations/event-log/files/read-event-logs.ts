@@ -1,7 +1,7 @@
 /** Reads the event log files of any number of controllers as one ordered stream of events. */
-import { eventsInOrder } from './events-in-order.ts';
+import { mergeLogs } from './events-in-order.ts';
 import { withReadErrors } from './read-errors.ts';
-import { type SurveyedLog, survey } from './survey.ts';
+import { type ScannedLog, scanLog } from './survey.ts';
 
 /** One event in the high-resolution log of a signal controller. */
 export interface ControllerEvent {
@@ -27,14 +27,14 @@ export interface EventLogOptions {
 }
 
 /** Validates each log, and returns those that contain events. Throws `OperatorError`. */
-export const surveyLogs = async (
+export const scanLogs = async (
   files: readonly string[],
   { deviceId, onWarning = () => {} }: EventLogOptions,
-): Promise<SurveyedLog[]> => {
-  const logs: SurveyedLog[] = [];
+): Promise<ScannedLog[]> => {
+  const logs: ScannedLog[] = [];
   for (const file of files) {
     const log = await withReadErrors(file, () =>
-      survey(file, { device: deviceId, note: onWarning }),
+      scanLog(file, { device: deviceId, note: onWarning }),
     );
     if (log.devices.size > 0) logs.push(log);
     else onWarning(`${file} has no events`);
@@ -61,7 +61,7 @@ export async function* readEventLogs(
   files: readonly string[],
   options: EventLogOptions = {},
 ): AsyncIterable<ControllerEvent> {
-  for await (const events of eventsInOrder(await surveyLogs(files, options))) {
+  for await (const events of mergeLogs(await scanLogs(files, options))) {
     for (const { at, device, code, parameter } of events) {
       yield { timestampMs: at, deviceId: device, eventCode: code, parameter };
     }

@@ -3,13 +3,13 @@
  * printed, and finds each log's time range, so that the logs can be merged chronologically
  * regardless of file order.
  */
-import { readerFor } from '../formats/log-format.ts';
-import { inProvenOrder } from '../formats/proven-order.ts';
+import { detectReader } from '../formats/log-format.ts';
+import { withDetectedDateOrder } from '../formats/proven-order.ts';
 import type { LogEvent } from '../log-event.ts';
-import { deviceOfFile, findLog } from './log-file.ts';
+import { deviceIdFromPath, createLogOpener } from './log-file.ts';
 
 /** A validated log with its time range, devices and event codes. The log may contain no events. */
-export interface SurveyedLog {
+export interface ScannedLog {
   readonly from: number;
   readonly to: number;
   readonly devices: ReadonlySet<string>;
@@ -18,33 +18,33 @@ export interface SurveyedLog {
   readonly events: () => AsyncIterable<readonly LogEvent[]>;
 }
 
-export interface SurveyOptions {
+export interface ScanOptions {
   /** The device id for logs that contain none. Default: derived from the file name. */
   readonly device?: string | undefined;
   readonly note: (text: string) => void;
 }
 
 /** Validates and summarises one log. Throws `LogError` and file system errors. */
-export const survey = async (
+export const scanLog = async (
   path: string,
-  { device, note }: SurveyOptions,
-): Promise<SurveyedLog> => {
-  const open = await findLog(path);
+  { device, note }: ScanOptions,
+): Promise<ScannedLog> => {
+  const open = await createLogOpener(path);
   const source = await open(note);
-  const read = await readerFor(source);
-  const context = { device: device ?? deviceOfFile(path), note };
-  const { found, dateOrder } = await inProvenOrder((order) =>
-    look(read(source, { ...context, dateOrder: order })),
+  const read = await detectReader(source);
+  const context = { device: device ?? deviceIdFromPath(path), note };
+  const { found: summary, dateOrder } = await withDetectedDateOrder((order) =>
+    summarise(read(source, { ...context, dateOrder: order })),
   );
   // Reopen the log for the second pass, so that its content is not held in memory in between.
-  const again = async function* () {
-    const silent = () => {};
-    yield* read(await open(silent), { ...context, dateOrder, note: silent });
+  const reread = async function* () {
+    const ignore = () => {};
+    yield* read(await open(ignore), { ...context, dateOrder, note: ignore });
   };
-  return { ...found, events: found.isSorted ? again : () => sorted(again()) };
+  return { ...summary, events: summary.isSorted ? reread : () => sortByTime(reread()) };
 };
 
-const look = async (batches: AsyncIterable<readonly LogEvent[]>) => {
+const summarise = async (batches: AsyncIterable<readonly LogEvent[]>) => {
   const devices = new Set<string>();
   const codes = new Set<number>();
   let [from, to, last, isSorted] = [Infinity, -Infinity, -Infinity, true];
@@ -62,7 +62,7 @@ const look = async (batches: AsyncIterable<readonly LogEvent[]>) => {
 };
 
 /** Sorts an unordered log by time. Loads the whole log into memory. */
-async function* sorted(batches: AsyncIterable<readonly LogEvent[]>): AsyncGenerator<LogEvent[]> {
+async function* sortByTime(batches: AsyncIterable<readonly LogEvent[]>): AsyncGenerator<LogEvent[]> {
   const events: LogEvent[] = [];
   for await (const batch of batches) for (const event of batch) events.push(event);
   yield events.sort((one, other) => one.at - other.at);

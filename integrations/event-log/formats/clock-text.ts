@@ -11,9 +11,9 @@ const YEAR_FIRST = /^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[T ,]+(.+))?$/;
 /** Matches dates such as `5/13/2024 3:00:00 PM` and `13.05.2024 15:00:00`. */
 const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4}|\d{2})(?:[T ,]+(.+))?$/;
 /** Matches dates such as `13-May-2024 15:00:00`. */
-const DAY_NAMED = /^(\d{1,2})[- ]([a-z]{3})[a-z]*\.?[- ,]+(\d{4}|\d{2})(?:[T ,]+(.+))?$/i;
+const DAY_THEN_MONTH_NAME = /^(\d{1,2})[- ]([a-z]{3})[a-z]*\.?[- ,]+(\d{4}|\d{2})(?:[T ,]+(.+))?$/i;
 /** Matches dates such as `May 13 2024 3:00PM`. */
-const MONTH_NAMED = /^([a-z]{3})[a-z]*\.? +(\d{1,2}),? +(\d{4})(?:[T ,]+(.+))?$/i;
+const MONTH_NAME_THEN_DAY = /^([a-z]{3})[a-z]*\.? +(\d{1,2}),? +(\d{4})(?:[T ,]+(.+))?$/i;
 const TIME_OF_DAY =
   /^(\d{1,2}):(\d{2})(?::(\d{2})(?:[.,:](\d+))?)? *([ap]\.?m\.?)? *(?:Z|UTC|GMT|[+-]\d{2}(?::?\d{2})?)?$/i;
 const NUMBER = /^\d+(?:[.,]\d+)?$/;
@@ -32,21 +32,21 @@ const SPREADSHEET_DAYS_MAX = 100_000;
 export type DateOrder = 'dayFirst' | 'monthFirst';
 
 /** Parses a timestamp. Returns undefined if the text is invalid or has no date. */
-export const parseClock = (text: string, order?: DateOrder): number | undefined => {
+export const parseTimestamp = (text: string, order?: DateOrder): number | undefined => {
   const trimmed = text.trim();
-  if (NUMBER.test(trimmed)) return fromNumber(Number(trimmed.replace(',', '.')));
-  const date = dateIn(trimmed, order);
+  if (NUMBER.test(trimmed)) return parseNumericTimestamp(Number(trimmed.replace(',', '.')));
+  const date = parseDate(trimmed, order);
   if (!date) return undefined;
   const dayMs = Date.UTC(date.year < 100 ? 2000 + date.year : date.year, date.month - 1, date.day);
-  const isDay = new Date(dayMs).getUTCDate() === date.day && date.month >= 1 && date.month <= 12;
-  const timeMs = timeOfDay(date.time ?? '0:00');
-  return isDay && timeMs !== undefined ? dayMs + timeMs : undefined;
+  const isValidDate = new Date(dayMs).getUTCDate() === date.day && date.month >= 1 && date.month <= 12;
+  const timeMs = parseTimeOfDay(date.time ?? '0:00');
+  return isValidDate && timeMs !== undefined ? dayMs + timeMs : undefined;
 };
 
 /**
  * Returns the date order if the date is unambiguous. For example, `13/05/2024` must be day-first.
  */
-export const provenOrder = (text: string): DateOrder | undefined => {
+export const detectDateOrder = (text: string): DateOrder | undefined => {
   const [, first, , second] = YEAR_LAST.exec(text.trim()) ?? [];
   if (Number(first) > 12) return 'dayFirst';
   return Number(second) > 12 ? 'monthFirst' : undefined;
@@ -59,19 +59,19 @@ interface DateParts {
   readonly time: string | undefined;
 }
 
-const dateIn = (text: string, order: DateOrder | undefined): DateParts | undefined => {
+const parseDate = (text: string, order: DateOrder | undefined): DateParts | undefined => {
   const [, year, month, day, time] = YEAR_FIRST.exec(text) ?? [];
   if (year !== undefined) {
     return { year: Number(year), month: Number(month), day: Number(day), time };
   }
-  return numberedDate(text, order) ?? namedDate(text);
+  return parseNumericDate(text, order) ?? parseDateWithMonthName(text);
 };
 
 /**
  * Guesses the order of an ambiguous date: day-first (European) with dots, and month-first (US) with
  * slashes or hyphens.
  */
-export const guessedOrder = (text: string): DateOrder =>
+export const guessDateOrder = (text: string): DateOrder =>
   /^\s*\d+\./.test(text) ? 'dayFirst' : 'monthFirst';
 
 /** True if day-first and month-first parsing give two different valid dates. */
@@ -80,43 +80,43 @@ export const isAmbiguous = (text: string): boolean => {
   return Number(first) !== Number(second) && Number(first) <= 12 && Number(second) <= 12;
 };
 
-const numberedDate = (text: string, order: DateOrder | undefined): DateParts | undefined => {
+const parseNumericDate = (text: string, order: DateOrder | undefined): DateParts | undefined => {
   const [, first, , second, year, time] = YEAR_LAST.exec(text) ?? [];
   if (first === undefined) return undefined;
-  const known = provenOrder(text) ?? order ?? guessedOrder(text);
-  const [day, month] = known === 'dayFirst' ? [first, second] : [second, first];
+  const resolvedOrder = detectDateOrder(text) ?? order ?? guessDateOrder(text);
+  const [day, month] = resolvedOrder === 'dayFirst' ? [first, second] : [second, first];
   return { year: Number(year), month: Number(month), day: Number(day), time };
 };
 
-const namedDate = (text: string): DateParts | undefined => {
-  const [, day, month, year, time] = DAY_NAMED.exec(text) ?? [];
+const parseDateWithMonthName = (text: string): DateParts | undefined => {
+  const [, day, month, year, time] = DAY_THEN_MONTH_NAME.exec(text) ?? [];
   if (month !== undefined) {
-    return { year: Number(year), month: monthNamed(month), day: Number(day), time };
+    return { year: Number(year), month: monthNumberOf(month), day: Number(day), time };
   }
-  const [, name, date, ofYear, clock] = MONTH_NAMED.exec(text) ?? [];
+  const [, name, date, ofYear, clock] = MONTH_NAME_THEN_DAY.exec(text) ?? [];
   return name === undefined
     ? undefined
-    : { year: Number(ofYear), month: monthNamed(name), day: Number(date), time: clock };
+    : { year: Number(ofYear), month: monthNumberOf(name), day: Number(date), time: clock };
 };
 
-const monthNamed = (name: string): number => MONTHS.indexOf(name.toLowerCase()) + 1;
+const monthNumberOf = (name: string): number => MONTHS.indexOf(name.toLowerCase()) + 1;
 
 /**
  * Parses a time such as `15:00:00.1` or `3:00 PM` into milliseconds since midnight. Ignores a UTC
  * offset.
  */
-export const timeOfDay = (text: string): number | undefined => {
-  const [, hour, minute, second = '0', fraction = '0', half] = TIME_OF_DAY.exec(text.trim()) ?? [];
+export const parseTimeOfDay = (text: string): number | undefined => {
+  const [, hour, minute, second = '0', fraction = '0', meridiem] = TIME_OF_DAY.exec(text.trim()) ?? [];
   if (hour === undefined) return undefined;
   const hours =
-    half === undefined ? Number(hour) : (Number(hour) % 12) + (/^p/i.test(half) ? 12 : 0);
+    meridiem === undefined ? Number(hour) : (Number(hour) % 12) + (/^p/i.test(meridiem) ? 12 : 0);
   const [minutes, seconds] = [Number(minute), Number(second)];
   if (hours > 23 || minutes > 59 || seconds > 59) return undefined;
   const fractionMs = Math.round(Number(`0.${fraction}`) * 1000);
   return ((hours * 60 + minutes) * 60 + seconds) * 1000 + fractionMs;
 };
 
-const fromNumber = (value: number): number => {
+const parseNumericTimestamp = (value: number): number => {
   if (value < SPREADSHEET_DAYS_MAX) return Math.round(SPREADSHEET_EPOCH_MS + value * DAY_MS);
   let ms = value * 1000;
   // Infer the unit by assuming that no log is dated after the year 5000.

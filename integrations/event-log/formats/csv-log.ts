@@ -3,29 +3,29 @@ import { EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
 import { type CsvLine, CsvReader } from './csv-reader.ts';
-import { EVENT_COLUMNS, type EventColumn, EventRows } from './event-columns.ts';
+import { EVENT_COLUMNS, type EventColumn, EventRowParser } from './event-columns.ts';
 import type { LogReader, LogSource, ReaderContext } from './log-source.ts';
 
 export const readCsvLog: LogReader = async function* (source, context) {
   const csv = new CsvReader(source.name, EVENT_COLUMNS);
-  const rows = new EventRows(context.device, context.dateOrder);
-  for await (const piece of textOf(source)) {
-    yield eventsOf(csv.read(piece), csv, { source, rows });
+  const rows = new EventRowParser(context.device, context.dateOrder);
+  for await (const chunk of decodeText(source)) {
+    yield parseEvents(csv.read(chunk), csv, { source, rows });
   }
-  yield withoutHalfEvent(csv, { source, rows }, context);
-  const remark = rows.dateRemark();
-  if (remark !== undefined) context.note(`${source.name}: ${remark}`);
+  yield parseLastLine(csv, { source, rows }, context);
+  const warning = rows.dateWarning();
+  if (warning !== undefined) context.note(`${source.name}: ${warning}`);
 };
 
-interface Reading {
+interface ParseContext {
   readonly source: LogSource;
-  readonly rows: EventRows;
+  readonly rows: EventRowParser;
 }
 
-const eventsOf = (
+const parseEvents = (
   lines: readonly CsvLine[],
   { columns = {} }: CsvReader<EventColumn>,
-  { source, rows }: Reading,
+  { source, rows }: ParseContext,
 ): LogEvent[] => {
   const { TimeStamp = -1, DeviceId = -1, EventId = -1, Parameter = -1 } = columns;
   const events: LogEvent[] = [];
@@ -36,7 +36,7 @@ const eventsOf = (
       EventId: fields[EventId],
       Parameter: fields[Parameter],
     };
-    const event = rows.event(values, () => `${source.name}:${number}`);
+    const event = rows.parse(values, () => `${source.name}:${number}`);
     if (event) events.push(event);
   }
   return events;
@@ -46,25 +46,25 @@ const eventsOf = (
  * Parses the unterminated last line, if any. If the line is invalid, the file is reported as
  * truncated and the line is skipped.
  */
-const withoutHalfEvent = (
+const parseLastLine = (
   csv: CsvReader<EventColumn>,
-  reading: Reading,
+  context: ParseContext,
   { note }: ReaderContext,
 ): LogEvent[] => {
   const lines = csv.end();
   try {
-    return eventsOf(lines, csv, reading);
+    return parseEvents(lines, csv, context);
   } catch (error) {
     if (!(error instanceof LogError)) throw error;
     note(
-      `${reading.source.name} is truncated at line ${lines[0]?.number}; using the readable part`,
+      `${context.source.name} is truncated at line ${lines[0]?.number}; using the readable part`,
     );
     return [];
   }
 };
 
 /** Yields the text of a file in chunks. The encoding is detected from the first bytes. */
-export async function* textOf(source: LogSource): AsyncGenerator<string> {
+export async function* decodeText(source: LogSource): AsyncGenerator<string> {
   const decoder = new InputDecoder();
   try {
     for await (const bytes of source.stream()) yield decoder.write(bytes);

@@ -4,11 +4,11 @@
  */
 import { splitLine } from '../../../protocol/csv-line.ts';
 import { LogError } from '../log-error.ts';
-import { findColumns, type Names } from './column-names.ts';
+import { findColumns, type ColumnAliases } from './column-names.ts';
 
 /** The columns to read from a table, and which of them are required. */
-export interface Wanted<Column extends string> {
-  readonly names: Names<Column>;
+export interface ColumnSpec<Column extends string> {
+  readonly names: ColumnAliases<Column>;
   readonly required: readonly Column[];
 }
 
@@ -34,56 +34,56 @@ export class CsvReader<Column extends string> {
   /** The index of each column. Undefined until the header has been read. */
   columns: Partial<Record<Column, number>> | undefined;
   readonly #file: string;
-  readonly #wanted: Wanted<Column>;
+  readonly #spec: ColumnSpec<Column>;
   #separator = ',';
   #width = 0;
   #line = 0;
-  #rest = '';
-  #first: string | undefined;
+  #buffer = '';
+  #firstLine: string | undefined;
 
-  constructor(file: string, wanted: Wanted<Column>) {
+  constructor(file: string, spec: ColumnSpec<Column>) {
     this.#file = file;
-    this.#wanted = wanted;
+    this.#spec = spec;
   }
 
   /**
    * Consumes a chunk of text and returns the lines that it completes. Throws `LogError` if no
    * header is found.
    */
-  read(piece: string): CsvLine[] {
-    const text = this.#rest + piece;
+  read(chunk: string): CsvLine[] {
+    const text = this.#buffer + chunk;
     // Keep a trailing CR in the buffer, because a CRLF may be split across two chunks.
     const end = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r', text.length - 2)) + 1;
-    this.#rest = text.slice(end);
-    return end === 0 ? [] : this.#linesOf(text.slice(0, end));
+    this.#buffer = text.slice(end);
+    return end === 0 ? [] : this.#parseLines(text.slice(0, end));
   }
 
   /** Ends the input, and returns the last line if it is unterminated. */
   end(): CsvLine[] {
-    const lines = this.#linesOf(this.#rest);
-    this.#rest = '';
-    if (!this.columns) throw this.#withoutHeader();
+    const lines = this.#parseLines(this.#buffer);
+    this.#buffer = '';
+    if (!this.columns) throw this.#missingHeaderError();
     return lines;
   }
 
-  #linesOf(text: string): CsvLine[] {
+  #parseLines(text: string): CsvLine[] {
     const lines = text.split(/\r\n|\n|\r/);
     if (lines.at(-1) === '') lines.pop();
-    const read: CsvLine[] = [];
+    const parsed: CsvLine[] = [];
     for (const line of lines) {
       this.#line += 1;
       if (DECORATION.test(line)) continue;
-      if (this.columns) read.push({ number: this.#line, fields: this.#fieldsOf(line) });
-      else this.#look(line);
+      if (this.columns) parsed.push({ number: this.#line, fields: this.#parseFields(line) });
+      else this.#tryHeader(line);
     }
-    return read;
+    return parsed;
   }
 
   /**
    * Splits a line into fields. Throws `LogError` if an unquoted value contains the separator,
    * because the following fields would be misaligned.
    */
-  #fieldsOf(line: string): string[] {
+  #parseFields(line: string): string[] {
     const fields = splitLine(line, this.#separator);
     if (fields.length > this.#width && fields.slice(this.#width).some((field) => field !== '')) {
       throw new LogError(
@@ -95,9 +95,9 @@ export class CsvReader<Column extends string> {
   }
 
   /** Accepts the line as the header if it contains all required columns. */
-  #look(line: string): void {
-    const { names, required } = this.#wanted;
-    this.#first ??= line;
+  #tryHeader(line: string): void {
+    const { names, required } = this.#spec;
+    this.#firstLine ??= line;
     for (const separator of SEPARATORS) {
       const header = splitLine(line, separator);
       const columns = findColumns(header, names);
@@ -108,20 +108,20 @@ export class CsvReader<Column extends string> {
         return;
       }
     }
-    if (this.#line >= LINES_BEFORE_HEADER_MAX) throw this.#withoutHeader();
+    if (this.#line >= LINES_BEFORE_HEADER_MAX) throw this.#missingHeaderError();
   }
 
-  #withoutHeader(): LogError {
-    const { names, required } = this.#wanted;
-    if (this.#first === undefined) return new LogError(`${this.#file} is empty`);
-    const first = this.#first;
+  #missingHeaderError(): LogError {
+    const { names, required } = this.#spec;
+    if (this.#firstLine === undefined) return new LogError(`${this.#file} is empty`);
+    const first = this.#firstLine;
     const headers = SEPARATORS.map((separator) => splitLine(first, separator));
     const [header = []] = headers.sort((one, other) => other.length - one.length);
     const found = findColumns(header, names);
     const missing = required.filter((column) => found[column] === undefined);
-    const shown = first.length > 80 ? `${first.slice(0, 80)}…` : first;
+    const excerpt = first.length > 80 ? `${first.slice(0, 80)}…` : first;
     return new LogError(
-      `${this.#file}:1 has no column ${missing.join(', ')} (found “${shown}”); ` +
+      `${this.#file}:1 has no column ${missing.join(', ')} (found “${excerpt}”); ` +
         `start the file with a header such as ${Object.keys(names).join(',')}`,
     );
   }

@@ -1,19 +1,19 @@
 /** Parses a detector configuration table in CSV, Parquet or JSON format. */
 
-import { plain } from '../../../protocol/csv-line.ts';
+import { normaliseName } from '../../../protocol/csv-line.ts';
 import { type Detector, PURPOSES } from '../detectors.ts';
 import { LogError } from '../log-error.ts';
 import { findColumns } from './column-names.ts';
-import { textOf } from './csv-log.ts';
-import { type CsvLine, CsvReader, type Wanted } from './csv-reader.ts';
-import { deviceName, wholeNumberIn } from './event-columns.ts';
+import { decodeText } from './csv-log.ts';
+import { type CsvLine, CsvReader, type ColumnSpec } from './csv-reader.ts';
+import { normaliseDeviceId, parseIntegerCell } from './event-columns.ts';
 import { isParquet } from './log-format.ts';
 import type { LogSource } from './log-source.ts';
 import { readParquet } from './parquet-table.ts';
 
 type Column = 'DeviceId' | 'Phase' | 'Function' | 'Parameter';
 
-const COLUMNS: Wanted<Column> = {
+const COLUMNS: ColumnSpec<Column> = {
   names: {
     DeviceId: ['Device', 'SignalId', 'Signal', 'LocationIdentifier', 'IntersectionId'],
     Phase: ['PhaseNumber', 'ProtectedPhase'],
@@ -30,22 +30,22 @@ interface Entry {
 }
 
 /** Parses the detectors in `source`. Throws `LogError` if the table is malformed or empty. */
-export const detectorsIn = async (source: LogSource): Promise<Detector[]> => {
+export const parseDetectors = async (source: LogSource): Promise<Detector[]> => {
   const head = new Uint8Array(await source.slice(0, 4));
   /** Keyed by content, because a duplicate row would count each vehicle twice. */
   const detectors = new Map<string, Detector>();
   const entries = isParquet(head) ? parquetEntries(source) : textEntries(source);
   for await (const entry of entries) {
-    const detector = detectorOf(entry);
+    const detector = parseDetector(entry);
     detectors.set(JSON.stringify(detector), detector);
   }
   if (detectors.size === 0) throw new LogError(`${source.name} lists no detectors`);
   return [...detectors.values()];
 };
 
-const detectorOf = ({ location, values }: Entry): Detector => {
+const parseDetector = ({ location, values }: Entry): Detector => {
   const number = (column: Column): number => {
-    const value = wholeNumberIn(values[column]);
+    const value = parseIntegerCell(values[column]);
     if (Number.isInteger(value) && value >= 0) return value;
     throw new LogError(
       `${location}: ${column} must be a whole number, but is “${values[column] ?? ''}”; correct the row`,
@@ -53,9 +53,9 @@ const detectorOf = ({ location, values }: Entry): Detector => {
   };
   const purpose = String(values.Function ?? '').trim();
   return {
-    device: deviceName(values.DeviceId),
+    device: normaliseDeviceId(values.DeviceId),
     phase: number('Phase'),
-    purpose: PURPOSES.find((known) => plain(known) === plain(purpose)) ?? purpose,
+    purpose: PURPOSES.find((known) => normaliseName(known) === normaliseName(purpose)) ?? purpose,
     channel: number('Parameter'),
   };
 };
@@ -79,24 +79,24 @@ async function* parquetEntries(source: LogSource): AsyncGenerator<Entry> {
 
 async function* textEntries(source: LogSource): AsyncGenerator<Entry> {
   let text = '';
-  for await (const piece of textOf(source)) text += piece;
+  for await (const chunk of decodeText(source)) text += chunk;
   if (/^\s*[[{]/.test(text)) yield* jsonEntries(source.name, text);
   else yield* csvEntries(source.name, text);
 }
 
 const csvEntries = (name: string, text: string): Entry[] => {
   const csv = new CsvReader(name, COLUMNS);
-  const entryOf = ({ number, fields }: CsvLine): Entry => {
+  const toEntry = ({ number, fields }: CsvLine): Entry => {
     const indexes = Object.entries(csv.columns ?? {});
     const values = Object.fromEntries(indexes.map(([column, index]) => [column, fields[index]]));
     return { location: `${name}:${number}`, values };
   };
-  return [...csv.read(text), ...csv.end()].map(entryOf);
+  return [...csv.read(text), ...csv.end()].map(toEntry);
 };
 
 /** Parses a JSON array of objects, or JSON Lines with one object per line. */
 const jsonEntries = (name: string, text: string): Entry[] => {
-  const isList = text.trimStart().startsWith('[');
+  const isArray = text.trimStart().startsWith('[');
   const parse = (part: string, location: string) => {
     try {
       return JSON.parse(part) as unknown;
@@ -105,7 +105,7 @@ const jsonEntries = (name: string, text: string): Entry[] => {
     }
   };
   const lines = text.split('\n').map((line, k) => ({ line, location: `${name}:${k + 1}` }));
-  const rows = isList
+  const rows = isArray
     ? (parse(text, name) as unknown[]).map((row, k) => ({
         row,
         location: `${name}, entry ${k + 1}`,
@@ -113,10 +113,10 @@ const jsonEntries = (name: string, text: string): Entry[] => {
     : lines
         .filter(({ line }) => line.trim() !== '')
         .map(({ line, location }) => ({ row: parse(line, location), location }));
-  return rows.map(({ row, location }) => ({ location, values: valuesIn(row) }));
+  return rows.map(({ row, location }) => ({ location, values: extractValues(row) }));
 };
 
-const valuesIn = (row: unknown): Entry['values'] => {
+const extractValues = (row: unknown): Entry['values'] => {
   const fields = Object.entries(row ?? {});
   const names = fields.map(([name]) => name);
   const indexes = Object.entries(findColumns(names, COLUMNS.names));

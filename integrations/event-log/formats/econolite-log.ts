@@ -5,8 +5,8 @@
  */
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
-import { parseClock } from './clock-text.ts';
-import { latin1Of } from './latin1.ts';
+import { parseTimestamp } from './clock-text.ts';
+import { decodeLatin1 } from './latin1.ts';
 import type { LogReader } from './log-source.ts';
 
 /** The text that identifies the last line of the header. */
@@ -20,21 +20,21 @@ export const HEADER_BYTES_MAX = 4_096;
  * Matches the start time at the beginning of the header: `05-13-2024 15:00:00` or `5/13/2024
  * 3:00:00 PM`.
  */
-const BEGIN = /^[\d\s/.:-]+(?:[ap]m)?/i;
+const START_TIME = /^[\d\s/.:-]+(?:[ap]m)?/i;
 const EVENT_BYTES = 4;
 /** The 16-bit offset wraps around after this many tenths of a second (1 hour 49 minutes). */
-const TENTHS = 65_536;
+const WRAP_TENTHS = 65_536;
 
 /** True if the first bytes of a file contain an Econolite header. */
-export const isEconolite = (head: Uint8Array): boolean => headerOf(head) !== undefined;
+export const isEconolite = (head: Uint8Array): boolean => parseHeader(head) !== undefined;
 
 interface Header {
   readonly text: string;
   readonly length: number;
 }
 
-const headerOf = (head: Uint8Array): Header | undefined => {
-  const text = latin1Of(head.subarray(0, HEADER_BYTES_MAX));
+const parseHeader = (head: Uint8Array): Header | undefined => {
+  const text = decodeLatin1(head.subarray(0, HEADER_BYTES_MAX));
   const last = text.indexOf(HEADER_END);
   const end = text.indexOf('\n', last);
   return last < 0 || end < 0 ? undefined : { text, length: end + 1 };
@@ -46,8 +46,8 @@ const headerOf = (head: Uint8Array): Header | undefined => {
  */
 export const readEconoliteLog: LogReader = async function* (source, { device, note }) {
   const bytes = new Uint8Array(await source.slice(0));
-  const header = headerOf(bytes);
-  const begin = header && parseClock(BEGIN.exec(header.text)?.[0] ?? '');
+  const header = parseHeader(bytes);
+  const begin = header && parseTimestamp(START_TIME.exec(header.text)?.[0] ?? '');
   if (!header || begin === undefined) {
     throw new LogError(
       `${source.name} has no start time in its Econolite header; copy it from the controller again`,
@@ -57,25 +57,25 @@ export const readEconoliteLog: LogReader = async function* (source, { device, no
   if (header.length + count * EVENT_BYTES < bytes.length) {
     note(`${source.name} is truncated in the middle of an event; using the readable part`);
   }
-  yield eventsIn(new DataView(bytes.buffer, header.length, count * EVENT_BYTES), { begin, device });
+  yield decodeEvents(new DataView(bytes.buffer, header.length, count * EVENT_BYTES), { begin, device });
 };
 
-const eventsIn = (
+const decodeEvents = (
   data: DataView,
   { begin, device }: { readonly begin: number; readonly device: string },
 ): LogEvent[] => {
   const events: LogEvent[] = [];
   let last = 0;
-  let before = 0;
-  for (let at = 0; at < data.byteLength; at += EVENT_BYTES) {
-    const tenths = data.getUint16(at + 2);
-    if (tenths + TENTHS / 2 < last) before += TENTHS;
+  let wrappedTenths = 0;
+  for (let offset = 0; offset < data.byteLength; offset += EVENT_BYTES) {
+    const tenths = data.getUint16(offset + 2);
+    if (tenths + WRAP_TENTHS / 2 < last) wrappedTenths += WRAP_TENTHS;
     last = tenths;
     events.push({
-      at: begin + (before + tenths) * 100,
+      at: begin + (wrappedTenths + tenths) * 100,
       device,
-      code: data.getUint8(at),
-      parameter: data.getUint8(at + 1),
+      code: data.getUint8(offset),
+      parameter: data.getUint8(offset + 1),
     });
   }
   return events;

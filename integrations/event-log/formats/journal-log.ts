@@ -8,14 +8,14 @@ import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
-import { journalEvents } from '../recording/journal-events.ts';
-import { wallClockIn } from '../recording/wall-clock.ts';
-import { textOf } from './csv-log.ts';
+import { createJournalEvents } from '../recording/journal-events.ts';
+import { createLocalTimeConverter } from '../recording/wall-clock.ts';
+import { decodeText } from './csv-log.ts';
 import type { LogReader, LogSource } from './log-source.ts';
 
 /** True if the start of a text looks like a journal. */
-export const isJournal = (begin: string): boolean =>
-  /^\s*\{("opening"|"t":\s*-?\d[^\n]*"kind")/.test(begin);
+export const isJournal = (head: string): boolean =>
+  /^\s*\{("opening"|"t":\s*-?\d[^\n]*"kind")/.test(head);
 
 interface Opening {
   readonly opening: { readonly streets: { readonly intersections: readonly Intersection[] } };
@@ -23,39 +23,39 @@ interface Opening {
 
 export const readJournalLog: LogReader = async function* (source, { note }) {
   const found = new Map<string, Intersection>();
-  const learn = (line: JournalLine | Opening) => {
-    for (const intersection of describedIn(line)) found.set(intersection.id, intersection);
+  const collectIntersections = (line: JournalLine | Opening) => {
+    for (const intersection of extractIntersections(line)) found.set(intersection.id, intersection);
   };
-  for await (const use of linesOf(source, note)) use(learn);
+  for await (const visit of readLines(source, note)) visit(collectIntersections);
   if (found.size === 0) {
     throw new LogError(
       `${source.name} describes no intersections; use a journal recorded from the start of the district`,
     );
   }
   const intersections = [...found.values()].sort((one, other) => (one.id < other.id ? -1 : 1));
-  const { numbers, journal } = translated(source, intersections);
+  const { numbers, journal } = createConverter(source, intersections);
   const names = new Map([...numbers.intersections].map(([id, { device }]) => [`${device}`, id]));
-  const onWall = wallClockIn();
-  const logged = ({ device, at, ...event }: LogEvent): LogEvent => ({
+  const toLocalTime = createLocalTimeConverter();
+  const localise = ({ device, at, ...event }: LogEvent): LogEvent => ({
     ...event,
-    at: Math.round(onWall(at)),
+    at: Math.round(toLocalTime(at)),
     device: names.get(device) ?? device,
   });
-  const eventsOf = (line: JournalLine | Opening) =>
-    'kind' in line ? journal.read(line).map(logged) : [];
-  for await (const use of linesOf(source, () => {})) yield use(eventsOf);
+  const convertLine = (line: JournalLine | Opening) =>
+    'kind' in line ? journal.read(line).map(localise) : [];
+  for await (const visit of readLines(source, () => {})) yield visit(convertLine);
 };
 
-const translated = (source: LogSource, intersections: readonly Intersection[]) => {
+const createConverter = (source: LogSource, intersections: readonly Intersection[]) => {
   try {
     const numbers = numbersOf({ intersections });
-    return { numbers, journal: journalEvents({ intersections }, numbers) };
+    return { numbers, journal: createJournalEvents({ intersections }, numbers) };
   } catch {
     throw new LogError(`${source.name} contains an invalid intersection description`);
   }
 };
 
-const describedIn = (line: JournalLine | Opening): readonly Intersection[] => {
+const extractIntersections = (line: JournalLine | Opening): readonly Intersection[] => {
   if ('opening' in line) return line.opening.streets.intersections;
   if (line.kind !== 'fact') return [];
   const { event } = line;
@@ -71,12 +71,12 @@ const describedIn = (line: JournalLine | Opening): readonly Intersection[] => {
 /**
  * Parses a line and passes it to a callback. Any exception is reported as an invalid journal line.
  */
-type UseLine = <T>(read: (line: JournalLine | Opening) => T) => T;
+type LineVisitor = <T>(read: (line: JournalLine | Opening) => T) => T;
 
-async function* linesOf(source: LogSource, note: (text: string) => void): AsyncGenerator<UseLine> {
+async function* readLines(source: LogSource, note: (text: string) => void): AsyncGenerator<LineVisitor> {
   let rest = '';
   let number = 0;
-  const parse = (text: string): UseLine => {
+  const parse = (text: string): LineVisitor => {
     number += 1;
     return (read) => {
       try {
@@ -86,8 +86,8 @@ async function* linesOf(source: LogSource, note: (text: string) => void): AsyncG
       }
     };
   };
-  for await (const piece of textOf(source)) {
-    const lines = (rest + piece).split('\n');
+  for await (const chunk of decodeText(source)) {
+    const lines = (rest + chunk).split('\n');
     rest = lines.pop() ?? '';
     for (const line of lines) if (line.trim() !== '') yield parse(line);
   }

@@ -4,11 +4,11 @@
  */
 import {
   type DateOrder,
-  guessedOrder,
+  guessDateOrder,
   isAmbiguous,
-  parseClock,
-  provenOrder,
-  timeOfDay,
+  parseTimestamp,
+  detectDateOrder,
+  parseTimeOfDay,
 } from './clock-text.ts';
 
 /**
@@ -23,7 +23,7 @@ export class DateOrderError extends Error {
   }
 }
 
-export class LogClock {
+export class TimestampParser {
   /**
    * The first ambiguous date whose order was guessed. Cleared when a later date confirms the guess.
    */
@@ -42,38 +42,38 @@ export class LogClock {
    */
   read(text: string): number | undefined {
     const colon = text.indexOf(':');
-    if (colon < 0) return parseClock(text, this.#orderOf(text));
-    const start = colon - (digits(text, colon - 2, colon) >= 0 ? 2 : 1);
+    if (colon < 0) return parseTimestamp(text, this.#resolveOrder(text));
+    const start = colon - (parseDigits(text, colon - 2, colon) >= 0 ? 2 : 1);
     const date = text.slice(0, start);
     if (date !== this.#date) {
       const day = date.replace(/[T ,]+$/, '');
-      const dateMs = parseClock(day, this.#orderOf(day));
+      const dateMs = parseTimestamp(day, this.#resolveOrder(day));
       if (dateMs === undefined) return undefined;
       [this.#date, this.#dateMs] = [date, dateMs];
     }
-    const timeMs = quickTimeOfDay(text, start) ?? timeOfDay(text.slice(start));
+    const timeMs = parseTimeFast(text, start) ?? parseTimeOfDay(text.slice(start));
     return timeMs === undefined ? undefined : this.#dateMs + timeMs;
   }
 
-  #orderOf(text: string): DateOrder | undefined {
+  #resolveOrder(text: string): DateOrder | undefined {
     if (this.#order !== undefined) return this.#order;
-    this.#order = provenOrder(text);
+    this.#order = detectDateOrder(text);
     if (this.#order === undefined) {
       if (isAmbiguous(text)) this.guess ??= text;
     } else if (this.guess !== undefined) {
-      if (this.#order !== guessedOrder(this.guess)) throw new DateOrderError(this.#order);
+      if (this.#order !== guessDateOrder(this.guess)) throw new DateOrderError(this.#order);
       this.guess = undefined;
     }
     return this.#order;
   }
 }
 
-const ZERO = 48;
+const CHAR_CODE_ZERO = 48;
 /** Parses a range of decimal digits. Returns NaN if the range contains any other character. */
-const digits = (text: string, from: number, to: number): number => {
+const parseDigits = (text: string, from: number, to: number): number => {
   let value = 0;
   for (let k = from; k < to; k += 1) {
-    const digit = text.charCodeAt(k) - ZERO;
+    const digit = text.charCodeAt(k) - CHAR_CODE_ZERO;
     if (!(digit >= 0 && digit <= 9)) return Number.NaN;
     value = value * 10 + digit;
   }
@@ -84,12 +84,12 @@ const digits = (text: string, from: number, to: number): number => {
  * Fast path for a time such as `15:00:00.1` that starts at `start`. Returns undefined for other
  * formats.
  */
-const quickTimeOfDay = (text: string, start: number): number | undefined => {
-  const [hour, minute] = [digits(text, start, start + 2), digits(text, start + 3, start + 5)];
-  const second = digits(text, start + 6, start + 8);
+const parseTimeFast = (text: string, start: number): number | undefined => {
+  const [hour, minute] = [parseDigits(text, start, start + 2), parseDigits(text, start + 3, start + 5)];
+  const second = parseDigits(text, start + 6, start + 8);
   const point = start + 8;
-  const places = Math.max(0, text.length - point - 1);
-  const fractionMs = digits(text, point + 1, text.length) * 10 ** (3 - places);
+  const decimals = Math.max(0, text.length - point - 1);
+  const fractionMs = parseDigits(text, point + 1, text.length) * 10 ** (3 - decimals);
   const isTime = hour < 24 && minute < 60 && second < 60 && fractionMs >= 0;
   const hasPoint = text.length === point || text[point] === '.' || text[point] === ',';
   if (!isTime || !hasPoint) return undefined;

@@ -1,7 +1,7 @@
 /** Reads Parquet tables one row group at a time. Only the requested columns are decoded. */
 import { LogError } from '../log-error.ts';
 import { findColumns } from './column-names.ts';
-import type { Wanted } from './csv-reader.ts';
+import type { ColumnSpec } from './csv-reader.ts';
 import type { LogSource } from './log-source.ts';
 
 /** The values of consecutive rows, stored by column. */
@@ -16,19 +16,19 @@ interface RowGroup<Column extends string> {
 
 export async function* readParquet<Column extends string>(
   source: LogSource,
-  { names, required }: Wanted<Column>,
+  { names, required }: ColumnSpec<Column>,
 ): AsyncGenerator<RowGroup<Column>> {
   // Imported lazily, because most logs are not Parquet and loading the library takes noticeable
   // time.
   const { parquetMetadataAsync, parquetRead, parquetSchema } = await import('hyparquet');
   const compressors = await source.codecs?.();
-  const metadata = await whole(source, () => parquetMetadataAsync(source));
-  const given = parquetSchema(metadata).children.map(({ element }) => element.name);
-  const columns = findColumns(given, names);
+  const metadata = await withParquetErrors(source, () => parquetMetadataAsync(source));
+  const header = parquetSchema(metadata).children.map(({ element }) => element.name);
+  const columns = findColumns(header, names);
   const missing = required.filter((column) => columns[column] === undefined);
   if (missing.length > 0) {
     throw new LogError(
-      `${source.name} has no column ${missing.join(', ')} (found ${given.join(', ')}); rename its columns`,
+      `${source.name} has no column ${missing.join(', ')} (found ${header.join(', ')}); rename its columns`,
     );
   }
   let start = 0;
@@ -36,14 +36,14 @@ export async function* readParquet<Column extends string>(
     const length = Number(num_rows);
     const rows = { rowStart: start, rowEnd: start + length };
     const values: ColumnValues<Column> = {};
-    for (const [column, place] of Object.entries(columns) as [Column, number][]) {
+    for (const [column, index] of Object.entries(columns) as [Column, number][]) {
       const chunks: unknown[] = [];
-      await whole(source, () =>
+      await withParquetErrors(source, () =>
         parquetRead({
           file: source,
           metadata,
           ...(compressors && { compressors }),
-          columns: [given[place] ?? ''],
+          columns: [header[index] ?? ''],
           ...rows,
           onChunk: ({ columnData }) => {
             for (let k = 0; k < columnData.length; k += 1) chunks.push(columnData[k]);
@@ -61,7 +61,7 @@ export async function* readParquet<Column extends string>(
  * Runs `read`, and rethrows Parquet errors as `LogError`. A truncated file cannot be read in part,
  * because Parquet stores its metadata at the end.
  */
-const whole = async <T>(source: LogSource, read: () => Promise<T>): Promise<T> => {
+const withParquetErrors = async <T>(source: LogSource, read: () => Promise<T>): Promise<T> => {
   try {
     return await read();
   } catch (error) {

@@ -6,7 +6,7 @@ import { DateOrderError } from './log-clock.ts';
  * Runs `read`, and retries with the correct date order if a later date contradicts the initial
  * guess.
  */
-export const inProvenOrder = async <Found>(read: (order?: DateOrder) => Promise<Found>) => {
+export const withDetectedDateOrder = async <Result>(read: (order?: DateOrder) => Promise<Result>) => {
   try {
     return { found: await read(), dateOrder: undefined };
   } catch (error) {

@@ -8,7 +8,7 @@ export const actuations: Measure = {
   title: 'number of actuations per detector',
   columns: ['TimeStamp', 'DeviceId', 'Detector', 'Total'],
   isBinned: true,
-  count: ({ device, binMs }, give) => {
+  count: ({ device, binMs }, emit) => {
     const totals = new Bins(binMs, () => ({ count: 0 }));
     return {
       add: ({ at, code, parameter }) => {
@@ -16,7 +16,7 @@ export const actuations: Measure = {
       },
       end: () => {
         for (const [TimeStamp, Detector, { count }] of totals) {
-          give({ TimeStamp, DeviceId: device, Detector, Total: count });
+          emit({ TimeStamp, DeviceId: device, Detector, Total: count });
         }
       },
     };

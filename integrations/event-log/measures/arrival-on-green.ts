@@ -4,7 +4,7 @@
  */
 import { GREEN } from '../event-codes.ts';
 import { Bins } from './bins.ts';
-import { detectedArrivals } from './detected-arrivals.ts';
+import { trackArrivals } from './detected-arrivals.ts';
 import type { Measure } from './measure.ts';
 
 export const arrivalOnGreen: Measure = {
@@ -13,20 +13,20 @@ export const arrivalOnGreen: Measure = {
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'Total_Actuations', 'Percent_AOG'],
   purpose: 'Advance',
   isBinned: true,
-  count: (cabinet, give) => {
+  count: (cabinet, emit) => {
     const { device: DeviceId, binMs } = cabinet;
     const totals = new Bins(binMs, () => ({ all: 0, onGreen: 0 }));
     /**
      * The current signal state of each phase. A phase counts as not green until its first change.
      */
-    const shown = new Map<number, number>();
+    const signalStates = new Map<number, number>();
     const settings = { purpose: 'Advance', latencyMs: 0 } as const;
-    const { add, end } = detectedArrivals(cabinet, settings, {
-      signal: (phase, code) => void shown.set(phase, code),
-      arrival: (phase, at) => {
+    const { add, end } = trackArrivals(cabinet, settings, {
+      onSignal: (phase, code) => void signalStates.set(phase, code),
+      onArrival: (phase, at) => {
         const total = totals.at(at, phase);
         total.all += 1;
-        if (shown.get(phase) === GREEN) total.onGreen += 1;
+        if (signalStates.get(phase) === GREEN) total.onGreen += 1;
       },
     });
     return {
@@ -36,7 +36,7 @@ export const arrivalOnGreen: Measure = {
         for (const [TimeStamp, Phase, { all, onGreen }] of totals) {
           // Oregon DOT's `atspm` package omits bins without arrivals on green.
           if (onGreen === 0) continue;
-          give({ TimeStamp, DeviceId, Phase, Total_Actuations: all, Percent_AOG: onGreen / all });
+          emit({ TimeStamp, DeviceId, Phase, Total_Actuations: all, Percent_AOG: onGreen / all });
         }
       },
     };

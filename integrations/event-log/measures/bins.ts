@@ -7,42 +7,42 @@
 export const binOf = (at: number, binMs: number): number => Math.floor(at / binMs) * binMs;
 
 /** Returns the value for a key, creating and storing it on first access. */
-export const present = <Key, Value>(
+export const getOrCreate = <Key, Value>(
   map: Map<Key, Value>,
   key: Key,
-  make: (key: Key) => Value,
+  create: (key: Key) => Value,
 ): Value => {
   const found = map.get(key);
   if (found !== undefined) return found;
-  const made = make(key);
-  map.set(key, made);
-  return made;
+  const created = create(key);
+  map.set(key, created);
+  return created;
 };
 
 export class Bins<Sum> {
   readonly #binMs: number;
-  readonly #begin: () => Sum;
+  readonly #createSum: () => Sum;
   readonly #sums = new Map<number, Map<number, Sum>>();
 
   /** `createSum` returns the initial value of an accumulator. */
-  constructor(binMs: number, begin: () => Sum) {
+  constructor(binMs: number, createSum: () => Sum) {
     this.#binMs = binMs;
-    this.#begin = begin;
+    this.#createSum = createSum;
   }
 
   /** Returns the accumulator for a time and key, creating it if necessary. */
   at(time: number, key: number): Sum {
-    const sums = present(this.#sums, binOf(time, this.#binMs), () => new Map<number, Sum>());
-    return present(sums, key, this.#begin);
+    const sums = getOrCreate(this.#sums, binOf(time, this.#binMs), () => new Map<number, Sum>());
+    return getOrCreate(sums, key, this.#createSum);
   }
 
   /** Iterates over the accumulators, sorted by bin and then by key. */
   *[Symbol.iterator](): Generator<readonly [bin: Date, key: number, sum: Sum]> {
-    for (const [bin, sums] of inOrder(this.#sums)) {
-      for (const [key, sum] of inOrder(sums)) yield [new Date(bin), key, sum];
+    for (const [bin, sums] of sortByKey(this.#sums)) {
+      for (const [key, sum] of sortByKey(sums)) yield [new Date(bin), key, sum];
     }
   }
 }
 
-const inOrder = <Value>(map: ReadonlyMap<number, Value>): [number, Value][] =>
+const sortByKey = <Value>(map: ReadonlyMap<number, Value>): [number, Value][] =>
   [...map].sort(([one], [other]) => one - other);

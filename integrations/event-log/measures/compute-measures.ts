@@ -2,14 +2,14 @@
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOneOf } from '../../../runtime/option-checks.ts';
 import { readDetectors } from '../files/detector-file.ts';
-import { eventsInOrder } from '../files/events-in-order.ts';
+import { mergeLogs } from '../files/events-in-order.ts';
 import { withReadErrors } from '../files/read-errors.ts';
-import { type EventLogOptions, surveyLogs } from '../files/read-event-logs.ts';
-import type { SurveyedLog } from '../files/survey.ts';
+import { type EventLogOptions, scanLogs } from '../files/read-event-logs.ts';
+import type { ScannedLog } from '../files/survey.ts';
 import { MEASURES } from './all-measures.ts';
-import { type AggregationSettings, countEvents } from './count-events.ts';
+import { type AggregationSettings, createEventAggregator } from './count-events.ts';
 import type { Measure, MeasureInfo, MeasureName, Value } from './measure.ts';
-import { type Given, gapsText, whyLeftOut, withoutDetectors } from './skip-reasons.ts';
+import { type MeasureInput, formatGapsWarning, findSkipReason, findMissingDetectorsWarning } from './skip-reasons.ts';
 
 /** Options of {@link computeMeasures}. */
 export interface MeasureOptions extends EventLogOptions {
@@ -76,12 +76,12 @@ export const computeMeasures = async (
     detectorFile === undefined
       ? []
       : await withReadErrors(detectorFile, () => readDetectors(detectorFile));
-  const logs = await surveyLogs(files, options);
+  const logs = await scanLogs(files, options);
   if (logs.length === 0)
     throw new OperatorError('the logs contain no events; specify other log files');
   const from = Math.min(...logs.map((log) => log.from));
   const to = Math.max(...logs.map((log) => log.to));
-  const input: Given = {
+  const input: MeasureInput = {
     detectors,
     file: detectorFile,
     days: (to - from) / DAY_MS,
@@ -96,7 +96,7 @@ export const computeMeasures = async (
       detectors,
       to,
       binMs: binMinutes * 60_000,
-      tellGaps: (device, gaps) => onWarning(`${device}: ${gapsText(gaps)}`),
+      onGaps: (device, gaps) => onWarning(`${device}: ${formatGapsWarning(gaps)}`),
     }),
   };
 };
@@ -109,30 +109,30 @@ const findMeasures = (names: readonly MeasureName[]): Measure[] => {
 /** Returns the measures that the input supports, and reports why each other measure is skipped. */
 const selectSupported = (
   measures: readonly Measure[],
-  input: Given,
+  input: MeasureInput,
   onWarning: (message: string) => void,
 ): Measure[] => {
-  const reasons = measures.map((measure) => whyLeftOut(measure, input));
+  const reasons = measures.map((measure) => findSkipReason(measure, input));
   for (const reason of new Set(reasons)) {
     if (reason === undefined) continue;
     const names = measures.filter((_, k) => reasons[k] === reason).map(({ name }) => name);
     onWarning(`skipped ${names.join(', ')}: ${reason}`);
   }
-  const missingDetectors = withoutDetectors(input);
+  const missingDetectors = findMissingDetectorsWarning(input);
   if (missingDetectors !== undefined) onWarning(missingDetectors);
   return measures.filter((_, k) => reasons[k] === undefined);
 };
 
 async function* streamRows(
-  logs: readonly SurveyedLog[],
+  logs: readonly ScannedLog[],
   options: AggregationSettings,
 ): AsyncGenerator<MeasureRow> {
   const pending: MeasureRow[] = [];
-  const count = countEvents({
+  const count = createEventAggregator({
     ...options,
-    give: ({ name }, values) => pending.push({ measure: name, values }),
+    onRow: ({ name }, values) => pending.push({ measure: name, values }),
   });
-  for await (const events of eventsInOrder(logs)) {
+  for await (const events of mergeLogs(logs)) {
     for (const event of events) count.add(event);
     yield* pending.splice(0);
   }

@@ -18,7 +18,7 @@ export const coordination: Measure = {
   title: 'pattern (131), cycle length (132), actual cycle length (316) and actual offset (318)',
   columns: ['TimeStamp', 'Raw_TimeStamp', 'DeviceId', 'EventId', 'Parameter'],
   isBinned: true,
-  count: ({ device, binMs }, give) => {
+  count: ({ device, binMs }, emit) => {
     const rows: Row[] = [];
     return {
       add: ({ at, code, parameter }) => {
@@ -31,7 +31,7 @@ export const coordination: Measure = {
           Parameter: parameter,
         });
       },
-      end: () => rows.forEach(give),
+      end: () => rows.forEach(emit),
     };
   },
 };

@@ -1,8 +1,8 @@
 /** Computes several measures for several controllers in a single pass over their events. */
 import type { Detector } from '../detectors.ts';
-import { present } from './bins.ts';
+import { getOrCreate } from './bins.ts';
 import { GapFinder } from './has-data.ts';
-import type { Cabinet, Count, Measure, Row } from './measure.ts';
+import type { Cabinet, Aggregator, Measure, Row } from './measure.ts';
 
 export interface AggregationSettings {
   readonly measures: readonly Measure[];
@@ -11,12 +11,12 @@ export interface AggregationSettings {
   readonly to: number;
   readonly binMs: number;
   /** Called for each controller whose log has gaps, with the number of bins that are omitted. */
-  readonly tellGaps?: (device: string, gaps: Gaps) => void;
+  readonly onGaps?: (device: string, gaps: Gaps) => void;
 }
 
-interface CountOptions extends AggregationSettings {
+interface AggregatorOptions extends AggregationSettings {
   /** Called with each final row. Binned rows are final only after the last event. */
-  readonly give: (measure: Measure, row: Row) => void;
+  readonly onRow: (measure: Measure, row: Row) => void;
 }
 
 export interface Gaps {
@@ -26,64 +26,64 @@ export interface Gaps {
 }
 
 /** The aggregation state of one controller. */
-interface CabinetCount {
-  readonly add: Count['add'];
+interface CabinetAggregator {
+  readonly add: Aggregator['add'];
   readonly ends: ReadonlyMap<Measure, () => void>;
   /** Determines the complete bins. Must be called before the callbacks in `ends`. */
   readonly findGaps: () => Gaps;
 }
 
-export const countEvents = ({
+export const createEventAggregator = ({
   measures,
   detectors,
-  give,
-  tellGaps,
+  onRow,
+  onGaps,
   ...log
-}: CountOptions): Count => {
-  const cabinets = new Map<string, CabinetCount>();
-  const begin = (device: string): CabinetCount => {
+}: AggregatorOptions): Aggregator => {
+  const cabinets = new Map<string, CabinetAggregator>();
+  const createForDevice = (device: string): CabinetAggregator => {
     const own = detectors.filter((detector) => detector.device === device);
-    return countCabinet({ device, detectors: own, ...log }, measures, give);
+    return createCabinetAggregator({ device, detectors: own, ...log }, measures, onRow);
   };
   return {
-    add: (event) => present(cabinets, event.device, begin).add(event),
+    add: (event) => getOrCreate(cabinets, event.device, createForDevice).add(event),
     end: () => {
       const { compare } = new Intl.Collator('en', { numeric: true });
-      const inOrder = [...cabinets].sort(([one], [other]) => compare(one, other));
-      for (const [device, { findGaps }] of inOrder) {
+      const sorted = [...cabinets].sort(([one], [other]) => compare(one, other));
+      for (const [device, { findGaps }] of sorted) {
         const gaps = findGaps();
-        if (gaps.incomplete > 0) tellGaps?.(device, gaps);
+        if (gaps.incomplete > 0) onGaps?.(device, gaps);
       }
       for (const measure of measures) {
-        for (const [, { ends }] of inOrder) ends.get(measure)?.();
+        for (const [, { ends }] of sorted) ends.get(measure)?.();
       }
     },
   };
 };
 
-const countCabinet = (
+const createCabinetAggregator = (
   cabinet: Omit<Cabinet, 'completeBins'>,
   measures: readonly Measure[],
-  give: CountOptions['give'],
-): CabinetCount => {
+  onRow: AggregatorOptions['onRow'],
+): CabinetAggregator => {
   const gaps = new GapFinder(cabinet.binMs);
   let complete: ReadonlySet<number> = new Set();
   const isComplete = ({ TimeStamp }: Row) =>
     TimeStamp instanceof Date && complete.has(TimeStamp.getTime());
-  const counts = measures.map((measure) =>
+  const aggregators = measures.map((measure) =>
     measure.count({ ...cabinet, completeBins: () => [...complete] }, (row) => {
-      if (!measure.isBinned || isComplete(row)) give(measure, row);
+      if (!measure.isBinned || isComplete(row)) onRow(measure, row);
     }),
   );
   return {
     add: (event) => {
       gaps.add(event);
-      for (const { add } of counts) add(event);
+      for (const { add } of aggregators) add(event);
     },
-    ends: new Map(measures.map((measure, k) => [measure, () => counts[k]?.end()])),
+    ends: new Map(measures.map((measure, k) => [measure, () => aggregators[k]?.end()])),
     findGaps: () => {
       const bins = [...gaps.bins()];
-      complete = new Set(bins.filter(([, isWhole]) => isWhole).map(([bin]) => bin));
+      complete = new Set(bins.filter(([, isBinComplete]) => isBinComplete).map(([bin]) => bin));
       return { incomplete: bins.length - complete.size, complete: complete.size };
     },
   };

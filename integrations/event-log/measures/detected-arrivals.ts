@@ -4,12 +4,12 @@
  */
 import type { Purpose } from '../detectors.ts';
 import { DETECTOR_ON, GREEN, RED, YELLOW } from '../event-codes.ts';
-import type { Cabinet, Count } from './measure.ts';
+import type { Cabinet, Aggregator } from './measure.ts';
 
 export interface ArrivalListener {
   /** Called when a phase turns green, yellow or red. */
-  readonly signal: (phase: number, code: number, at: number) => void;
-  readonly arrival: (phase: number, at: number) => void;
+  readonly onSignal: (phase: number, code: number, at: number) => void;
+  readonly onArrival: (phase: number, at: number) => void;
 }
 
 interface Change {
@@ -22,24 +22,24 @@ interface Change {
  * Calls the listener in order of latency-corrected time. At equal times, signal changes precede
  * arrivals.
  */
-export const detectedArrivals = (
+export const trackArrivals = (
   { detectors }: Cabinet,
   { purpose, latencyMs }: { readonly purpose: Purpose; readonly latencyMs: number },
-  { signal, arrival }: ArrivalListener,
-): Count => {
+  { onSignal, onArrival }: ArrivalListener,
+): Aggregator => {
   const used = detectors.filter((detector) => detector.purpose === purpose);
   const phases = new Set(used.map(({ phase }) => phase));
-  const phasesOf = new Map<number, number[]>();
+  const phasesByChannel = new Map<number, number[]>();
   for (const { channel, phase } of used) {
-    phasesOf.set(channel, [...(phasesOf.get(channel) ?? []), phase]);
+    phasesByChannel.set(channel, [...(phasesByChannel.get(channel) ?? []), phase]);
   }
   let changes: Change[] = [];
-  const tellUntil = (end: number) => {
+  const flushChangesUntil = (end: number) => {
     const next = changes.findIndex(({ at }) => at > end);
     const due = next < 0 ? changes : changes.slice(0, next);
     if (due.length === 0) return;
     changes = next < 0 ? [] : changes.slice(next);
-    for (const { phase, code, at } of due) signal(phase, code, at);
+    for (const { phase, code, at } of due) onSignal(phase, code, at);
   };
   return {
     add: ({ at, code, parameter }) => {
@@ -47,9 +47,9 @@ export const detectedArrivals = (
       if (isSignal && phases.has(parameter)) changes.push({ at, phase: parameter, code });
       if (code !== DETECTOR_ON) return;
       const arrivedAt = at - latencyMs;
-      tellUntil(arrivedAt);
-      for (const phase of phasesOf.get(parameter) ?? []) arrival(phase, arrivedAt);
+      flushChangesUntil(arrivedAt);
+      for (const phase of phasesByChannel.get(parameter) ?? []) onArrival(phase, arrivedAt);
     },
-    end: () => tellUntil(Infinity),
+    end: () => flushChangesUntil(Infinity),
   };
 };

@@ -18,7 +18,7 @@ const GAP_MS_MAX = 2_000;
  * Returns `edge`, preceded by an imputed edge if one is missing after `last`. The imputed edge is
  * normally halfway between the two edges of the same kind.
  */
-export const edgesOf = (edge: Edge, last: Edge | undefined): readonly Edge[] => {
+export const imputeEdges = (edge: Edge, last: Edge | undefined): readonly Edge[] => {
   const { at, isOn } = edge;
   // If the first event is an off event, impute an on event so that occupancy counts stay balanced.
   if (!last) return isOn ? [edge] : [{ at: at - 1, isOn: true }, edge];
@@ -27,5 +27,5 @@ export const edgesOf = (edge: Edge, last: Edge | undefined): readonly Edge[] => 
   return [{ at: isShort ? at : at - (at - last.at) / 2, isOn: !isOn }, edge];
 };
 
-export const edgeIn = (at: number, code: number): Edge | undefined =>
+export const toEdge = (at: number, code: number): Edge | undefined =>
   code === DETECTOR_ON || code === DETECTOR_OFF ? { at, isOn: code === DETECTOR_ON } : undefined;

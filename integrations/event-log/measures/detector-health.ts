@@ -5,26 +5,26 @@
  * DOT's packages.
  */
 import { DETECTOR_ON } from '../event-codes.ts';
-import { Bins, present } from './bins.ts';
+import { Bins, getOrCreate } from './bins.ts';
 import type { Measure } from './measure.ts';
 import { median, SlidingMedian } from './median.ts';
 
 const DAY_MS = 86_400_000;
 const WEEK_MS = 7 * DAY_MS;
 /** Minimum amount of data that the one-week rolling window must contain. */
-const COUNTED_MS_MIN = 5 * DAY_MS;
+const WINDOW_DATA_MS_MIN = 5 * DAY_MS;
 /** Minimum number of days required to estimate the typical count for a time of day. */
 const DAYS_MIN = 7;
 /** The anomaly threshold, in standard deviations of the residuals. */
-const ANOMALY = 3.5;
-const ALMOST_NOTHING = 1e-8;
+const ANOMALY_Z_SCORE = 3.5;
+const EPSILON = 1e-8;
 
-interface Count {
+interface BinCount {
   readonly at: number;
   readonly total: number;
 }
 
-interface JudgedCount extends Count {
+interface DecomposedCount extends BinCount {
   readonly resid: number;
   readonly prediction: number;
 }
@@ -35,7 +35,7 @@ export const detectorHealth: Measure = {
   columns: ['TimeStamp', 'DeviceId', 'Detector', 'Total', 'resid', 'prediction', 'anomaly'],
   isBinned: true,
   daysMin: 2 * DAYS_MIN,
-  count: ({ device, binMs, completeBins }, give) => {
+  count: ({ device, binMs, completeBins }, emit) => {
     const totals = new Bins(binMs, () => ({ count: 0 }));
     const detectors = new Set<number>();
     return {
@@ -48,10 +48,10 @@ export const detectorHealth: Measure = {
         for (const Detector of [...detectors].sort((one, other) => one - other)) {
           // Include bins without actuations, with a count of zero.
           const counts = completeBins().map((at) => ({ at, total: totals.at(at, Detector).count }));
-          const judged = judge(counts, binMs);
-          const isAnomaly = anomalyAmong(judged.map(({ resid }) => resid));
-          for (const { at, total, resid, prediction } of judged) {
-            give({
+          const decomposed = decompose(counts, binMs);
+          const isAnomaly = createAnomalyTest(decomposed.map(({ resid }) => resid));
+          for (const { at, total, resid, prediction } of decomposed) {
+            emit({
               TimeStamp: new Date(at),
               DeviceId: device,
               Detector,
@@ -70,52 +70,52 @@ export const detectorHealth: Measure = {
 /**
  * Computes the prediction and residual of each count. The first week serves only as the baseline.
  */
-const judge = (counts: readonly Count[], binMs: number): JudgedCount[] => {
+const decompose = (counts: readonly BinCount[], binMs: number): DecomposedCount[] => {
   const window = new SlidingMedian();
   const begin = counts[0]?.at ?? 0;
   let first = 0;
-  const compared = counts.flatMap(({ at, total }) => {
+  const detrended = counts.flatMap(({ at, total }) => {
     window.add(total);
     for (let old = counts[first]; old && old.at < at - WEEK_MS; old = counts[first]) {
       window.remove(old.total);
       first += 1;
     }
     const level = window.median();
-    const isCounted = window.size >= COUNTED_MS_MIN / binMs;
+    const isCounted = window.size >= WINDOW_DATA_MS_MIN / binMs;
     return at < begin + WEEK_MS ? [] : [{ at, total, level, isCounted, rest: total - level }];
   });
-  const byTime = groupsOf(compared, ({ at }) => at % DAY_MS);
-  const usualAt = mediansOf(byTime, ({ rest }) => rest);
-  const usualOn = mediansOf(
-    groupsOf(compared, ({ at }) => at % WEEK_MS),
-    ({ at, rest }) => rest - (usualAt.get(at % DAY_MS) ?? 0),
+  const byTime = groupBy(detrended, ({ at }) => at % DAY_MS);
+  const dailySeasonality = computeMedians(byTime, ({ rest }) => rest);
+  const weeklySeasonality = computeMedians(
+    groupBy(detrended, ({ at }) => at % WEEK_MS),
+    ({ at, rest }) => rest - (dailySeasonality.get(at % DAY_MS) ?? 0),
   );
-  return compared
+  return detrended
     .filter(({ at, isCounted }) => isCounted && (byTime.get(at % DAY_MS)?.length ?? 0) >= DAYS_MIN)
     .map(({ at, total, level, rest }) => {
-      const usual = (usualAt.get(at % DAY_MS) ?? 0) + (usualOn.get(at % WEEK_MS) ?? 0);
-      return { at, total, resid: rest - usual, prediction: Math.max(0, level + usual) };
+      const seasonality = (dailySeasonality.get(at % DAY_MS) ?? 0) + (weeklySeasonality.get(at % WEEK_MS) ?? 0);
+      return { at, total, resid: rest - seasonality, prediction: Math.max(0, level + seasonality) };
     });
 };
 
-const groupsOf = <Item>(
+const groupBy = <Item>(
   items: readonly Item[],
   keyOf: (item: Item) => number,
 ): Map<number, Item[]> => {
   const groups = new Map<number, Item[]>();
-  for (const item of items) present(groups, keyOf(item), () => []).push(item);
+  for (const item of items) getOrCreate(groups, keyOf(item), () => []).push(item);
   return groups;
 };
 
-const mediansOf = <Item>(
+const computeMedians = <Item>(
   groups: ReadonlyMap<number, readonly Item[]>,
   numberOf: (item: Item) => number,
 ): Map<number, number> =>
   new Map([...groups].map(([key, items]) => [key, median(items.map((item) => numberOf(item)))]));
 
-const anomalyAmong = (values: readonly number[]): ((value: number) => boolean) => {
+const createAnomalyTest = (values: readonly number[]): ((value: number) => boolean) => {
   const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
   const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
   const deviation = Math.sqrt(squares / (values.length - 1));
-  return (value) => Math.abs(value - mean) / (deviation + ALMOST_NOTHING) > ANOMALY;
+  return (value) => Math.abs(value - mean) / (deviation + EPSILON) > ANOMALY_Z_SCORE;
 };

@@ -8,12 +8,12 @@ import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 
 /** An actuation within this time of the previous actuation is not counted as unique. */
-const SAME_PERSON_MS = 15_000;
+const UNIQUE_ACTUATION_GAP_MS = 15_000;
 const HOUR_MS = 3_600_000;
 /** Estimates the hourly pedestrian volume from the number of unique actuations in that hour. */
-const pushing = (pushes: number): number => 0.7167 * pushes + 0.0599 * pushes ** 2;
+const estimateHourlyVolume = (pushes: number): number => 0.7167 * pushes + 0.0599 * pushes ** 2;
 /** The model's intercept: pedestrians per hour who cross without pressing the button. */
-const NOT_PUSHING = 1.1063;
+const BASE_HOURLY_VOLUME = 1.1063;
 
 export const fullPed: Measure = {
   name: 'full_ped',
@@ -28,7 +28,7 @@ export const fullPed: Measure = {
     'Estimated_Volumes',
   ],
   isBinned: true,
-  count: ({ device: DeviceId, binMs, completeBins }, give) => {
+  count: ({ device: DeviceId, binMs, completeBins }, emit) => {
     const counts = new Bins(binMs, () => ({ walks: 0, pushes: 0, people: 0 }));
     const lastPushes = new Map<number, number>();
     const phases = new Set<number>();
@@ -45,26 +45,26 @@ export const fullPed: Measure = {
         count.pushes += 1;
         // As in Oregon DOT's `atspm` package, the first actuation in a log is not counted as
         // unique.
-        if (at - (lastPushes.get(phase) ?? at) > SAME_PERSON_MS) count.people += 1;
+        if (at - (lastPushes.get(phase) ?? at) > UNIQUE_ACTUATION_GAP_MS) count.people += 1;
         lastPushes.set(phase, at);
       },
       end: () => {
         const binsInHour = HOUR_MS / binMs;
-        const places = Array.from({ length: binsInHour }, (_, k) => k * binMs);
+        const binOffsetsMs = Array.from({ length: binsInHour }, (_, k) => k * binMs);
         // Emit a row even for bins without pedestrian activity.
         for (const bin of completeBins()) {
           for (const phase of [...phases].sort((one, other) => one - other)) {
             const { walks, pushes, people } = counts.at(bin, phase);
-            const inHour = places.reduce((sum, ms) => sum + counts.at(bin + ms, phase).people, 0);
+            const inHour = binOffsetsMs.reduce((sum, ms) => sum + counts.at(bin + ms, phase).people, 0);
             const share = inHour === 0 ? 0 : people / inHour;
-            give({
+            emit({
               TimeStamp: new Date(bin),
               DeviceId,
               Phase: phase,
               PedServices: walks,
               PedActuation: pushes,
               Unique_Actuations: people,
-              Estimated_Volumes: pushing(inHour) * share + NOT_PUSHING / binsInHour,
+              Estimated_Volumes: estimateHourlyVolume(inHour) * share + BASE_HOURLY_VOLUME / binsInHour,
             });
           }
         }

@@ -12,10 +12,10 @@ export const hasData: Measure = {
   title: 'bins without gaps in the log',
   columns: ['TimeStamp', 'DeviceId'],
   isBinned: true,
-  count: ({ device, completeBins }, give) => ({
+  count: ({ device, completeBins }, emit) => ({
     add: () => {},
     end: () => {
-      for (const bin of completeBins()) give({ TimeStamp: new Date(bin), DeviceId: device });
+      for (const bin of completeBins()) emit({ TimeStamp: new Date(bin), DeviceId: device });
     },
   }),
 };
@@ -23,14 +23,14 @@ export const hasData: Measure = {
 /**
  * Each period of this length must contain `EVENTS_MIN` events. Even a quiet signal logs that many.
  */
-const PART_MS = 5 * 60_000;
+const PERIOD_MS = 5 * 60_000;
 const EVENTS_MIN = 3;
 
 /** Determines which bins have gaps in the log. */
 export class GapFinder {
   readonly #binMs: number;
   /** The number of events in each period, keyed by the start of the period. */
-  readonly #parts = new Map<number, number>();
+  readonly #periods = new Map<number, number>();
 
   constructor(binMs: number) {
     this.#binMs = binMs;
@@ -38,17 +38,17 @@ export class GapFinder {
 
   add({ at, code }: LogEvent): void {
     if (code > STANDARD_CODE_MAX) return;
-    const part = binOf(at, PART_MS);
-    this.#parts.set(part, (this.#parts.get(part) ?? 0) + 1);
+    const period = binOf(at, PERIOD_MS);
+    this.#periods.set(period, (this.#periods.get(period) ?? 0) + 1);
   }
 
   /** Maps the start of each bin that has events to whether all its periods have enough events. */
   bins(): Map<number, boolean> {
     const counts = new Map<number, number>();
-    for (const [part, events] of this.#parts) {
-      const bin = binOf(part, this.#binMs);
+    for (const [period, events] of this.#periods) {
+      const bin = binOf(period, this.#binMs);
       counts.set(bin, (counts.get(bin) ?? 0) + (events >= EVENTS_MIN ? 1 : 0));
     }
-    return new Map([...counts].map(([bin, parts]) => [bin, parts === this.#binMs / PART_MS]));
+    return new Map([...counts].map(([bin, periods]) => [bin, periods === this.#binMs / PERIOD_MS]));
   }
 }

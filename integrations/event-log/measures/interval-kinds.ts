@@ -11,23 +11,23 @@ export interface IntervalKind {
    * Codes that end the interval but mark it invalid, because they imply that its end event is
    * missing.
    */
-  readonly cut: readonly number[];
+  readonly abort: readonly number[];
   /** If true, an interval without its end event is discarded instead of marked invalid. */
   readonly isWholeOnly?: true;
 }
 
 const pair = (name: string, begin: number, end: number): IntervalKind => {
-  return { name, begin, end: [end], cut: [begin] };
+  return { name, begin, end: [end], abort: [begin] };
 };
 
 const OVERLAP_CODES = [61, 62, 63, 64, 65, 66];
 const overlap = (name: string, begin: number): IntervalKind => {
-  return { name, begin, end: OVERLAP_CODES.filter((code) => code !== begin), cut: [begin] };
+  return { name, begin, end: OVERLAP_CODES.filter((code) => code !== begin), abort: [begin] };
 };
 
 const FAULT_CODES = [84, 85, 86, 87, 88];
 const fault = (name: string, begin: number): IntervalKind => {
-  return { name, begin, end: [83], cut: FAULT_CODES };
+  return { name, begin, end: [83], abort: FAULT_CODES };
 };
 
 /**
@@ -35,7 +35,7 @@ const fault = (name: string, begin: number): IntervalKind => {
  * adjustment or at check-out.
  */
 const adjustment = (begin: number): IntervalKind => {
-  return { name: 'TSP Adjustment', begin, end: [113, 114, 115], cut: [] };
+  return { name: 'TSP Adjustment', begin, end: [113, 114, 115], abort: [] };
 };
 
 export const INTERVAL_KINDS: readonly IntervalKind[] = [

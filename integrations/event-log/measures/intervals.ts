@@ -20,24 +20,24 @@ export interface Interval {
 }
 
 /** Consumes events like an `Aggregator`, and emits each interval when it ends. */
-export interface Finder {
+export interface IntervalFinder {
   readonly add: (event: LogEvent) => void;
   readonly end?: () => void;
 }
-type FinderOf = (give: (interval: Interval) => void) => Finder;
+type FinderFactory = (emit: (interval: Interval) => void) => IntervalFinder;
 
 /** The duration given to an event that has no end. */
 const INSTANT_MS = 60_000;
 
 const kindsByCode = new Map<number, IntervalKind[]>();
 for (const kind of INTERVAL_KINDS) {
-  for (const code of new Set([kind.begin, ...kind.end, ...kind.cut])) {
+  for (const code of new Set([kind.begin, ...kind.end, ...kind.abort])) {
     kindsByCode.set(code, [...(kindsByCode.get(code) ?? []), kind]);
   }
 }
 
 /** Finds intervals that have a start code and an end code. */
-export const findPairs: FinderOf = (give) => {
+export const findPairs: FinderFactory = (emit) => {
   const begins = new Map(INTERVAL_KINDS.map((kind) => [kind, new Map<number, number>()]));
   return {
     add: ({ at, code, parameter }) => {
@@ -49,7 +49,7 @@ export const findPairs: FinderOf = (give) => {
         const isValid = kind.end.includes(code);
         if (from === undefined || (kind.isWholeOnly && !isValid)) continue;
         const value = kind.name === 'Watchdog' ? null : parameter;
-        give({ name: kind.name, value, from, to: at, isValid });
+        emit({ name: kind.name, value, from, to: at, isValid });
       }
     },
   };
@@ -59,7 +59,7 @@ export const findPairs: FinderOf = (give) => {
  * Finds pedestrian delays: from a push-button actuation to the start of walk, or to the pedestrian
  * clearance if the walk event is missing.
  */
-export const findPedestrianDelays: FinderOf = (give) => {
+export const findPedestrianDelays: FinderFactory = (emit) => {
   const pushes = new Map<number, number>();
   /** Phases that currently show walk. An actuation during walk causes no delay. */
   const walks = new Set<number>();
@@ -73,7 +73,7 @@ export const findPedestrianDelays: FinderOf = (give) => {
         if (code === WALK) walks.add(parameter);
         else walks.delete(parameter);
         if (from === undefined) return;
-        give({ name: 'Ped Delay', value: parameter, from, to: at, isValid: true });
+        emit({ name: 'Ped Delay', value: parameter, from, to: at, isValid: true });
       }
     },
   };
@@ -90,12 +90,12 @@ const INSTANTS: Readonly<Record<number, string>> = {
 /** The power failure and power restored codes, whose parameter has no meaning. */
 const POWER_CODES: readonly number[] = [182, 184];
 
-const findInstants: FinderOf = (give) => ({
+const findInstants: FinderFactory = (emit) => ({
   add: ({ at, code, parameter }) => {
     const name = INSTANTS[code];
     if (name === undefined) return;
     const value = POWER_CODES.includes(code) ? null : parameter;
-    give({ name, value, from: at, to: at + INSTANT_MS, isValid: true });
+    emit({ name, value, from: at, to: at + INSTANT_MS, isValid: true });
   },
 });
 
@@ -106,14 +106,14 @@ const SWITCHES: Readonly<Record<number, string>> = {
 };
 
 /** Finds intervals of switches, which turn on with parameter 1 and off with parameter 0. */
-const findSwitches: FinderOf = (give) => {
+const findSwitches: FinderFactory = (emit) => {
   const begins = new Map<number, number>();
   return {
     add: ({ at, code, parameter }) => {
       const name = SWITCHES[code];
       if (name === undefined) return;
       const from = begins.get(code);
-      if (from !== undefined) give({ name, value: 1, from, to: at, isValid: parameter === 0 });
+      if (from !== undefined) emit({ name, value: 1, from, to: at, isValid: parameter === 0 });
       if (parameter === 1) begins.set(code, at);
       else begins.delete(code);
     },
@@ -155,12 +155,12 @@ const TRANSITION = 150;
 const TRANSITION_STATE_MAX = 4;
 const ALARM_GROUP = 175;
 
-const findStates: FinderOf = (give) => {
+const findStates: FinderFactory = (emit) => {
   const open = new Map<number, LogEvent>();
   const close = ({ at: from, code, parameter }: LogEvent, to: number) => {
     const value = code === ALARM_GROUP ? parameter : null;
     for (const name of STATES[code]?.(parameter) ?? []) {
-      give({ name, value, from, to, isValid: true });
+      emit({ name, value, from, to, isValid: true });
     }
   };
   return {
@@ -183,8 +183,8 @@ const findStates: FinderOf = (give) => {
 
 const FINDERS = [findPairs, findPedestrianDelays, findInstants, findSwitches, findStates];
 
-export const findIntervals: FinderOf = (give) => {
-  const finders = FINDERS.map((find) => find(give));
+export const findIntervals: FinderFactory = (emit) => {
+  const finders = FINDERS.map((find) => find(emit));
   return {
     add: (event) => {
       for (const { add } of finders) add(event);

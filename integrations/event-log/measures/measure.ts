@@ -47,7 +47,7 @@ export interface Cabinet {
 }
 
 /** Aggregates the events of one controller. */
-export interface Count {
+export interface Aggregator {
   /** Adds an event. Events must be unique, and sorted by time, code and parameter. */
   readonly add: (event: LogEvent) => void;
   /** Emits the remaining rows. Called after the last event. */
@@ -63,5 +63,5 @@ export interface Measure extends MeasureInfo {
   readonly daysMin?: number;
   /** True if rows are aggregated by bin. Bins in which the log has gaps are omitted. */
   readonly isBinned: boolean;
-  readonly count: (cabinet: Cabinet, give: (row: Row) => void) => Count;
+  readonly count: (cabinet: Cabinet, emit: (row: Row) => void) => Aggregator;
 }

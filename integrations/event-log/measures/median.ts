@@ -1,9 +1,9 @@
 /** Computes the median of a list, and the median of a sliding window. */
 
 export const median = (values: readonly number[]): number =>
-  middleOf([...values].sort((one, other) => one - other));
+  medianOfSorted([...values].sort((one, other) => one - other));
 
-const middleOf = (sorted: readonly number[]): number => {
+const medianOfSorted = (sorted: readonly number[]): number => {
   const half = sorted.length / 2;
   const [low = Number.NaN, high = low] = [sorted[Math.ceil(half) - 1], sorted[Math.floor(half)]];
   return (low + high) / 2;
@@ -18,20 +18,20 @@ export class SlidingMedian {
   }
 
   add(value: number): void {
-    this.#sorted.splice(this.#placeOf(value), 0, value);
+    this.#sorted.splice(this.#lowerBound(value), 0, value);
   }
 
   /** Removes a value, which must have been added before. */
   remove(value: number): void {
-    this.#sorted.splice(this.#placeOf(value), 1);
+    this.#sorted.splice(this.#lowerBound(value), 1);
   }
 
   median(): number {
-    return middleOf(this.#sorted);
+    return medianOfSorted(this.#sorted);
   }
 
   /** Returns the index of the first value that is not less than `value`. */
-  #placeOf(value: number): number {
+  #lowerBound(value: number): number {
     let [low, high] = [0, this.#sorted.length];
     while (low < high) {
       const middle = (low + high) >> 1;

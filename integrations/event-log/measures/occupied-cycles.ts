@@ -9,14 +9,14 @@
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
 import { binOf } from './bins.ts';
-import { type Edge, edgeIn, edgesOf } from './detector-edges.ts';
-import type { Cabinet, Count } from './measure.ts';
+import { type Edge, toEdge, imputeEdges } from './detector-edges.ts';
+import type { Cabinet, Aggregator } from './measure.ts';
 
-const RED_MS = 5_000;
+const RED_WINDOW_MS = 5_000;
 /** Pseudo event code for the end of the red occupancy window. Sorts after green, yellow and red. */
-const RED_COUNTED = 11;
+const RED_WINDOW_END = 11;
 
-export interface OccupiedCycle {
+export interface CycleOccupancy {
   readonly phase: number;
   /** The end of the red occupancy window (the first five seconds of red). */
   readonly at: number;
@@ -29,29 +29,29 @@ export interface OccupiedCycle {
 /**
  * Emits the occupancy of each cycle. Cycles with a missing or duplicate signal change are omitted.
  */
-export const occupiedCycles = (
+export const trackCycleOccupancy = (
   { detectors, to, binMs }: Cabinet,
-  give: (cycle: OccupiedCycle) => void,
-): Count => {
+  emit: (cycle: CycleOccupancy) => void,
+): Aggregator => {
   const used = detectors.filter(({ purpose }) => purpose === 'Presence');
   const channels = new Map(used.map(({ channel }) => [channel, new Channel()]));
   const phases = new Map<number, PhaseCycles>();
   for (const { phase, channel } of used) {
-    const cycles = phases.get(phase) ?? new PhaseCycles(phase, give);
+    const cycles = phases.get(phase) ?? new PhaseCycles(phase, emit);
     phases.set(phase, cycles);
     const detector = channels.get(channel);
-    if (detector) cycles.join(detector);
+    if (detector) cycles.addChannel(detector);
   }
   /** The end of the last bin. A red occupancy window that extends beyond it is discarded. */
   const end = binOf(to, binMs) + binMs;
   return {
     add: ({ at, code, parameter }: LogEvent) => {
-      const edge = edgeIn(at, code);
+      const edge = toEdge(at, code);
       if (edge) channels.get(parameter)?.add(edge);
       if (code !== GREEN && code !== YELLOW && code !== RED) return;
       const phase = phases.get(parameter);
       phase?.change(at, code);
-      if (code === RED && at + RED_MS < end) phase?.change(at + RED_MS, RED_COUNTED);
+      if (code === RED && at + RED_WINDOW_MS < end) phase?.change(at + RED_WINDOW_MS, RED_WINDOW_END);
       if (code === GREEN) phase?.countUntilSettled(at);
     },
     end: () => {
@@ -66,7 +66,7 @@ class Channel {
   readonly phases: PhaseCycles[] = [];
 
   add(edge: Edge): void {
-    for (const { at, isOn } of edgesOf(edge, this.last)) {
+    for (const { at, isOn } of imputeEdges(edge, this.last)) {
       for (const phase of this.phases) phase.occupy(at, isOn ? 1 : -1);
     }
     this.last = edge;
@@ -88,30 +88,30 @@ const byTime = (one: Change, other: Change): number =>
 /** Divides the signal and detector changes of one phase into cycles. */
 class PhaseCycles {
   readonly #phase: number;
-  readonly #give: (cycle: OccupiedCycle) => void;
+  readonly #emit: (cycle: CycleOccupancy) => void;
   readonly #channels: Channel[] = [];
-  #waiting: Change[] = [];
+  #pending: Change[] = [];
   #last = 0;
   /** The number of occupied detectors. Undefined until the first detector event. */
   #occupied: number | undefined;
   #cycle: Cycle | undefined;
 
-  constructor(phase: number, give: (cycle: OccupiedCycle) => void) {
+  constructor(phase: number, emit: (cycle: CycleOccupancy) => void) {
     this.#phase = phase;
-    this.#give = give;
+    this.#emit = emit;
   }
 
-  join(channel: Channel): void {
+  addChannel(channel: Channel): void {
     this.#channels.push(channel);
     channel.phases.push(this);
   }
 
   change(at: number, lamps: number): void {
-    this.#waiting.push({ at, lamps, occupied: 0 });
+    this.#pending.push({ at, lamps, occupied: 0 });
   }
 
   occupy(at: number, occupied: number): void {
-    this.#waiting.push({ at, lamps: 0, occupied });
+    this.#pending.push({ at, lamps: 0, occupied });
   }
 
   countUntilSettled(now: number): void {
@@ -126,14 +126,14 @@ class PhaseCycles {
   }
 
   #countUntil(end: number): void {
-    const due = this.#waiting.filter(({ at }) => at < end).sort(byTime);
+    const due = this.#pending.filter(({ at }) => at < end).sort(byTime);
     if (due.length === 0) return;
-    this.#waiting = this.#waiting.filter(({ at }) => at >= end);
+    this.#pending = this.#pending.filter(({ at }) => at >= end);
     for (const change of due) this.#count(change);
   }
 
   #count({ at, lamps, occupied }: Change): void {
-    this.#cycle?.pass(at - this.#last, (this.#occupied ?? 0) > 0);
+    this.#cycle?.advance(at - this.#last, (this.#occupied ?? 0) > 0);
     this.#last = at;
     if (lamps === 0) {
       this.#occupied = (this.#occupied ?? 0) + occupied;
@@ -147,42 +147,42 @@ class PhaseCycles {
 
   #close(): void {
     const result = this.#cycle?.result();
-    if (result) this.#give({ phase: this.#phase, ...result });
+    if (result) this.#emit({ phase: this.#phase, ...result });
   }
 }
 
 /** Accumulates the occupancy of one cycle, from one start of green to the next. */
 class Cycle {
-  #shown = GREEN;
+  #signalState = GREEN;
   #yellows = 0;
   readonly #ends: number[] = [];
   #greenMs = 0;
   #onGreenMs = 0;
   #onRedMs = 0;
 
-  pass(ms: number, isOccupied: boolean): void {
-    if (this.#shown === GREEN) this.#greenMs += ms;
-    if (this.#shown === GREEN && isOccupied) this.#onGreenMs += ms;
-    if (this.#shown === RED && isOccupied) this.#onRedMs += ms;
+  advance(ms: number, isOccupied: boolean): void {
+    if (this.#signalState === GREEN) this.#greenMs += ms;
+    if (this.#signalState === GREEN && isOccupied) this.#onGreenMs += ms;
+    if (this.#signalState === RED && isOccupied) this.#onRedMs += ms;
   }
 
   change(at: number, lamps: number): void {
-    this.#shown = Math.max(this.#shown, lamps);
+    this.#signalState = Math.max(this.#signalState, lamps);
     if (lamps === YELLOW) this.#yellows += 1;
-    if (lamps === RED_COUNTED) this.#ends.push(at);
+    if (lamps === RED_WINDOW_END) this.#ends.push(at);
   }
 
   /**
    * Returns the occupancy of the cycle, or undefined if a signal change is missing or duplicated.
    */
-  result(): Omit<OccupiedCycle, 'phase'> | undefined {
+  result(): Omit<CycleOccupancy, 'phase'> | undefined {
     const [at, ...others] = this.#ends;
     if (this.#yellows !== 1 || at === undefined || others.length > 0) return undefined;
     return {
       at,
       greenS: this.#greenMs / 1000,
       onGreen: this.#onGreenMs / (this.#greenMs || 1),
-      onRed: this.#onRedMs / RED_MS,
+      onRed: this.#onRedMs / RED_WINDOW_MS,
     };
   }
 }

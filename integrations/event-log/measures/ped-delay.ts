@@ -9,7 +9,7 @@ export const pedDelay: Measure = {
   title: 'mean pedestrian delay from button press to walk, in seconds',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPedDelay', 'Samples'],
   isBinned: true,
-  count: ({ device: DeviceId, binMs }, give) => {
+  count: ({ device: DeviceId, binMs }, emit) => {
     const sums = new Bins(binMs, () => ({ ms: 0, count: 0 }));
     const { add } = findPedestrianDelays(({ value, from, to }) => {
       if (value === null || to - from < DURATION_MS_MIN) return;
@@ -21,7 +21,7 @@ export const pedDelay: Measure = {
       add,
       end: () => {
         for (const [TimeStamp, Phase, { ms, count }] of sums) {
-          give({ TimeStamp, DeviceId, Phase, AvgPedDelay: ms / count / 1000, Samples: count });
+          emit({ TimeStamp, DeviceId, Phase, AvgPedDelay: ms / count / 1000, Samples: count });
         }
       },
     };

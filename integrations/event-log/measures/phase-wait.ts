@@ -13,20 +13,20 @@ import { DURATION_MS_MIN } from './timeline.ts';
 const RECOVERY_MS = 120_000;
 /** The cycle length assumed for a signal in free operation, which has no fixed cycle. */
 const FREE_CYCLE_S = 140;
-const SKIPPED_CYCLES = 1.5;
+const SKIP_THRESHOLD_CYCLES = 1.5;
 
 export const phaseWait: Measure = {
   name: 'phase_wait',
   title: 'mean wait from the last call to green in seconds, and skips (waits over 1.5 cycles)',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPhaseWait', 'TotalSkips'],
   isBinned: true,
-  count: ({ device: DeviceId, binMs }, give) => {
+  count: ({ device: DeviceId, binMs }, emit) => {
     const sums = new Bins(binMs, () => ({ ms: 0, count: 0, skips: 0 }));
     const cycles: { readonly at: number; readonly lengthS: number }[] = [];
     const preemptions: Interval[] = [];
     const openPreemptions = new Set<number>();
     /** Waits that cannot be classified until all active preemptions have ended. */
-    let undecided: Interval[] = [];
+    let pendingWaits: Interval[] = [];
 
     const cycleAt = (time: number): number => {
       const cycle = cycles.findLast(({ at }) => at <= time);
@@ -40,16 +40,16 @@ export const phaseWait: Measure = {
       const sum = sums.at(to, value);
       sum.ms += to - from;
       sum.count += 1;
-      if (to - from > cycleAt(from) * SKIPPED_CYCLES * 1000) sum.skips += 1;
+      if (to - from > cycleAt(from) * SKIP_THRESHOLD_CYCLES * 1000) sum.skips += 1;
     };
-    const decide = () => {
-      undecided.forEach(count);
-      undecided = [];
+    const flushWaits = () => {
+      pendingWaits.forEach(count);
+      pendingWaits = [];
     };
 
     const { add } = findPairs((interval) => {
       if (!interval.isValid || interval.to - interval.from < DURATION_MS_MIN) return;
-      if (interval.name === 'Phase Wait') undecided.push(interval);
+      if (interval.name === 'Phase Wait') pendingWaits.push(interval);
       if (interval.name === 'Preempt') preemptions.push(interval);
     });
     return {
@@ -59,13 +59,13 @@ export const phaseWait: Measure = {
         if (code === PREEMPT_CALL) openPreemptions.add(parameter);
         if (code === PREEMPT_END) openPreemptions.delete(parameter);
         add(event);
-        if (undecided.length > 0 && openPreemptions.size === 0) decide();
+        if (pendingWaits.length > 0 && openPreemptions.size === 0) flushWaits();
       },
       end: () => {
-        decide();
+        flushWaits();
         for (const [TimeStamp, Phase, { ms, count: waits, skips }] of sums) {
           const AvgPhaseWait = ms / waits / 1000;
-          give({ TimeStamp, DeviceId, Phase, AvgPhaseWait, TotalSkips: skips });
+          emit({ TimeStamp, DeviceId, Phase, AvgPhaseWait, TotalSkips: skips });
         }
       },
     };

@@ -6,7 +6,7 @@ import type { Detector } from '../detectors.ts';
 import type { Gaps } from './count-events.ts';
 import type { Measure } from './measure.ts';
 
-export interface Given {
+export interface MeasureInput {
   /** The device ids that occur in the logs. */
   readonly devices: ReadonlySet<string>;
   /** The event codes that occur in the logs. */
@@ -20,7 +20,7 @@ export interface Given {
 
 const NAMES_SHOWN_MAX = 5;
 
-const listed = (names: Iterable<string>): string => {
+const formatList = (names: Iterable<string>): string => {
   const all = [...new Set(names)];
   const more = all.length > NAMES_SHOWN_MAX ? ', …' : '';
   return `${all.slice(0, NAMES_SHOWN_MAX).join(', ')}${more}`;
@@ -30,9 +30,9 @@ const listed = (names: Iterable<string>): string => {
  * Returns the reason for skipping a measure, or undefined if it can be computed for at least one
  * device.
  */
-export const whyLeftOut = (
+export const findSkipReason = (
   { purpose, code, daysMin = 0 }: Measure,
-  { devices, codes, detectors, file, days }: Given,
+  { devices, codes, detectors, file, days }: MeasureInput,
 ): string | undefined => {
   if (days < daysMin) return `at least ${daysMin} days of logs are required to compare days`;
   if (code !== undefined && !codes.has(code)) {
@@ -44,9 +44,9 @@ export const whyLeftOut = (
   }
   const own = detectors.filter(({ device }) => devices.has(device));
   if (own.length === 0) {
-    const known = listed(detectors.map(({ device }) => device));
+    const configured = formatList(detectors.map(({ device }) => device));
     return (
-      `${file} lists detectors for ${known}, but the logs are from ${listed(devices)}; ` +
+      `${file} lists detectors for ${configured}, but the logs are from ${formatList(devices)}; ` +
       'if these are the same controller, set its id with --device'
     );
   }
@@ -55,18 +55,18 @@ export const whyLeftOut = (
 };
 
 /** Returns a warning if the detector file covers some of the devices in the logs, but not all. */
-export const withoutDetectors = ({ devices, detectors, file }: Given): string | undefined => {
-  const known = new Set(detectors.map(({ device }) => device));
-  const others = [...devices].filter((device) => !known.has(device));
-  if (others.length === 0 || others.length === devices.size) return undefined;
+export const findMissingDetectorsWarning = ({ devices, detectors, file }: MeasureInput): string | undefined => {
+  const configured = new Set(detectors.map(({ device }) => device));
+  const uncovered = [...devices].filter((device) => !configured.has(device));
+  if (uncovered.length === 0 || uncovered.length === devices.size) return undefined;
   return (
-    `${file} lists no detectors for ${listed(others)}; ` +
+    `${file} lists no detectors for ${formatList(uncovered)}; ` +
     'measures that require detectors are skipped for those devices'
   );
 };
 
-export const gapsText = ({ incomplete, complete }: Gaps): string => {
+export const formatGapsWarning = ({ incomplete, complete }: Gaps): string => {
   if (complete === 0) return 'the log has gaps in every bin; try a shorter bin length with --bin';
-  const intervals = incomplete === 1 ? '1 bin was' : `${incomplete} bins were`;
-  return `${intervals} omitted because of gaps in the log`;
+  const subject = incomplete === 1 ? '1 bin was' : `${incomplete} bins were`;
+  return `${subject} omitted because of gaps in the log`;
 };

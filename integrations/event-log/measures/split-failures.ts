@@ -6,10 +6,10 @@
 import { DETECTOR_OFF } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
-import { occupiedCycles } from './occupied-cycles.ts';
+import { trackCycleOccupancy } from './occupied-cycles.ts';
 
 /** A cycle is a split failure if both its green and red occupancy ratios reach this threshold. */
-const OCCUPIED = 0.8;
+const OCCUPANCY_THRESHOLD = 0.8;
 
 export const splitFailures: Measure = {
   name: 'split_failures',
@@ -26,7 +26,7 @@ export const splitFailures: Measure = {
   purpose: 'Presence',
   code: DETECTOR_OFF,
   isBinned: true,
-  count: (cabinet, give) => {
+  count: (cabinet, emit) => {
     const sums = new Bins(cabinet.binMs, () => ({
       cycles: 0,
       s: 0,
@@ -34,26 +34,26 @@ export const splitFailures: Measure = {
       red: 0,
       failures: 0,
     }));
-    const { add, end } = occupiedCycles(cabinet, ({ phase, at, greenS, onGreen, onRed }) => {
+    const { add, end } = trackCycleOccupancy(cabinet, ({ phase, at, greenS, onGreen, onRed }) => {
       const sum = sums.at(at, phase);
       sum.cycles += 1;
       sum.s += greenS;
       sum.green += onGreen;
       sum.red += onRed;
-      if (onGreen >= OCCUPIED && onRed >= OCCUPIED) sum.failures += 1;
+      if (onGreen >= OCCUPANCY_THRESHOLD && onRed >= OCCUPANCY_THRESHOLD) sum.failures += 1;
     });
-    let hasOffs = false;
+    let hasOffEvents = false;
     return {
       add: (event) => {
-        hasOffs ||= event.code === DETECTOR_OFF;
+        hasOffEvents ||= event.code === DETECTOR_OFF;
         add(event);
       },
       end: () => {
         // Some controllers log only detector-on events, from which occupancy cannot be computed.
-        if (!hasOffs) return;
+        if (!hasOffEvents) return;
         end();
         for (const [TimeStamp, Phase, { cycles, s, green, red, failures }] of sums) {
-          give({
+          emit({
             TimeStamp,
             DeviceId: cabinet.device,
             Phase,

@@ -11,7 +11,7 @@ export const splits: Measure = {
   title: 'mean splits in seconds (MAXTIME; code 301 is phase 1, 316 is the cycle length)',
   columns: ['TimeStamp', 'DeviceId', 'EventId', 'Services', 'Average_Split'],
   isBinned: true,
-  count: ({ device, binMs }, give) => {
+  count: ({ device, binMs }, emit) => {
     const sums = new Bins(binMs, () => ({ services: 0, seconds: 0 }));
     return {
       add: ({ at, code, parameter }) => {
@@ -23,7 +23,7 @@ export const splits: Measure = {
       end: () => {
         for (const [TimeStamp, EventId, { services, seconds }] of sums) {
           const Average_Split = seconds / services;
-          give({ TimeStamp, DeviceId: device, EventId, Services: services, Average_Split });
+          emit({ TimeStamp, DeviceId: device, EventId, Services: services, Average_Split });
         }
       },
     };

@@ -14,7 +14,7 @@ export const terminations: Measure = {
   title: 'phase terminations by gap-out, max-out and force-off',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'PerformanceMeasure', 'Total'],
   isBinned: true,
-  count: ({ device, binMs }, give) => {
+  count: ({ device, binMs }, emit) => {
     const totals = new Bins(binMs, () => new Map<string, number>());
     return {
       add: ({ at, code, parameter }) => {
@@ -26,7 +26,7 @@ export const terminations: Measure = {
       end: () => {
         for (const [TimeStamp, Phase, total] of totals) {
           for (const [PerformanceMeasure, Total] of total) {
-            give({ TimeStamp, DeviceId: device, Phase, PerformanceMeasure, Total });
+            emit({ TimeStamp, DeviceId: device, Phase, PerformanceMeasure, Total });
           }
         }
       },

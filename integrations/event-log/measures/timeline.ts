@@ -10,10 +10,10 @@ export const timeline: Measure = {
   title: 'start and end times of greens, calls, preemptions, faults and other intervals',
   columns: ['DeviceId', 'StartTime', 'EndTime', 'Duration', 'IsValid', 'EventClass', 'EventValue'],
   isBinned: false,
-  count: ({ device }, give) => {
+  count: ({ device }, emit) => {
     const { add, end } = findIntervals(({ name, value, from, to, isValid }) => {
       if (to - from < DURATION_MS_MIN) return;
-      give({
+      emit({
         DeviceId: device,
         StartTime: new Date(from),
         EndTime: new Date(to),

@@ -3,8 +3,8 @@
  * in half-second steps. Cycles with a missing or duplicate signal change are excluded.
  */
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
-import { Bins, present } from './bins.ts';
-import { detectedArrivals } from './detected-arrivals.ts';
+import { Bins, getOrCreate } from './bins.ts';
+import { trackArrivals } from './detected-arrivals.ts';
 import type { Measure } from './measure.ts';
 
 /** The delay between a vehicle crossing the stop line and its detection. */
@@ -27,10 +27,10 @@ export const yellowRed: Measure = {
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'Signal_State', 'Red_Offset', 'Count'],
   purpose: 'Yellow_Red',
   isBinned: true,
-  count: (cabinet, give) => {
+  count: (cabinet, emit) => {
     const { device: DeviceId, binMs } = cabinet;
     const cycles = new Map<number, Cycle>();
-    const cycleOf = (phase: number) => present(cycles, phase, newCycle);
+    const cycleOf = (phase: number) => getOrCreate(cycles, phase, newCycle);
     /**
      * Actuation counts by bin and phase, and then by signal state and offset from the start of red.
      */
@@ -42,23 +42,23 @@ export const yellowRed: Measure = {
       const { greens, yellows, reds, arrivals } = cycleOf(phase);
       cycles.delete(phase);
       const [redAt] = reds;
-      const isWhole = greens.length === 1 && yellows.length === 1 && reds.length === 1;
-      if (!isWhole || redAt === undefined) return;
+      const isComplete = greens.length === 1 && yellows.length === 1 && reds.length === 1;
+      if (!isComplete || redAt === undefined) return;
       for (const { at, state } of arrivals) {
-        const s = halfSeconds(at - redAt);
+        const s = roundToHalfSecond(at - redAt);
         if (s < OFFSET_S_MIN) continue;
-        const of = counts.at(redAt, phase);
-        present(of, `${state} ${s}`, () => ({ state, s, n: 0 })).n += 1;
+        const phaseCounts = counts.at(redAt, phase);
+        getOrCreate(phaseCounts, `${state} ${s}`, () => ({ state, s, n: 0 })).n += 1;
       }
     };
     const settings = { purpose: 'Yellow_Red', latencyMs: LATENCY_MS } as const;
-    const { add, end } = detectedArrivals(cabinet, settings, {
-      signal: (phase, code, at) => {
+    const { add, end } = trackArrivals(cabinet, settings, {
+      onSignal: (phase, code, at) => {
         if (code === GREEN) close(phase);
         const { greens, yellows, reds } = cycleOf(phase);
         (code === GREEN ? greens : code === YELLOW ? yellows : reds).push(at);
       },
-      arrival: (phase, at) => {
+      onArrival: (phase, at) => {
         const { yellows, reds, arrivals } = cycleOf(phase);
         arrivals.push({ at, state: reds.length > 0 ? RED : yellows.length > 0 ? YELLOW : GREEN });
       },
@@ -68,9 +68,9 @@ export const yellowRed: Measure = {
       end: () => {
         end();
         for (const phase of [...cycles.keys()]) close(phase);
-        for (const [TimeStamp, Phase, of] of counts) {
-          for (const { state, s, n } of [...of.values()].sort((one, other) => one.s - other.s)) {
-            give({ TimeStamp, DeviceId, Phase, Signal_State: state, Red_Offset: s, Count: n });
+        for (const [TimeStamp, Phase, phaseCounts] of counts) {
+          for (const { state, s, n } of [...phaseCounts.values()].sort((one, other) => one.s - other.s)) {
+            emit({ TimeStamp, DeviceId, Phase, Signal_State: state, Red_Offset: s, Count: n });
           }
         }
       },
@@ -81,5 +81,5 @@ export const yellowRed: Measure = {
 /**
  * Converts milliseconds to seconds, rounded to the nearest half second with ties away from zero.
  */
-const halfSeconds = (ms: number): number =>
+const roundToHalfSecond = (ms: number): number =>
   (Math.sign(ms) * Math.round((Math.abs(ms) * 2) / 1000)) / 2 + 0;

@@ -10,27 +10,27 @@ import {
   PHASE_CALL_END,
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { EventTeller, Recorded } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
-export const callEvents = ({ intersection, numbers }: Recorded): EventTeller => {
+export const createCallEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
   const vehicles = new Set(
     intersection.groups.flatMap(({ id, kind }) => (kind === 'pedestrian' ? [] : [id])),
   );
   let lamps: Lamps = {};
-  let calling: ReadonlySet<string> = new Set();
+  let activeCalls: ReadonlySet<string> = new Set();
 
-  const set = (now: ReadonlySet<string>, at: number): CabinetEvent[] => {
+  const updateCalls = (current: ReadonlySet<string>, at: number): CabinetEvent[] => {
     const event = (code: number) => (group: string) => {
       const parameter = numbers.groups.get(group);
       return parameter === undefined ? [] : [{ at, code, parameter }];
     };
-    const begun = [...now].filter((group) => !calling.has(group));
-    const ended = [...calling].filter((group) => !now.has(group));
-    calling = now;
+    const begun = [...current].filter((group) => !activeCalls.has(group));
+    const ended = [...activeCalls].filter((group) => !current.has(group));
+    activeCalls = current;
     return [...ended.flatMap(event(PHASE_CALL_END)), ...begun.flatMap(event(PHASE_CALL))];
   };
 
-  const press = (group: string, code: number, at: number): CabinetEvent[] => {
+  const buttonEvents = (group: string, code: number, at: number): CabinetEvent[] => {
     const [channel, phase] = [numbers.calls.get(group), numbers.groups.get(group)];
     return [
       ...(channel === undefined ? [] : [{ at, code, parameter: channel }]),
@@ -41,14 +41,14 @@ export const callEvents = ({ intersection, numbers }: Recorded): EventTeller => 
   };
 
   return {
-    see: (fact, at) => {
+    handle: (fact, at) => {
       switch (fact.type) {
         case 'lamps.shown':
           lamps = fact.lamps;
-          return set(new Set([...calling].filter((group) => !isGreen(lamps[group]))), at);
+          return updateCalls(new Set([...activeCalls].filter((group) => !isGreen(lamps[group]))), at);
         case 'lamps.input':
           if (fact.input !== 'call') return [];
-          return press(
+          return buttonEvents(
             fact.group,
             fact.active ? PEDESTRIAN_DETECTOR_ON : PEDESTRIAN_DETECTOR_OFF,
             at,
@@ -60,10 +60,10 @@ export const callEvents = ({ intersection, numbers }: Recorded): EventTeller => 
               groups.some((group) => isGreen(lamps[group])) ? [] : groups,
             ),
           );
-          return set(new Set(waiting.filter((group) => vehicles.has(group))), at);
+          return updateCalls(new Set(waiting.filter((group) => vehicles.has(group))), at);
         }
         case 'arrivals.lost':
-          return set(new Set(), at);
+          return updateCalls(new Set(), at);
         default:
           return [];
       }

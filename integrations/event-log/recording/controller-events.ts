@@ -13,14 +13,14 @@ import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts'
 import { isShared } from '../../../protocol/district/queries.ts';
 import { ALARM_OFF, ALARM_ON } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import { callEvents } from './call-events.ts';
-import { detectorEvents } from './detector-events.ts';
-import { greenEndEvents } from './green-end-events.ts';
-import { planEvents } from './plan-events.ts';
-import { preemptionEvents } from './preemption-events.ts';
+import { createCallEvents } from './call-events.ts';
+import { createDetectorEvents } from './detector-events.ts';
+import { createTerminationEvents } from './green-end-events.ts';
+import { createPlanEvents } from './plan-events.ts';
+import { createPreemptionEvents } from './preemption-events.ts';
 
 /** The intersection being recorded, with the numbers that identify its parts in the log. */
-export interface Recorded {
+export interface RecordingContext {
   readonly intersection: Intersection;
   readonly numbers: IntersectionNumbers;
   /** Returns the pattern number for a plan id from the replicated log. */
@@ -28,36 +28,36 @@ export interface Recorded {
 }
 
 /** Produces one category of log events. */
-export interface EventTeller {
+export interface LogEventSource {
   /** Handles a local event that occurred at `at`. The returned log events may be backdated. */
-  readonly see: (fact: Fact, at: number) => CabinetEvent[];
+  readonly handle: (fact: Fact, at: number) => CabinetEvent[];
   /** Returns the time-triggered log events that are due at `now`. */
-  readonly passed?: (now: number) => CabinetEvent[];
+  readonly collectDue?: (now: number) => CabinetEvent[];
 }
 
 /**
  * Creates the event source for `node`. At a shared intersection, each node logs only its own signal
  * groups.
  */
-export const controllerEvents = (node: string, all: Recorded): Required<EventTeller> => {
-  const recorded = isShared(all.intersection) ? ownPart(node, all) : all;
-  const tellers: readonly EventTeller[] = [
-    greenEndEvents(recorded),
-    preemptionEvents(recorded),
-    planEvents(recorded),
-    callEvents(recorded),
-    detectorEvents(recorded),
-    alarmEvents(),
+export const createControllerEvents = (node: string, fullContext: RecordingContext): Required<LogEventSource> => {
+  const context = isShared(fullContext.intersection) ? restrictToNode(node, fullContext) : fullContext;
+  const sources: readonly LogEventSource[] = [
+    createTerminationEvents(context),
+    createPreemptionEvents(context),
+    createPlanEvents(context),
+    createCallEvents(context),
+    createDetectorEvents(context),
+    createAlarmEvents(),
   ];
   return {
-    see: (fact, at) => tellers.flatMap(({ see }) => see(fact, at)),
-    passed: (now) => tellers.flatMap(({ passed }) => passed?.(now) ?? []),
+    handle: (fact, at) => sources.flatMap(({ handle }) => handle(fact, at)),
+    collectDue: (now) => sources.flatMap(({ collectDue }) => collectDue?.(now) ?? []),
   };
 };
 
-const ownPart = (node: string, { intersection, numbers, planNumber }: Recorded): Recorded => {
+const restrictToNode = (node: string, { intersection, numbers, planNumber }: RecordingContext): RecordingContext => {
   const groups = intersection.groups.filter(({ id }) => intersection.nodes?.[id] === node);
-  const own = (all: ReadonlyMap<string, number>) =>
+  const filterOwn = (all: ReadonlyMap<string, number>) =>
     new Map([...all].filter(([group]) => groups.some(({ id }) => id === group)));
   const { groups: phases, calls, preemptions } = numbers;
   return {
@@ -65,9 +65,9 @@ const ownPart = (node: string, { intersection, numbers, planNumber }: Recorded):
     intersection: { ...intersection, groups },
     numbers: {
       ...numbers,
-      groups: own(phases),
-      calls: own(calls),
-      preemptions: own(preemptions),
+      groups: filterOwn(phases),
+      calls: filterOwn(calls),
+      preemptions: filterOwn(preemptions),
     },
   };
 };
@@ -76,16 +76,16 @@ const ownPart = (node: string, { intersection, numbers, planNumber }: Recorded):
 const ALARMS = { lampDriver: 1, leader: 2 } as const;
 
 /** Logs alarm events when the node loses or regains its lamp driver or the cluster leader. */
-const alarmEvents = (): EventTeller => {
-  const standing = new Set<number>();
+const createAlarmEvents = (): LogEventSource => {
+  const active = new Set<number>();
   const set = (parameter: number, isOn: boolean, at: number): CabinetEvent[] => {
-    if (standing.has(parameter) === isOn) return [];
-    if (isOn) standing.add(parameter);
-    else standing.delete(parameter);
+    if (active.has(parameter) === isOn) return [];
+    if (isOn) active.add(parameter);
+    else active.delete(parameter);
     return [{ at, code: isOn ? ALARM_ON : ALARM_OFF, parameter }];
   };
   return {
-    see: ({ type }, at) => {
+    handle: ({ type }, at) => {
       if (type === 'lamps.lost') return set(ALARMS.lampDriver, true, at);
       if (type === 'lamps.ready') return set(ALARMS.lampDriver, false, at);
       if (type === 'election.lost') return set(ALARMS.leader, true, at);

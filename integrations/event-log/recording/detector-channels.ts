@@ -7,26 +7,26 @@ import { type IntersectionNumbers, NUMBER_MAX } from '../../../protocol/district
 
 export interface DetectorChannels {
   /** Assigns a channel to each loop in the readings that does not have one yet. */
-  readonly learn: (readings: readonly Reading[]) => void;
+  readonly assign: (readings: readonly Reading[]) => void;
   /** Returns the channel of a loop, or undefined if there are more loops than channels. */
-  readonly of: (loop: string) => number | undefined;
+  readonly channelOf: (loop: string) => number | undefined;
 }
 
-export const detectorChannels = ({
+export const createDetectorChannels = ({
   stopLines,
   advances,
 }: Pick<IntersectionNumbers, 'stopLines' | 'advances'>): DetectorChannels => {
-  const filed = new Set([...stopLines.values(), ...advances.values()]);
+  const configured = new Set([...stopLines.values(), ...advances.values()]);
   const channels = new Map<string, number>();
   const taken = new Set<number>();
   const freeChannel = (): number => {
     let channel = 1;
-    while (filed.has(channel) || taken.has(channel)) channel += 1;
+    while (configured.has(channel) || taken.has(channel)) channel += 1;
     return channel;
   };
   return {
-    of: (loop) => channels.get(loop),
-    learn: (readings) => {
+    channelOf: (loop) => channels.get(loop),
+    assign: (readings) => {
       for (const reading of readings) {
         if (reading.kind !== 'loop' || channels.has(reading.loop)) continue;
         const own = (reading.place === 'stopLine' ? stopLines : advances).get(

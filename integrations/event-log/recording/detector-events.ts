@@ -15,8 +15,8 @@ import {
   DETECTOR_STUCK_OFF,
   DETECTOR_STUCK_ON,
 } from '../event-codes.ts';
-import type { EventTeller, Recorded } from './controller-events.ts';
-import { detectorChannels } from './detector-channels.ts';
+import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import { createDetectorChannels } from './detector-channels.ts';
 
 const FAULTS: Readonly<Record<SensorFault, number>> = {
   noActivity: DETECTOR_STUCK_OFF,
@@ -24,13 +24,13 @@ const FAULTS: Readonly<Record<SensorFault, number>> = {
   erraticCounts: DETECTOR_ERRATIC,
 };
 
-export const detectorEvents = ({ intersection, numbers }: Recorded): EventTeller => {
-  const channels = detectorChannels(numbers);
+export const createDetectorEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
+  const channels = createDetectorChannels(numbers);
   // Every node of a shared intersection receives all readings, so keep only this node's loops.
   const isOwn = (reading: Reading) =>
     reading.kind === 'loop' && intersection.groups.some(({ id }) => id === reading.groups[0]);
   const event = (loop: string, code: number, at: number) => {
-    const parameter = channels.of(loop);
+    const parameter = channels.channelOf(loop);
     return parameter === undefined ? [] : [{ at, code, parameter }];
   };
   const occupied = new Set<string>();
@@ -45,10 +45,10 @@ export const detectorEvents = ({ intersection, numbers }: Recorded): EventTeller
     return isNew;
   };
   return {
-    see: (fact, at) => {
+    handle: (fact, at) => {
       switch (fact.type) {
         case 'sensors.read':
-          channels.learn(fact.readings.filter(isOwn));
+          channels.assign(fact.readings.filter(isOwn));
           return (fact.edges ?? [])
             .filter(isChange)
             .flatMap(({ loop, isOn, agoS }) =>

@@ -3,26 +3,26 @@ import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { EventTeller, Recorded } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
 const REASONS = { gapOut: GAP_OUT, maxOut: MAX_OUT } as const;
 
-export const greenEndEvents = ({ intersection, numbers }: Recorded): EventTeller => {
+export const createTerminationEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
   const phases = intersection.groups.flatMap(({ id, kind }) => {
     const phase = numbers.groups.get(id);
     return kind === 'pedestrian' || phase === undefined ? [] : [{ id, phase }];
   });
   // At a shared intersection, a right of way has a fixed end, so every termination is a force-off.
   const isForced = isShared(intersection);
-  let before: Lamps = {};
+  let previous: Lamps = {};
   let ended: { readonly at: number; readonly parameter: number }[] = [];
   return {
-    see: (fact, at): CabinetEvent[] => {
+    handle: (fact, at): CabinetEvent[] => {
       if (fact.type === 'lamps.shown') {
         const { lamps } = fact;
-        const over = phases.filter(({ id }) => isGreen(before[id]) && !isGreen(lamps[id]));
-        ended.push(...over.map(({ phase }) => ({ at, parameter: phase })));
-        before = lamps;
+        const justEnded = phases.filter(({ id }) => isGreen(previous[id]) && !isGreen(lamps[id]));
+        ended.push(...justEnded.map(({ phase }) => ({ at, parameter: phase })));
+        previous = lamps;
         if (!isForced) return [];
       } else if (fact.type !== 'phases.changed') {
         // If the driver is lost or refuses a command, the node did not end the green: log no

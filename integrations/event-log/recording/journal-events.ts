@@ -3,67 +3,67 @@
  * readings, so the logs contain no detector events or vehicle calls.
  */
 import type { Fact } from '../../../protocol/cluster/event.ts';
-import { type DistrictNumbers, planNumberIn } from '../../../protocol/district/numbers.ts';
+import { type DistrictNumbers, createPlanNumberLookup } from '../../../protocol/district/numbers.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { LogEvent } from '../log-event.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import { controllerEvents, type EventTeller } from './controller-events.ts';
-import { type LampEvents, lampEvents } from './lamp-events.ts';
+import { createControllerEvents, type LogEventSource } from './controller-events.ts';
+import { type LampEvents, createLampEvents } from './lamp-events.ts';
 
 interface Cabinet {
   readonly device: string;
   readonly lamps: LampEvents;
   /** The event source of each node, keyed by node id. */
-  readonly controllers: ReadonlyMap<string, Required<EventTeller>>;
+  readonly controllers: ReadonlyMap<string, Required<LogEventSource>>;
 }
 
 export interface JournalEvents {
   /** Returns the log events for a journal line. Some events may be backdated. */
   readonly read: (line: JournalLine) => LogEvent[];
   /** Returns the log events for a local event that journals omit, such as a sensor reading. */
-  readonly see: (node: string, fact: Fact, at: number) => LogEvent[];
+  readonly handle: (node: string, fact: Fact, at: number) => LogEvent[];
 }
 
-export const journalEvents = (
+export const createJournalEvents = (
   { intersections }: Pick<District, 'intersections'>,
   numbers: DistrictNumbers,
 ): JournalEvents => {
-  const planNumber = planNumberIn(numbers);
+  const planNumber = createPlanNumberLookup(numbers);
   const byIntersection = new Map<string, Cabinet>();
   const byNode = new Map<string, Cabinet>();
   for (const intersection of intersections) {
     const own = numbers.intersections.get(intersection.id);
     if (!own) continue;
-    const recorded = { intersection, numbers: own, planNumber };
+    const context = { intersection, numbers: own, planNumber };
     const nodes = nodesOf(intersection);
     const cabinet = {
       device: `${own.device}`,
-      lamps: lampEvents(intersection, own),
-      controllers: new Map(nodes.map((node) => [node, controllerEvents(node, recorded)])),
+      lamps: createLampEvents(intersection, own),
+      controllers: new Map(nodes.map((node) => [node, createControllerEvents(node, context)])),
     };
     byIntersection.set(intersection.id, cabinet);
     for (const node of nodes) byNode.set(node, cabinet);
   }
-  const logged = ({ device }: Cabinet, events: readonly CabinetEvent[]): LogEvent[] =>
+  const withDevice = ({ device }: Cabinet, events: readonly CabinetEvent[]): LogEvent[] =>
     events.map((event) => ({ ...event, device }));
-  const see = (node: string, fact: Fact, at: number): LogEvent[] => {
+  const handle = (node: string, fact: Fact, at: number): LogEvent[] => {
     const cabinet = byNode.get(node);
     const controller = cabinet?.controllers.get(node);
     if (!cabinet || !controller) return [];
-    return logged(cabinet, [...controller.passed(at), ...controller.see(fact, at)]);
+    return withDevice(cabinet, [...controller.collectDue(at), ...controller.handle(fact, at)]);
   };
   return {
-    see,
+    handle,
     read: (line) => {
-      if (line.kind === 'fact') return see(line.node, line.event, line.t);
+      if (line.kind === 'fact') return handle(line.node, line.event, line.t);
       const cabinet = line.kind === 'lamps' ? byIntersection.get(line.intersection) : undefined;
       if (line.kind !== 'lamps' || !cabinet) return [];
       const fact: Fact = { type: 'lamps.shown', lamps: line.lamps };
       return [
-        ...logged(cabinet, cabinet.lamps.shown(line.t, line.lamps)),
-        ...[...cabinet.controllers.keys()].flatMap((node) => see(node, fact, line.t)),
+        ...withDevice(cabinet, cabinet.lamps.update(line.t, line.lamps)),
+        ...[...cabinet.controllers.keys()].flatMap((node) => handle(node, fact, line.t)),
       ];
     },
   };

@@ -25,26 +25,26 @@ import {
 import type { CabinetEvent } from './cabinet-event.ts';
 
 /** Values of NTCIP 1202 `unitFlashStatus`. */
-const FLASHES = 1;
-const DOES_NOT_FLASH = 2;
+const FLASH_STATUS_OTHER = 1;
+const FLASH_STATUS_NOT_FLASH = 2;
 
 export interface LampEvents {
   /** Returns the log events for a change of the lamp states at time `at`. */
-  readonly shown: (at: number, lamps: Lamps) => CabinetEvent[];
+  readonly update: (at: number, lamps: Lamps) => CabinetEvent[];
   /** Returns the red clearance end events that are due at `now`. */
-  readonly passed: (now: number) => CabinetEvent[];
+  readonly collectDue: (now: number) => CabinetEvent[];
 }
 
-export const lampEvents = (
+export const createLampEvents = (
   { groups }: Pick<Intersection, 'groups'>,
   numbers: Pick<IntersectionNumbers, 'groups'>,
 ): LampEvents => {
-  let before: Lamps = {};
-  let flashed: boolean | undefined;
+  let previous: Lamps = {};
+  let wasFlashing: boolean | undefined;
   /** The end time of each running red clearance, keyed by phase. */
   const clearances = new Map<number, number>();
 
-  const passed = (now: number): CabinetEvent[] =>
+  const collectDue = (now: number): CabinetEvent[] =>
     [...clearances]
       .filter(([, at]) => at <= now)
       .sort(([, one], [, other]) => one - other)
@@ -53,9 +53,9 @@ export const lampEvents = (
         return [RED_CLEARANCE_END, PHASE_OFF].map((code) => ({ at, code, parameter: phase }));
       });
 
-  const changeOf = (group: Group, to: Lamp, at: number): CabinetEvent[] => {
+  const groupEvents = (group: Group, to: Lamp, at: number): CabinetEvent[] => {
     const phase = numbers.groups.get(group.id);
-    const from = before[group.id];
+    const from = previous[group.id];
     // The first lamp state is not logged as a change, because a log may start in the middle of a
     // green.
     if (phase === undefined || from === undefined || from === to) return [];
@@ -69,29 +69,29 @@ export const lampEvents = (
   };
 
   return {
-    passed,
-    shown: (at, lamps) => {
-      const over = passed(at);
-      const changes = groups.flatMap((group) => changeOf(group, lamps[group.id] ?? 'dark', at));
+    collectDue,
+    update: (at, lamps) => {
+      const due = collectDue(at);
+      const changes = groups.flatMap((group) => groupEvents(group, lamps[group.id] ?? 'dark', at));
       const isFlash = Object.values(lamps).some(isFlashing);
-      const parameter = isFlash ? FLASHES : DOES_NOT_FLASH;
-      const flash = isFlash === flashed ? [] : [{ at, code: FLASH_CHANGE, parameter }];
-      [before, flashed] = [lamps, isFlash];
-      return [...over, ...flash, ...changes];
+      const parameter = isFlash ? FLASH_STATUS_OTHER : FLASH_STATUS_NOT_FLASH;
+      const flash = isFlash === wasFlashing ? [] : [{ at, code: FLASH_CHANGE, parameter }];
+      [previous, wasFlashing] = [lamps, isFlash];
+      return [...due, ...flash, ...changes];
     },
   };
 };
 
 const phaseCodes = (from: Lamp, to: Lamp): number[] => {
-  const [was, is] = [isGreen(from), isGreen(to)];
-  if (was && is) return [];
+  const [wasGreen, isNowGreen] = [isGreen(from), isGreen(to)];
+  if (wasGreen && isNowGreen) return [];
   const isClear = to === 'red' || to === 'redAmber';
   return [
-    ...(was ? [GREEN_END] : []),
+    ...(wasGreen ? [GREEN_END] : []),
     ...(from === 'amber' ? [YELLOW_END] : []),
     ...(to === 'amber' ? [YELLOW] : []),
-    ...((was || from === 'amber') && isClear ? [RED] : []),
-    ...(is ? [PHASE_ON, GREEN] : []),
+    ...((wasGreen || from === 'amber') && isClear ? [RED] : []),
+    ...(isNowGreen ? [PHASE_ON, GREEN] : []),
   ];
 };
 

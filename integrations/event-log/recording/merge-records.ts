@@ -19,7 +19,7 @@ interface Head {
   readonly fromMs: number;
 }
 
-const headOf = async (records: Records): Promise<Head[]> => {
+const readHead = async (records: Records): Promise<Head[]> => {
   const { done, value: next } = await records.next();
   return done ? [] : [{ records, next, fromMs: Math.min(...next.events.map(({ at }) => at)) }];
 };
@@ -30,34 +30,34 @@ export async function* mergeRecords(
 ): AsyncGenerator<CabinetEvent[]> {
   const iterators = writers.map((records) => records[Symbol.asyncIterator]());
   try {
-    yield* merged(iterators);
+    yield* mergeIterators(iterators);
   } finally {
     for (const records of iterators) await records.return?.();
   }
 }
 
-async function* merged(iterators: readonly Records[]): AsyncGenerator<CabinetEvent[]> {
-  let heads = (await Promise.all(iterators.map(headOf))).flat();
-  let waiting: CabinetEvent[] = [];
+async function* mergeIterators(iterators: readonly Records[]): AsyncGenerator<CabinetEvent[]> {
+  let heads = (await Promise.all(iterators.map(readHead))).flat();
+  let pending: CabinetEvent[] = [];
   while (heads.length > 0) {
     const end = Math.min(...heads.map(({ fromMs }) => fromMs)) + SLICE_MS;
     const later: Head[] = [];
     for (const head of heads) {
-      let present: Head | undefined = head;
-      while (present && present.fromMs < end) {
-        waiting.push(...present.next.events);
-        [present] = await headOf(present.records);
+      let current: Head | undefined = head;
+      while (current && current.fromMs < end) {
+        pending.push(...current.next.events);
+        [current] = await readHead(current.records);
       }
-      if (present) later.push(present);
+      if (current) later.push(current);
     }
     heads = later;
-    waiting.sort(inOrder);
-    const unsettled = waiting.findIndex(({ at }) => at >= end - LATE_MS_MAX);
-    const count = heads.length === 0 || unsettled < 0 ? waiting.length : unsettled;
-    yield waiting.slice(0, count);
-    waiting = waiting.slice(count);
+    pending.sort(compareCabinetEvents);
+    const unsettled = pending.findIndex(({ at }) => at >= end - LATE_MS_MAX);
+    const count = heads.length === 0 || unsettled < 0 ? pending.length : unsettled;
+    yield pending.slice(0, count);
+    pending = pending.slice(count);
   }
 }
 
-const inOrder = (one: CabinetEvent, other: CabinetEvent): number =>
+const compareCabinetEvents = (one: CabinetEvent, other: CabinetEvent): number =>
   one.at - other.at || one.code - other.code || one.parameter - other.parameter;

@@ -1,43 +1,43 @@
 /** Derives coordination events from the active plan: pattern, cycle length, offset and splits. */
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { litBy } from '../../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import {
   CYCLE_LENGTH_CHANGE,
-  MORE_CYCLE_LENGTH,
+  ADDITIONAL_CYCLE_LENGTH,
   OFFSET_CHANGE,
   PATTERN_CHANGE,
   SPLIT_CHANGE_17,
   SPLIT_CHANGE_FIRST,
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { EventTeller, Recorded } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
 /** The NTCIP 1202 pattern number for free operation, used when no plan is active. */
-const FREE = 254;
+const FREE_PATTERN = 254;
 /** Many log formats store a parameter in one byte. */
 const PARAMETER_MAX = 255;
 const SPLITS_MAX = 32;
 
-export const planEvents = ({ intersection, numbers, planNumber }: Recorded): EventTeller => {
+export const createPlanEvents = ({ intersection, numbers, planNumber }: RecordingContext): LogEventSource => {
   let adopted: Plan | undefined;
-  let followed: string | null | undefined;
+  let activePlanId: string | null | undefined;
   /** The last parameter of each event code. Only changes are logged. */
-  const last = new Map([[MORE_CYCLE_LENGTH, 0]]);
+  const last = new Map([[ADDITIONAL_CYCLE_LENGTH, 0]]);
 
-  const parametersOf = (plan: Plan | undefined): [code: number, parameter: number][] => {
+  const computeParameters = (plan: Plan | undefined): [code: number, parameter: number][] => {
     const planned = plan?.intersections.find(({ id }) => id === intersection.id);
     if (!plan || !planned) return [];
     const { cycleS } = plan;
     const splits = intersection.groups.flatMap(({ id }): [number, number][] => {
       const phase = numbers.groups.get(id) ?? Infinity;
-      const stages = intersection.stages.filter((stage) => litBy(stage).includes(id));
+      const stages = intersection.stages.filter((stage) => greenGroupsOf(stage).includes(id));
       const own = planned.splits.filter(({ stage }) => stages.some((one) => one.id === stage));
       const splitS = own.reduce((sum, one) => sum + one.splitS, 0);
       return splitS > 0 && phase <= SPLITS_MAX ? [[splitCode(phase), splitS]] : [];
     });
     return [
       [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
-      [MORE_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
+      [ADDITIONAL_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
       [OFFSET_CHANGE, planned.offsetS],
       // If a pedestrian group and a vehicle group share a phase number, use the vehicle split.
       ...new Map(splits.reverse()),
@@ -45,7 +45,7 @@ export const planEvents = ({ intersection, numbers, planNumber }: Recorded): Eve
   };
 
   return {
-    see: (fact, at): CabinetEvent[] => {
+    handle: (fact, at): CabinetEvent[] => {
       if (fact.type === 'replica.restored') adopted = fact.state.plan ?? adopted;
       if (fact.type === 'replica.committed' && fact.command.kind === 'plan.adopt') {
         adopted = fact.command.plan;
@@ -53,16 +53,16 @@ export const planEvents = ({ intersection, numbers, planNumber }: Recorded): Eve
       if (fact.type !== 'phases.changed') return [];
       const id = fact.plan ?? null;
       // A preemption interrupts the plan but does not end it.
-      if (id === followed || fact.mode === 'preempted') return [];
-      followed = id;
-      const pattern = id === null ? FREE : planNumber(id);
+      if (id === activePlanId || fact.mode === 'preempted') return [];
+      activePlanId = id;
+      const pattern = id === null ? FREE_PATTERN : planNumber(id);
       const plan = adopted?.id === id ? adopted : undefined;
-      const all: [number, number][] = [[PATTERN_CHANGE, pattern], ...parametersOf(plan)];
+      const all: [number, number][] = [[PATTERN_CHANGE, pattern], ...computeParameters(plan)];
       return all.flatMap(([code, exact]) => {
         const parameter = Math.round(exact);
-        const isNews = last.get(code) !== parameter;
+        const hasChanged = last.get(code) !== parameter;
         last.set(code, parameter);
-        return isNews && parameter <= PARAMETER_MAX ? [{ at, code, parameter }] : [];
+        return hasChanged && parameter <= PARAMETER_MAX ? [{ at, code, parameter }] : [];
       });
     },
   };

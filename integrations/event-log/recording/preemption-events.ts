@@ -14,14 +14,14 @@ import {
   TRANSIT_CALL_END,
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { EventTeller, Recorded } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
 /**
  * A call from the replicated log is recorded only after it has been active for this long. This
  * filters out old calls that a node replays, together with their ends, while it catches up. In
  * milliseconds.
  */
-const STANDING_MS_MIN = 500;
+const CALL_ACTIVE_MS_MIN = 500;
 
 interface Call {
   readonly group: string;
@@ -36,63 +36,63 @@ const CODES = {
   transit: { begin: TRANSIT_CALL, end: TRANSIT_CALL_END },
 } as const;
 
-export const preemptionEvents = ({ intersection, numbers }: Recorded): EventTeller => {
+export const createPreemptionEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
   /** The active calls, keyed by the node's call id. */
   const calls = new Map<string, Call>();
-  const told = new Set<string>();
+  const logged = new Set<string>();
   const numberOf = (group: string): number => numbers.preemptions.get(group) ?? 0;
   const isKnown = (group: string): boolean => numbers.preemptions.has(group);
 
   /** True if no logged call has the same group and kind. Overlapping calls are logged as one. */
   const isAlone = ({ group, kind }: Call): boolean =>
-    ![...told].some((id) => calls.get(id)?.group === group && calls.get(id)?.kind === kind);
+    ![...logged].some((id) => calls.get(id)?.group === group && calls.get(id)?.kind === kind);
 
-  const tell = (now: number): CabinetEvent[] =>
+  const logDueCalls = (now: number): CabinetEvent[] =>
     [...calls].flatMap(([id, call]) => {
-      if (told.has(id) || now < call.logAtMs) return [];
+      if (logged.has(id) || now < call.logAtMs) return [];
       const isFirst = isAlone(call);
-      told.add(id);
+      logged.add(id);
       const parameter = numberOf(call.group);
       return isFirst ? [{ at: call.fromMs, code: CODES[call.kind].begin, parameter }] : [];
     });
 
-  const end = (id: string, at: number): CabinetEvent[] => {
+  const endCall = (id: string, at: number): CabinetEvent[] => {
     const call = calls.get(id);
     calls.delete(id);
-    if (!call || !told.delete(id) || !isAlone(call)) return [];
+    if (!call || !logged.delete(id) || !isAlone(call)) return [];
     return [{ at, code: CODES[call.kind].end, parameter: numberOf(call.group) }];
   };
 
-  const takeCommand = (command: Command, at: number): CabinetEvent[] => {
-    if (command.kind === 'preempt.clear') return end(command.id, at);
+  const handleCommand = (command: Command, at: number): CabinetEvent[] => {
+    if (command.kind === 'preempt.clear') return endCall(command.id, at);
     if (command.kind !== 'preempt.call' && command.kind !== 'priority.call') return [];
     if (command.intersection !== intersection.id || !isKnown(command.group)) return [];
     const { id, group, forS } = command;
     const fromMs = at + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
     const kind = command.kind === 'preempt.call' ? 'preemption' : 'transit';
-    const times = { untilMs: fromMs + forS * 1000, logAtMs: fromMs + STANDING_MS_MIN };
+    const times = { untilMs: fromMs + forS * 1000, logAtMs: fromMs + CALL_ACTIVE_MS_MIN };
     calls.set(id, { group, kind, fromMs: calls.get(id)?.fromMs ?? fromMs, ...times });
     return [];
   };
 
-  const takeInput = ({ group, active }: { group: string; active: boolean }, at: number) => {
+  const handleInput = ({ group, active }: { group: string; active: boolean }, at: number) => {
     const id = `local:${group}`;
-    if (!active) return end(id, at);
+    if (!active) return endCall(id, at);
     if (!isKnown(group)) return [];
     const times = { fromMs: at, untilMs: Infinity, logAtMs: at };
     if (!calls.has(id)) calls.set(id, { group, kind: 'preemption', ...times });
-    return tell(at);
+    return logDueCalls(at);
   };
 
-  let shown: Lamps = {};
+  let lamps: Lamps = {};
   let greenEndMs = 0;
-  let served: string | undefined;
-  const takeStage = ({ mode, call = '' }: { mode: string; call?: string }, at: number) => {
+  let servedGroup: string | undefined;
+  const handleStageChange = ({ mode, call = '' }: { mode: string; call?: string }, at: number) => {
     const group = mode === 'preempted' ? calls.get(call)?.group : undefined;
-    if (group === served) return [];
+    if (group === servedGroup) return [];
     const exit =
-      served === undefined ? [] : [{ at, code: PREEMPT_EXIT, parameter: numberOf(served) }];
-    served = group;
+      servedGroup === undefined ? [] : [{ at, code: PREEMPT_EXIT, parameter: numberOf(servedGroup) }];
+    servedGroup = group;
     if (group === undefined) return exit;
     const parameter = numberOf(group);
     const entry = { at: Math.max(greenEndMs, calls.get(call)?.fromMs ?? at), code: PREEMPT_ENTRY };
@@ -100,29 +100,29 @@ export const preemptionEvents = ({ intersection, numbers }: Recorded): EventTell
   };
 
   return {
-    see: (fact, at) => {
+    handle: (fact, at) => {
       switch (fact.type) {
         case 'lamps.shown':
-          if (Object.keys(shown).some((id) => isGreen(shown[id]) && !isGreen(fact.lamps[id]))) {
+          if (Object.keys(lamps).some((id) => isGreen(lamps[id]) && !isGreen(fact.lamps[id]))) {
             greenEndMs = at;
           }
-          shown = fact.lamps;
+          lamps = fact.lamps;
           return [];
         case 'lamps.lost':
-          return [...calls.keys()].flatMap((id) => (id.startsWith('local:') ? end(id, at) : []));
+          return [...calls.keys()].flatMap((id) => (id.startsWith('local:') ? endCall(id, at) : []));
         case 'lamps.input':
-          return fact.input === 'preempt' ? takeInput(fact, at) : [];
+          return fact.input === 'preempt' ? handleInput(fact, at) : [];
         case 'replica.committed':
-          return takeCommand(fact.command, at);
+          return handleCommand(fact.command, at);
         case 'phases.changed':
-          return takeStage(fact, at);
+          return handleStageChange(fact, at);
         default:
           return [];
       }
     },
-    passed: (now) => [
-      ...tell(now),
-      ...[...calls].flatMap(([id, { untilMs }]) => (untilMs <= now ? end(id, untilMs) : [])),
+    collectDue: (now) => [
+      ...logDueCalls(now),
+      ...[...calls].flatMap(([id, { untilMs }]) => (untilMs <= now ? endCall(id, untilMs) : [])),
     ],
   };
 };

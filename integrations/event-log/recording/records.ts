@@ -14,7 +14,7 @@
 import { digestOf } from '../../../protocol/digest.ts';
 import { type CabinetEvent, TICK_MS } from './cabinet-event.ts';
 
-const DIGEST_CHARS = 8;
+const CHECKSUM_CHARS = 8;
 const EVENT = /^(\d{1,9}):(\d{1,5}):(\d{1,5})$/;
 
 export interface CabinetRecord {
@@ -26,28 +26,28 @@ export interface CabinetRecord {
 }
 
 /** Formats a record as a line without a line break. The events must be in chronological order. */
-export const recordText = ({ run, counter, events }: CabinetRecord): string => {
+export const formatRecord = ({ run, counter, events }: CabinetRecord): string => {
   const ticks = events.map(({ at }) => Math.round(at / TICK_MS));
   const first = Math.min(...ticks);
-  const told = events.map(
+  const eventFields = events.map(
     ({ code, parameter }, k) => `${(ticks[k] ?? first) - first}:${code}:${parameter}`,
   );
-  const text = [first, run, counter, ...told].join(' ');
+  const text = [first, run, counter, ...eventFields].join(' ');
   return `${text} ${checksumOf(text)}`;
 };
 
 /** Parses a line. Returns undefined if the line is truncated or corrupt. */
-export const readRecord = (line: string): CabinetRecord | undefined => {
+export const parseRecord = (line: string): CabinetRecord | undefined => {
   const end = line.lastIndexOf(' ');
   const text = line.slice(0, Math.max(0, end));
   if (end < 0 || line.slice(end + 1) !== checksumOf(text)) return undefined;
-  const [first = '', run = '', counter = '', ...told] = text.split(' ');
-  const events = told.flatMap((part): CabinetEvent[] => {
-    const [, after, code, parameter] = EVENT.exec(part) ?? [];
-    const at = (Number(first) + Number(after)) * TICK_MS;
-    return after === undefined ? [] : [{ at, code: Number(code), parameter: Number(parameter) }];
+  const [first = '', run = '', counter = '', ...eventFields] = text.split(' ');
+  const events = eventFields.flatMap((part): CabinetEvent[] => {
+    const [, offset, code, parameter] = EVENT.exec(part) ?? [];
+    const at = (Number(first) + Number(offset)) * TICK_MS;
+    return offset === undefined ? [] : [{ at, code: Number(code), parameter: Number(parameter) }];
   });
   return events.length === 0 ? undefined : { run, counter: Number(counter), events };
 };
 
-const checksumOf = (text: string): string => digestOf(text).slice(-DIGEST_CHARS);
+const checksumOf = (text: string): string => digestOf(text).slice(-CHECKSUM_CHARS);

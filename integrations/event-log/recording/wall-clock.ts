@@ -13,7 +13,7 @@ const QUARTER_MS = 15 * 60_000;
  * Returns a function that converts milliseconds since the Unix epoch to local time, in milliseconds
  * since 1970 as if it were UTC. The default time zone is the host's.
  */
-export const wallClockIn = (timeZone?: string): ((at: number) => number) => {
+export const createLocalTimeConverter = (timeZone?: string): ((at: number) => number) => {
   const format = new Intl.DateTimeFormat('en', {
     ...(timeZone !== undefined && { timeZone }),
     year: 'numeric',
@@ -26,14 +26,14 @@ export const wallClockIn = (timeZone?: string): ((at: number) => number) => {
   let quarter = Number.NaN;
   let offsetMs = 0;
   return (at) => {
-    const begin = Math.floor(at / QUARTER_MS) * QUARTER_MS;
-    if (begin !== quarter) {
-      const parts = new Map(format.formatToParts(begin).map(({ type, value }) => [type, +value]));
+    const quarterStart = Math.floor(at / QUARTER_MS) * QUARTER_MS;
+    if (quarterStart !== quarter) {
+      const parts = new Map(format.formatToParts(quarterStart).map(({ type, value }) => [type, +value]));
       const [year, month, day, hour, minute] = (
         ['year', 'month', 'day', 'hour', 'minute'] as const
       ).map((type) => parts.get(type) ?? 0) as [number, number, number, number, number];
-      offsetMs = Date.UTC(year, month - 1, day, hour, minute) - begin;
-      quarter = begin;
+      offsetMs = Date.UTC(year, month - 1, day, hour, minute) - quarterStart;
+      quarter = quarterStart;
     }
     return at + offsetMs;
   };

@@ -2,12 +2,12 @@
 import type { LogEvent } from '../log-event.ts';
 
 /** Formats a timestamp as `2026-05-12 08:00:00.1`. */
-export const timeText = (at: number): string =>
+export const formatTimestamp = (at: number): string =>
   new Date(at).toISOString().replace('T', ' ').slice(0, 21);
 
 export const CSV_HEADER = 'TimeStamp,DeviceId,EventId,Parameter\n';
 
-export const csvText = (events: readonly LogEvent[]): string =>
+export const formatEventsCsv = (events: readonly LogEvent[]): string =>
   events
-    .map(({ at, device, code, parameter }) => `${timeText(at)},${device},${code},${parameter}\n`)
+    .map(({ at, device, code, parameter }) => `${formatTimestamp(at)},${device},${code},${parameter}\n`)
     .join('');

@@ -4,7 +4,7 @@ import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 
 /** Returns one CSV row for each combination of a lane's loop and a phase that serves the lane. */
-export const detectorsText = (district: District, { id, groups }: Intersection): string => {
+export const formatDetectorsCsv = (district: District, { id, groups }: Intersection): string => {
   const numbers = numbersOf(district).intersections.get(id);
   const loops = [
     ['Advance', numbers?.advances],

@@ -18,39 +18,39 @@ import {
   type StreamSource,
 } from '@nats-io/jetstream';
 import type { NatsConnection } from '@nats-io/transport-node';
-import { centreStreams, streamsOf, subjectsOf, tokenOf } from '../subjects.ts';
-import type { CityState, DistrictNews } from './city-state.ts';
+import { centreStreams, streamsOf, subjectsOf, toSubjectToken } from '../subjects.ts';
+import type { CityState, DistrictUpdate } from './city-state.ts';
 
-const AGAIN_MS = 2_000;
+const RETRY_DELAY_MS = 2_000;
 /** Districts discovered within this interval are added to the stream sources in one update. */
-const GATHER_MS = 500;
-const REQUEST_MS_MAX = 10_000;
+const SOURCE_UPDATE_DELAY_MS = 500;
+const REQUEST_TIMEOUT_MS = 10_000;
 /** Retention period of events and logs. */
-const KEPT_NS = 14 * 24 * 3_600 * 1e9;
+const RETENTION_NS = 14 * 24 * 3_600 * 1e9;
 /** Number of messages fetched per batch. Log batches are smaller because a chunk can be 300 kB. */
-const BATCH = 500;
-const LOGS_BATCH = 50;
+const BATCH_SIZE = 500;
+const LOG_BATCH_SIZE = 50;
 /** JetStream error code for "stream not found". */
-const UNKNOWN = 10_059;
+const STREAM_NOT_FOUND = 10_059;
 /** Matches JetStream domain names that are safe to use in a subject. */
-const DOMAIN = /^[\w-]+$/;
+const DOMAIN_PATTERN = /^[\w-]+$/;
 
 interface ReaderOptions {
   readonly connection: NatsConnection;
   readonly state: CityState;
   /** Size limit of the server's stream of events and logs. */
-  readonly keptBytesMax: number;
+  readonly retainedBytesMax: number;
   /**
    * Called for each district update. `isPast` is true if the message was stored before this process
    * started.
    */
-  readonly onNews: (news: DistrictNews, isPast: boolean) => void;
-  readonly onRefused: (district: string, reason: string) => void;
+  readonly onUpdate: (update: DistrictUpdate, isPast: boolean) => void;
+  readonly onRejected: (district: string, reason: string) => void;
   /** Called with an error message when the server fails, and with undefined when it recovers. */
-  readonly tell: (trouble: string | undefined) => void;
+  readonly onError: (errorMessage: string | undefined) => void;
 }
 
-interface Fetching {
+interface ConsumeOptions {
   readonly stream: string;
   readonly subjects: string;
   readonly from: DeliverPolicy;
@@ -67,28 +67,28 @@ export class CityReader {
   #ownDomain: string | undefined;
   /** Sequence number of the last message in the event stream when this process started. */
   #pastSeq = 0;
-  #gathering: NodeJS.Timeout | undefined;
-  #trouble: string | undefined;
-  #isFetching = false;
+  #sourceUpdateTimer: NodeJS.Timeout | undefined;
+  #lastError: string | undefined;
+  #isConsuming = false;
   #isClosed = false;
 
   constructor(options: ReaderOptions) {
     this.#options = options;
-    this.#client = jetstream(options.connection, { timeout: REQUEST_MS_MAX });
+    this.#client = jetstream(options.connection, { timeout: REQUEST_TIMEOUT_MS });
   }
 
   /** Starts reading. Retries without a timeout, and resolves once the server has responded. */
   async open(): Promise<void> {
-    void this.#watchLink();
-    await this.#untilDone(async () => {
+    void this.#monitorConnection();
+    await this.#retry(async () => {
       const manager = await this.#client.jetstreamManager(false);
       this.#ownDomain = (await manager.getAccountInfo()).domain;
       await this.#readSources(manager);
     });
-    if (this.#domains.size > 0) await this.#untilDone(() => this.#writeSources());
+    if (this.#domains.size > 0) await this.#retry(() => this.#writeSources());
     this.#options.connection.subscribe(subjectsOf('*').summary, {
       callback: (error, { subject, data }) => {
-        if (!error) this.#hear({ subject, data }, false);
+        if (!error) this.#handleMessage({ subject, data }, false);
       },
     });
   }
@@ -97,28 +97,28 @@ export class CityReader {
    * Starts the consumers. Called only after the centre's streams have been created, which requires
    * at least one source district.
    */
-  #fetchAll(): void {
-    if (this.#isFetching) return;
-    this.#isFetching = true;
+  #startConsumers(): void {
+    if (this.#isConsuming) return;
+    this.#isConsuming = true;
     const { events, logs } = subjectsOf('*');
     const { past, last } = centreStreams;
     const all = DeliverPolicy.All;
     // If the stream has data from a previous run, only the last chunk of each log is needed.
     const latest = this.#pastSeq === 0 ? all : DeliverPolicy.LastPerSubject;
-    void this.#fetch({ stream: last, subjects: 'greenwave.>', from: all, batch: BATCH });
-    void this.#fetch({ stream: past, subjects: events, from: all, batch: BATCH });
-    void this.#fetch({ stream: past, subjects: logs, from: latest, batch: LOGS_BATCH });
+    void this.#consume({ stream: last, subjects: 'greenwave.>', from: all, batch: BATCH_SIZE });
+    void this.#consume({ stream: past, subjects: events, from: all, batch: BATCH_SIZE });
+    void this.#consume({ stream: past, subjects: logs, from: latest, batch: LOG_BATCH_SIZE });
   }
 
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#gathering);
+    clearTimeout(this.#sourceUpdateTimer);
   }
 
   /** Loads the source districts that a previous run configured on the centre's streams. */
   async #readSources(manager: JetStreamManager): Promise<void> {
-    this.#pastSeq = (await infoOf(manager, centreStreams.past))?.state.last_seq ?? 0;
-    const info = await infoOf(manager, centreStreams.last);
+    this.#pastSeq = (await getStreamInfo(manager, centreStreams.past))?.state.last_seq ?? 0;
+    const info = await getStreamInfo(manager, centreStreams.last);
     for (const { name, external } of info?.config.sources ?? []) {
       const token = name.slice(streamsOf('').last.length);
       const [, domain] = /^\$JS\.(.+)\.API$/.exec(external?.api ?? '') ?? [];
@@ -127,14 +127,14 @@ export class CityReader {
   }
 
   /** Consumes a stream: first the stored messages, then new messages as they arrive. */
-  async #fetch({ stream, subjects, from, batch }: Fetching): Promise<void> {
+  async #consume({ stream, subjects, from, batch }: ConsumeOptions): Promise<void> {
     let next: { deliver_policy: DeliverPolicy; opt_start_seq?: number } = { deliver_policy: from };
     while (!this.#isClosed) {
-      await this.#untilDone(async () => {
+      await this.#retry(async () => {
         const options = { ...next, filter_subjects: subjects };
         const consumer = await this.#client.consumers.get(stream, options);
         for await (const message of await consumer.consume({ max_messages: batch })) {
-          this.#hear(contentOf(message), message.seq <= this.#pastSeq);
+          this.#handleMessage(toDelivery(message), message.seq <= this.#pastSeq);
           const opt_start_seq = message.seq + 1;
           next = { deliver_policy: DeliverPolicy.StartSequence, opt_start_seq };
         }
@@ -144,81 +144,81 @@ export class CityReader {
     }
   }
 
-  #hear(message: { subject: string; data: Uint8Array; origin?: string }, isPast: boolean): void {
-    const heard = this.#options.state.hear({ ...message, nowMs: Date.now() });
-    if (heard?.kind === 'refused') this.#options.onRefused(heard.district, heard.reason);
-    if (heard?.kind !== 'news') return;
-    this.#options.onNews(heard.news, isPast);
-    const { summary } = heard.news;
-    if (summary) this.#fetchFrom(tokenOf(summary.district), summary.domain);
+  #handleMessage(message: { subject: string; data: Uint8Array; origin?: string }, isPast: boolean): void {
+    const result = this.#options.state.apply({ ...message, nowMs: Date.now() });
+    if (result?.kind === 'refused') this.#options.onRejected(result.district, result.reason);
+    if (result?.kind !== 'news') return;
+    this.#options.onUpdate(result.news, isPast);
+    const { summary } = result.news;
+    if (summary) this.#addSource(toSubjectToken(summary.district), summary.domain);
   }
 
   /** Adds a district's streams as sources of the centre's streams. */
-  #fetchFrom(token: string, domain = this.#ownDomain): void {
-    const isKnown = domain === undefined || DOMAIN.test(domain);
-    const other = domain === this.#ownDomain ? undefined : domain;
-    if (!isKnown || (this.#domains.has(token) && this.#domains.get(token) === other)) return;
-    this.#domains.set(token, other);
-    this.#gathering ??= setTimeout(() => {
-      this.#gathering = undefined;
-      void this.#untilDone(() => this.#writeSources());
-    }, GATHER_MS);
+  #addSource(token: string, domain = this.#ownDomain): void {
+    const isValidDomain = domain === undefined || DOMAIN_PATTERN.test(domain);
+    const externalDomain = domain === this.#ownDomain ? undefined : domain;
+    if (!isValidDomain || (this.#domains.has(token) && this.#domains.get(token) === externalDomain)) return;
+    this.#domains.set(token, externalDomain);
+    this.#sourceUpdateTimer ??= setTimeout(() => {
+      this.#sourceUpdateTimer = undefined;
+      void this.#retry(() => this.#writeSources());
+    }, SOURCE_UPDATE_DELAY_MS);
   }
 
   async #writeSources(): Promise<void> {
     const manager = await this.#client.jetstreamManager(false);
     const limits = {
-      past: { max_age: KEPT_NS, max_bytes: this.#options.keptBytesMax },
+      past: { max_age: RETENTION_NS, max_bytes: this.#options.retainedBytesMax },
       last: { max_msgs_per_subject: 1 },
     };
     for (const kind of ['past', 'last'] as const) {
       const name = centreStreams[kind];
-      const sources = [...this.#domains].map(([token, domain]) => sourceOf(kind, token, domain));
+      const sources = [...this.#domains].map(([token, domain]) => buildSource(kind, token, domain));
       const config = { ...limits[kind], sources };
-      if (await infoOf(manager, name)) await manager.streams.update(name, config);
+      if (await getStreamInfo(manager, name)) await manager.streams.update(name, config);
       else await manager.streams.add({ name, ...config });
     }
-    this.#fetchAll();
+    this.#startConsumers();
   }
 
-  async #watchLink(): Promise<void> {
+  async #monitorConnection(): Promise<void> {
     for await (const { type } of this.#options.connection.status()) {
-      if (type === 'disconnect') this.#tell(new Error('connection lost'));
-      if (type === 'reconnect') this.#tell();
+      if (type === 'disconnect') this.#reportStatus(new Error('connection lost'));
+      if (type === 'reconnect') this.#reportStatus();
     }
   }
 
   /** Retries an operation until it succeeds or the reader is closed. */
-  async #untilDone(act: () => Promise<void>): Promise<void> {
+  async #retry(operation: () => Promise<void>): Promise<void> {
     while (!this.#isClosed) {
       try {
-        await act();
-        this.#tell();
+        await operation();
+        this.#reportStatus();
         return;
       } catch (error) {
-        this.#tell(error);
-        await new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
+        this.#reportStatus(error);
+        await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
       }
     }
   }
 
-  #tell(error?: unknown): void {
-    const trouble = error === undefined ? undefined : (error as Error).message;
-    if (trouble === this.#trouble) return;
-    this.#trouble = trouble;
-    this.#options.tell(trouble);
+  #reportStatus(error?: unknown): void {
+    const errorMessage = error === undefined ? undefined : (error as Error).message;
+    if (errorMessage === this.#lastError) return;
+    this.#lastError = errorMessage;
+    this.#options.onError(errorMessage);
   }
 }
 
 /** Returns information about a stream, or undefined if the stream does not exist. */
-const infoOf = async (
+const getStreamInfo = async (
   manager: JetStreamManager,
   stream: string,
 ): Promise<StreamInfo | undefined> => {
   try {
     return await manager.streams.info(stream);
   } catch (error) {
-    if (error instanceof JetStreamApiError && error.code === UNKNOWN) return undefined;
+    if (error instanceof JetStreamApiError && error.code === STREAM_NOT_FOUND) return undefined;
     throw error;
   }
 };
@@ -227,7 +227,7 @@ const infoOf = async (
  * Builds the source configuration for a district's stream. A district can write anything to its own
  * streams, so the filter accepts only that district's subjects.
  */
-const sourceOf = (
+const buildSource = (
   kind: 'past' | 'last',
   token: string,
   domain: string | undefined,
@@ -244,7 +244,7 @@ const sourceOf = (
  * Extracts a message's subject, data and source stream. The server records the source stream in the
  * `Nats-Stream-Source` header.
  */
-const contentOf = ({ subject, data, headers }: JsMsg) => ({
+const toDelivery = ({ subject, data, headers }: JsMsg) => ({
   subject,
   data,
   origin: headers?.get('Nats-Stream-Source').split(/[: ]/, 1)[0] ?? '',

@@ -8,21 +8,21 @@
  * timestamp, because the message may have been stored for days.
  */
 import { INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
-import type { CityEvent, DistrictMap, LogPart, Summary } from '../messages.ts';
-import { type Happening, withHappening } from './happenings.ts';
-import { receive } from './reception.ts';
+import type { CityEvent, DistrictMap, LogChunk, Summary } from '../messages.ts';
+import { type TimelineEvent, insertTimelineEvent } from './happenings.ts';
+import { validateDelivery } from './reception.ts';
 
 /** Maximum number of districts. Messages from additional districts are rejected. */
 export const DISTRICTS_MAX = 1_000;
 
 /** The changed fields of a district's state. The first update for a client contains all fields. */
-export interface DistrictNews {
+export interface DistrictUpdate {
   readonly name: string;
   /** Time at which the summary was current, on the control centre's clock. */
   readonly seenMs?: number;
   readonly summary?: Summary;
   readonly map?: DistrictMap;
-  readonly happenings?: readonly Happening[];
+  readonly happenings?: readonly TimelineEvent[];
 }
 
 export interface Delivery {
@@ -34,68 +34,68 @@ export interface Delivery {
   readonly nowMs: number;
 }
 
-type Heard =
-  | { readonly kind: 'news'; readonly news: DistrictNews }
+type ApplyResult =
+  | { readonly kind: 'news'; readonly news: DistrictUpdate }
   | { readonly kind: 'refused'; readonly district: string; readonly reason: string };
 
 interface District {
   seenMs?: number;
   summary?: Summary;
   map?: DistrictMap;
-  happenings: readonly Happening[];
+  happenings: readonly TimelineEvent[];
   /** End time of the received event log, by intersection. */
   readonly logEnds: Map<string, number>;
 }
 
 export class CityState {
   readonly #districts = new Map<string, District>();
-  #refused = 0;
+  #rejectedCount = 0;
 
   /** Number of rejected messages. */
   get refused(): number {
-    return this.#refused;
+    return this.#rejectedCount;
   }
 
   /** The full state of every district, as initial updates for a new client. */
-  get districts(): DistrictNews[] {
-    return [...this.#districts].map(([name, { logEnds: _, ...known }]) => ({ name, ...known }));
+  get districts(): DistrictUpdate[] {
+    return [...this.#districts].map(([name, { logEnds: _, ...fields }]) => ({ name, ...fields }));
   }
 
   /** Validates a message and applies it to the state. Returns undefined if nothing changed. */
-  hear(delivery: Delivery): Heard | undefined {
-    const received = receive(delivery);
-    if (received.kind === 'refused') return this.#refuse(received);
+  apply(delivery: Delivery): ApplyResult | undefined {
+    const received = validateDelivery(delivery);
+    if (received.kind === 'refused') return this.#reject(received);
     const { district: name } = received.message;
-    const district = this.#district(name);
+    const district = this.#getOrCreateDistrict(name);
     if (!district) {
       const reason = `too many districts (the limit is ${DISTRICTS_MAX})`;
-      return this.#refuse({ kind: 'refused', district: name, reason });
+      return this.#reject({ kind: 'refused', district: name, reason });
     }
-    const news = newsOf(district, received, delivery);
-    return news && { kind: 'news', news: { name, ...news } };
+    const update = applyMessage(district, received, delivery);
+    return update && { kind: 'news', news: { name, ...update } };
   }
 
-  #refuse(refusal: Heard & { kind: 'refused' }): Heard {
-    this.#refused += 1;
-    return refusal;
+  #reject(rejection: ApplyResult & { kind: 'refused' }): ApplyResult {
+    this.#rejectedCount += 1;
+    return rejection;
   }
 
-  #district(name: string): District | undefined {
-    const known = this.#districts.get(name);
-    if (known || this.#districts.size >= DISTRICTS_MAX) return known;
+  #getOrCreateDistrict(name: string): District | undefined {
+    const existing = this.#districts.get(name);
+    if (existing || this.#districts.size >= DISTRICTS_MAX) return existing;
     const district: District = { happenings: [], logEnds: new Map() };
     this.#districts.set(name, district);
     return district;
   }
 }
 
-type News = Omit<DistrictNews, 'name'>;
+type Changes = Omit<DistrictUpdate, 'name'>;
 
-const newsOf = (
+const applyMessage = (
   district: District,
-  received: Exclude<ReturnType<typeof receive>, { kind: 'refused' }>,
+  received: Exclude<ReturnType<typeof validateDelivery>, { kind: 'refused' }>,
   { origin, nowMs }: Delivery,
-): News | undefined => {
+): Changes | undefined => {
   switch (received.kind) {
     case 'summary': {
       const { message: summary } = received;
@@ -108,36 +108,36 @@ const newsOf = (
     }
     case 'map': {
       const { message: map } = received;
-      const isSame = district.map && shapeOf(district.map) === shapeOf(map);
+      const isSame = district.map && geometryKey(district.map) === geometryKey(map);
       district.map = map;
       return isSame ? undefined : { map };
     }
     case 'event':
-      return happened(district, happeningOf(received.message));
+      return recordEvent(district, toTimelineEvent(received.message));
     case 'log': {
-      const missing = missingBefore(district, received.message);
-      return missing && happened(district, missing);
+      const gap = detectLogGap(district, received.message);
+      return gap && recordEvent(district, gap);
     }
   }
 };
 
-const shapeOf = ({ intersections, links }: DistrictMap): string =>
+const geometryKey = ({ intersections, links }: DistrictMap): string =>
   JSON.stringify([intersections, links]);
 
-const happened = (district: District, one: Happening): News | undefined => {
-  const happenings = withHappening(district.happenings, one);
+const recordEvent = (district: District, event: TimelineEvent): Changes | undefined => {
+  const happenings = insertTimelineEvent(district.happenings, event);
   if (!happenings) return undefined;
   district.happenings = happenings;
-  return { happenings: [one] };
+  return { happenings: [event] };
 };
 
-const happeningOf = ({ district: _, gateway, ...event }: CityEvent): Happening => event;
+const toTimelineEvent = ({ district: _, gateway, ...event }: CityEvent): TimelineEvent => event;
 
 /** Detects a gap between the previous chunk of an event log and this chunk. */
-const missingBefore = (
+const detectLogGap = (
   { logEnds }: District,
-  { intersection, fromMs, untilMs, lostMs = 0 }: LogPart,
-): Happening | undefined => {
+  { intersection, fromMs, untilMs, lostMs = 0 }: LogChunk,
+): TimelineEvent | undefined => {
   const endMs = logEnds.get(intersection) ?? fromMs - lostMs;
   // Only a sender that invents intersection ids can exceed this limit.
   if (logEnds.size >= INTERSECTIONS_MAX && !logEnds.has(intersection)) return undefined;

@@ -7,7 +7,7 @@
 import type { DistrictMap } from '../messages.ts';
 
 /** Offset of a district's origin from the city's origin, in metres east and north. */
-export type Place = readonly [x: number, y: number];
+export type DistrictOffset = readonly [x: number, y: number];
 
 interface Rectangle {
   readonly left: number;
@@ -17,18 +17,18 @@ interface Rectangle {
 }
 
 /** Margin around a district, as a fraction of its longer side and as a minimum in metres. */
-const ROOM = 0.08;
-const ROOM_M_MIN = 60;
+const MARGIN_RATIO = 0.08;
+const MARGIN_M_MIN = 60;
 /** Space for the district's name, as a fraction of the district's height. */
-const NAME_ROOM = 0.2;
+const LABEL_HEIGHT_RATIO = 0.2;
 /**
  * Maximum extent of a city. Districts that are farther apart are assumed not to share an origin.
  */
 const CITY_M_MAX = 200_000;
 /** Target aspect ratio (width / height) of the row layout. */
-const ASPECT = 1.6;
+const ASPECT_RATIO = 1.6;
 
-const rectangleOf = ({ intersections }: DistrictMap): Rectangle => {
+const computeBounds = ({ intersections }: DistrictMap): Rectangle => {
   let [left, low, right, high] = [
     Number.POSITIVE_INFINITY,
     Number.POSITIVE_INFINITY,
@@ -43,63 +43,63 @@ const rectangleOf = ({ intersections }: DistrictMap): Rectangle => {
 };
 
 /** Returns a district's frame in its own coordinates, with space for its name at the top. */
-export const frameOf = (map: DistrictMap): Rectangle => {
-  const { left, low, right, high } = rectangleOf(map);
-  const room = Math.max(ROOM_M_MIN, ROOM * Math.max(right - left, high - low));
-  const name = Math.max(room, NAME_ROOM * (high - low));
-  return { left: left - room, low: low - room, right: right + room, high: high + room + name };
+export const computeFrame = (map: DistrictMap): Rectangle => {
+  const { left, low, right, high } = computeBounds(map);
+  const margin = Math.max(MARGIN_M_MIN, MARGIN_RATIO * Math.max(right - left, high - low));
+  const name = Math.max(margin, LABEL_HEIGHT_RATIO * (high - low));
+  return { left: left - margin, low: low - margin, right: right + margin, high: high + margin + name };
 };
 
-export const layoutOf = (
+export const layOutDistricts = (
   maps: readonly DistrictMap[],
-  given: ReadonlyMap<string, Place> = new Map(),
-): ReadonlyMap<string, Place> => {
-  const free = maps.filter(({ district }) => !given.has(district));
-  const placed = maps.flatMap((map) => {
-    const place = given.get(map.district);
-    return place ? [moved(frameOf(map), place)] : [];
+  configured: ReadonlyMap<string, DistrictOffset> = new Map(),
+): ReadonlyMap<string, DistrictOffset> => {
+  const unpositioned = maps.filter(({ district }) => !configured.has(district));
+  const fixedFrames = maps.flatMap((map) => {
+    const offset = configured.get(map.district);
+    return offset ? [translate(computeFrame(map), offset)] : [];
   });
-  const places = new Map(given);
-  if (haveCommonPoint([...placed, ...free.map(rectangleOf)], placed.length)) {
-    for (const { district } of free) places.set(district, [0, 0]);
-    return places;
+  const offsets = new Map(configured);
+  if (shareOrigin([...fixedFrames, ...unpositioned.map(computeBounds)], fixedFrames.length)) {
+    for (const { district } of unpositioned) offsets.set(district, [0, 0]);
+    return offsets;
   }
-  const rest = free.map((map) => ({ name: map.district, frame: frameOf(map) }));
+  const rest = unpositioned.map((map) => ({ name: map.district, frame: computeFrame(map) }));
   // Lay out the rows downwards, below all districts that have a configured offset.
   const area = rest.reduce((sum, { frame }) => sum + widthOf(frame) * heightOf(frame), 0);
   const widest = Math.max(...rest.map(({ frame }) => widthOf(frame)));
-  const width = Math.max(widest, Math.sqrt(area * ASPECT));
-  const corner = placed.length > 0 ? around(placed) : { left: 0, low: 0 };
+  const width = Math.max(widest, Math.sqrt(area * ASPECT_RATIO));
+  const corner = fixedFrames.length > 0 ? enclose(fixedFrames) : { left: 0, low: 0 };
   const { left } = corner;
   let [x, top] = [left, corner.low];
   let rowHeight = 0;
-  for (const { name, frame } of rest.sort((one, other) => byName(one.name, other.name))) {
+  for (const { name, frame } of rest.sort((one, other) => compareNames(one.name, other.name))) {
     // Allow slightly more than the row width to absorb rounding errors.
     if (x > left && x + widthOf(frame) > left + width * 1.001) {
       [x, top, rowHeight] = [left, top - rowHeight, 0];
     }
-    places.set(name, [x - frame.left, top - frame.high]);
+    offsets.set(name, [x - frame.left, top - frame.high]);
     x += widthOf(frame);
     rowHeight = Math.max(rowHeight, heightOf(frame));
   }
-  return places;
+  return offsets;
 };
 
 const collator = new Intl.Collator('en', { numeric: true });
 /** Compares names in natural order, so that `d2` sorts before `d10`. */
-export const byName = (one: string, other: string): number => collator.compare(one, other);
+export const compareNames = (one: string, other: string): number => collator.compare(one, other);
 
 const widthOf = ({ left, right }: Rectangle): number => right - left;
 const heightOf = ({ low, high }: Rectangle): number => high - low;
 
-const moved = ({ left, low, right, high }: Rectangle, [x, y]: Place): Rectangle => ({
+const translate = ({ left, low, right, high }: Rectangle, [x, y]: DistrictOffset): Rectangle => ({
   left: left + x,
   low: low + y,
   right: right + x,
   high: high + y,
 });
 
-const around = (all: readonly Rectangle[]): Rectangle => ({
+const enclose = (all: readonly Rectangle[]): Rectangle => ({
   left: Math.min(...all.map(({ left }) => left)),
   low: Math.min(...all.map(({ low }) => low)),
   right: Math.max(...all.map(({ right }) => right)),
@@ -110,12 +110,12 @@ const around = (all: readonly Rectangle[]): Rectangle => ({
  * True if the rectangles are consistent with a shared origin. The first `fixedCount` rectangles
  * have configured offsets and may overlap each other.
  */
-const haveCommonPoint = (all: readonly Rectangle[], placed: number): boolean => {
+const shareOrigin = (all: readonly Rectangle[], fixedCount: number): boolean => {
   if (all.length === 0) return true;
-  const whole = around(all);
+  const whole = enclose(all);
   if (Math.max(widthOf(whole), heightOf(whole)) > CITY_M_MAX) return false;
   return !all.some((one, k) =>
-    all.some((other, place) => place > k && place >= placed && overlap(one, other)),
+    all.some((other, otherIndex) => otherIndex > k && otherIndex >= fixedCount && overlap(one, other)),
   );
 };
 

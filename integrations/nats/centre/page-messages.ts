@@ -1,16 +1,16 @@
 /** The WebSocket protocol from the control centre to its web UI: one JSON object per message. */
-import type { DistrictNews } from './city-state.ts';
-import type { Place } from './layout.ts';
+import type { DistrictUpdate } from './city-state.ts';
+import type { DistrictOffset } from './layout.ts';
 
 export interface CentreMessage {
   /** Current time on the control centre's clock. The web UI computes ages relative to this time. */
   readonly nowMs: number;
   /** All districts in the first message; only the changes in later messages. */
-  readonly districts: readonly DistrictNews[];
+  readonly districts: readonly DistrictUpdate[];
   /** Number of rejected messages, and the reason for the last rejection. */
   readonly refused?: { readonly count: number; readonly last: string };
   /** The current NATS server error, or null once the server has recovered. */
   readonly trouble?: string | null;
   /** District offsets from the `--places` file, if there is one. */
-  readonly places?: Readonly<Record<string, Place>>;
+  readonly places?: Readonly<Record<string, DistrictOffset>>;
 }

@@ -5,19 +5,19 @@
  */
 import {
   type CityEvent,
-  checks,
+  messageChecks,
   type DistrictMap,
-  type LogPart,
-  read,
+  type LogChunk,
+  decodeJson,
   type Summary,
 } from '../messages.ts';
-import { streamsOf, subjectsOf, tokenOf } from '../subjects.ts';
+import { streamsOf, subjectsOf, toSubjectToken } from '../subjects.ts';
 
-export type Received =
+export type ValidatedMessage =
   | { readonly kind: 'summary'; readonly message: Summary }
   | { readonly kind: 'map'; readonly message: DistrictMap }
   | { readonly kind: 'event'; readonly message: CityEvent }
-  | { readonly kind: 'log'; readonly message: LogPart }
+  | { readonly kind: 'log'; readonly message: LogChunk }
   | { readonly kind: 'refused'; readonly district: string; readonly reason: string };
 
 /**
@@ -32,44 +32,44 @@ interface Delivery {
   readonly origin?: string | undefined;
 }
 
-export const receive = ({ subject, data, origin }: Delivery): Received => {
-  const [, token = '', word = ''] = subject.split('.', 3);
+export const validateDelivery = ({ subject, data, origin }: Delivery): ValidatedMessage => {
+  const [, token = '', messageKind = ''] = subject.split('.', 3);
   const district = token.slice(0, NAME_CHARS_MAX);
-  const refused = (reason: string): Received => ({ kind: 'refused', district, reason });
-  const received = contentOf(word, data);
-  if (!received) return refused(`malformed ${word.slice(0, NAME_CHARS_MAX)} message`);
+  const reject = (reason: string): ValidatedMessage => ({ kind: 'refused', district, reason });
+  const received = parseContent(messageKind, data);
+  if (!received) return reject(`malformed ${messageKind.slice(0, NAME_CHARS_MAX)} message`);
   const { kind, message } = received;
-  const about = tokenOf(message.district);
+  const contentToken = toSubjectToken(message.district);
   const { past, last } = streamsOf(message.district);
-  const isOfItsDistrict = origin === undefined || origin === past || origin === last;
-  if (about !== token || !isOfItsDistrict) {
+  const isFromOwnStream = origin === undefined || origin === past || origin === last;
+  if (contentToken !== token || !isFromOwnStream) {
     const name = message.district.slice(0, NAME_CHARS_MAX);
-    return refused(`the message is about another district (${name})`);
+    return reject(`the message is about another district (${name})`);
   }
   const { event, log } = subjectsOf(token);
   if (kind === 'event' && subject !== event(message.id))
-    return refused('the event id does not match the subject');
+    return reject('the event id does not match the subject');
   if (kind === 'log' && subject !== log(message.intersection)) {
-    return refused('the intersection of the log chunk does not match the subject');
+    return reject('the intersection of the log chunk does not match the subject');
   }
   return received;
 };
 
-const contentOf = (
-  word: string,
+const parseContent = (
+  messageKind: string,
   data: Uint8Array,
-): Exclude<Received, { kind: 'refused' }> | undefined => {
-  const found = <K extends string, T>(kind: K, message: T | undefined) =>
+): Exclude<ValidatedMessage, { kind: 'refused' }> | undefined => {
+  const wrap = <K extends string, T>(kind: K, message: T | undefined) =>
     message && { kind, message };
-  switch (word) {
+  switch (messageKind) {
     case 'summary':
-      return found(word, read(data, checks.summary));
+      return wrap(messageKind, decodeJson(data, messageChecks.summary));
     case 'map':
-      return found(word, read(data, checks.map));
+      return wrap(messageKind, decodeJson(data, messageChecks.map));
     case 'event':
-      return found(word, read(data, checks.event));
+      return wrap(messageKind, decodeJson(data, messageChecks.event));
     case 'log':
-      return found(word, read(data, checks.log));
+      return wrap(messageKind, decodeJson(data, messageChecks.log));
     default:
       return undefined;
   }

@@ -5,26 +5,26 @@
 
 import { connectToNats, type NatsOptions } from '../client/connection.ts';
 import { CityReader } from './city-reader.ts';
-import type { CityState, DistrictNews } from './city-state.ts';
+import type { CityState, DistrictUpdate } from './city-state.ts';
 import type { CityStream } from './city-stream.ts';
-import type { Happening } from './happenings.ts';
+import type { TimelineEvent } from './happenings.ts';
 
 /** An entry of the control centre's log. */
 export type CentreLine =
-  | ({ readonly kind: 'district' } & Pick<DistrictNews, 'name'>)
-  | { readonly kind: 'happening'; readonly name: string; readonly happening: Happening }
+  | ({ readonly kind: 'district' } & Pick<DistrictUpdate, 'name'>)
+  | { readonly kind: 'happening'; readonly name: string; readonly happening: TimelineEvent }
   | { readonly kind: 'refused'; readonly name: string; readonly reason: string }
   | { readonly kind: 'page' | 'server'; readonly text: string };
 
-interface Listening {
+interface CentreOutputs {
   readonly state: CityState;
   readonly stream: CityStream;
-  readonly tell: (line: CentreLine) => void;
+  readonly log: (line: CentreLine) => void;
 }
 
-export interface CentreOptions extends NatsOptions, Listening {
+export interface CentreOptions extends NatsOptions, CentreOutputs {
   /** The size limit of the server's stream of events and logs. */
-  readonly keptBytesMax: number;
+  readonly retainedBytesMax: number;
   readonly stopped: Promise<void>;
 }
 
@@ -32,21 +32,21 @@ export interface CentreOptions extends NatsOptions, Listening {
 export const runCentre = async ({
   state,
   stream,
-  tell,
-  keptBytesMax,
+  log,
+  retainedBytesMax,
   stopped,
   ...options
 }: CentreOptions): Promise<void> => {
   const connection = await connectToNats(options, {
     name: 'greenwave centre',
-    isPatient: true,
+    waitsForServer: true,
   });
-  tell({ kind: 'server', text: `connected to ${options.nats}` });
+  log({ kind: 'server', text: `connected to ${options.nats}` });
   const reader = new CityReader({
     connection,
     state,
-    keptBytesMax,
-    ...listenersOf({ state, stream, tell }),
+    retainedBytesMax,
+    ...createListeners({ state, stream, log }),
   });
   await reader.open();
   await stopped;
@@ -54,29 +54,29 @@ export const runCentre = async ({
 };
 
 /** Creates the reader's callbacks, which log new events and forward all updates to the web UI. */
-const listenersOf = ({ state, stream, tell }: Listening) => {
-  const known = new Set<string>();
+const createListeners = ({ state, stream, log }: CentreOutputs) => {
+  const seenDistricts = new Set<string>();
   let last = '';
   return {
-    onNews: (news: DistrictNews, isPast: boolean) => {
-      const { name, happenings = [] } = news;
-      if (!known.has(name)) tell({ kind: 'district', name });
-      known.add(name);
-      if (!isPast) for (const happening of happenings) tell({ kind: 'happening', name, happening });
-      stream.news(news);
+    onUpdate: (update: DistrictUpdate, isPast: boolean) => {
+      const { name, happenings = [] } = update;
+      if (!seenDistricts.has(name)) log({ kind: 'district', name });
+      seenDistricts.add(name);
+      if (!isPast) for (const happening of happenings) log({ kind: 'happening', name, happening });
+      stream.pushUpdate(update);
     },
-    onRefused: (name: string, reason: string) => {
+    onRejected: (name: string, reason: string) => {
       const text = `${name}: ${reason}`;
       // Log repeated rejections only once: a faulty sender usually sends many bad messages.
-      if (text !== last) tell({ kind: 'refused', name, reason });
+      if (text !== last) log({ kind: 'refused', name, reason });
       last = text;
-      stream.tell({ refused: { count: state.refused, last } });
+      stream.setStatus({ refused: { count: state.refused, last } });
     },
-    tell: (trouble: string | undefined) => {
+    onError: (error: string | undefined) => {
       const text =
-        trouble === undefined ? 'the NATS server is available' : `NATS server error: ${trouble}`;
-      tell({ kind: 'server', text });
-      stream.tell({ trouble: trouble ?? null });
+        error === undefined ? 'the NATS server is available' : `NATS server error: ${error}`;
+      log({ kind: 'server', text });
+      stream.setStatus({ trouble: error ?? null });
     },
   };
 };

@@ -14,101 +14,101 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Keyring } from '../../../transport/keyring.ts';
 
 /** Maximum chunk size: half of the NATS server's default maximum payload. */
-const PART_BYTES = 500_000;
+const CHUNK_BYTES = 500_000;
 /** Maximum size of a response after decompression. */
-const ANSWER_BYTES_MAX = 64_000_000;
+const RESPONSE_BYTES_MAX = 64_000_000;
 /** Header that indicates that another chunk follows. */
-const MORE = 'Greenwave-More';
-const PROOF = 'Greenwave-Proof';
+const MORE_HEADER = 'Greenwave-More';
+const PROOF_HEADER = 'Greenwave-Proof';
 
-export type Vouching = Pick<Keyring, 'vouched' | 'hasVouched'> | undefined;
+export type ResponseKeys = Pick<Keyring, 'computeTextMac' | 'verifyTextMac'> | undefined;
 
-const wordOf = (id: string, bytes: Uint8Array): string =>
+const buildAuthenticatedText = (id: string, bytes: Uint8Array): string =>
   `city.answer ${id} ${createHash('sha256').update(bytes).digest('base64url')}`;
 
 /** Sends the response to the request with the given id. */
-export const answer = async (
+export const sendResponse = async (
   message: Msg,
   content: object,
-  { id, keys }: { id: string; keys: Vouching },
+  { id, keys }: { id: string; keys: ResponseKeys },
 ): Promise<void> => {
   const bytes = await promisify(gzip)(JSON.stringify(content));
-  let at = 0;
-  for (; bytes.length - at > PART_BYTES; at += PART_BYTES) {
+  let offset = 0;
+  for (; bytes.length - offset > CHUNK_BYTES; offset += CHUNK_BYTES) {
     const head = headers();
-    head.set(MORE, '1');
-    message.respond(bytes.subarray(at, at + PART_BYTES), { headers: head });
+    head.set(MORE_HEADER, '1');
+    message.respond(bytes.subarray(offset, offset + CHUNK_BYTES), { headers: head });
   }
   const head = headers();
-  if (keys) head.set(PROOF, keys.vouched(wordOf(id, bytes)));
-  message.respond(bytes.subarray(at), { headers: head });
+  if (keys) head.set(PROOF_HEADER, keys.computeTextMac(buildAuthenticatedText(id, bytes)));
+  message.respond(bytes.subarray(offset), { headers: head });
 };
 
 /** A request received no usable response. */
-export class NoAnswerError extends OperatorError {
+export class NoResponseError extends OperatorError {
   /** True if NATS reported that there are no responders, so the request failed immediately. */
-  readonly isNobody: boolean;
+  readonly hasNoResponders: boolean;
 
-  constructor(message: string, isNobody = false) {
+  constructor(message: string, hasNoResponders = false) {
     super(message);
-    this.isNobody = isNobody;
+    this.hasNoResponders = hasNoResponders;
   }
 }
 
-interface Asking {
+interface RequestOptions {
   readonly subject: string;
   readonly limitMs: number;
   /** If set, the response must be authenticated with these keys. */
-  readonly keys: Vouching;
+  readonly keys: ResponseKeys;
 }
 
 /**
  * Sends a request and returns the parsed JSON response. Throws `NoResponseError` if no valid
  * response arrives before the timeout.
  */
-export const ask = async (
+export const sendRequest = async (
   connection: NatsConnection,
-  question: { readonly id: string },
-  { subject, limitMs, keys }: Asking,
+  request: { readonly id: string },
+  { subject, limitMs, keys }: RequestOptions,
 ): Promise<unknown> => {
-  const { bytes, proof } = await partsOf(connection, JSON.stringify(question), {
+  const { bytes, proof } = await requestChunks(connection, JSON.stringify(request), {
     subject,
     limitMs,
   }).catch((error: Error) => {
-    if (error instanceof NoAnswerError) throw error;
-    throw new NoAnswerError(error.message, error instanceof errors.NoRespondersError);
+    if (error instanceof NoResponseError) throw error;
+    throw new NoResponseError(error.message, error instanceof errors.NoRespondersError);
   });
-  if (keys && !keys.hasVouched(wordOf(question.id, bytes), proof)) {
-    throw new NoAnswerError(
+  if (keys && !keys.verifyTextMac(buildAuthenticatedText(request.id, bytes), proof)) {
+    throw new NoResponseError(
       'the response failed authentication: either the district uses different keys, ' +
         'or the response was forged in transit',
     );
   }
-  return contentOf(bytes);
+  return decodeResponse(bytes);
 };
 
-const partsOf = async (
+const requestChunks = async (
   connection: NatsConnection,
-  question: string,
-  { subject, limitMs }: Omit<Asking, 'keys'>,
+  request: string,
+  { subject, limitMs }: Omit<RequestOptions, 'keys'>,
 ): Promise<{ bytes: Uint8Array; proof: string }> => {
-  const answers = await connection.requestMany(subject, question, {
+  const responses = await connection.requestMany(subject, request, {
     strategy: 'timer',
     maxWait: limitMs,
   });
-  const parts: Uint8Array[] = [];
-  for await (const { data, headers: head } of answers) {
-    parts.push(data);
-    if (!head?.has(MORE)) return { bytes: Buffer.concat(parts), proof: head?.get(PROOF) ?? '' };
+  const chunks: Uint8Array[] = [];
+  for await (const { data, headers: head } of responses) {
+    chunks.push(data);
+    if (!head?.has(MORE_HEADER)) return { bytes: Buffer.concat(chunks), proof: head?.get(PROOF_HEADER) ?? '' };
   }
-  throw new NoAnswerError(`no response within ${limitMs / 1000} s`);
+  throw new NoResponseError(`no response within ${limitMs / 1000} s`);
 };
 
-const contentOf = async (bytes: Uint8Array): Promise<unknown> => {
+const decodeResponse = async (bytes: Uint8Array): Promise<unknown> => {
   try {
-    const text = await promisify(gunzip)(bytes, { maxOutputLength: ANSWER_BYTES_MAX });
+    const text = await promisify(gunzip)(bytes, { maxOutputLength: RESPONSE_BYTES_MAX });
     return JSON.parse(text.toString());
   } catch (error) {
-    throw new NoAnswerError(`malformed response: ${(error as Error).message}`);
+    throw new NoResponseError(`malformed response: ${(error as Error).message}`);
   }
 };

@@ -8,14 +8,14 @@ import {
   credsAuthenticator,
   type NatsConnection,
 } from '@nats-io/transport-node';
-import { contentOf } from '../../../runtime/files/file-content.ts';
+import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 
-const AGAIN_MS = 2_000;
+const RECONNECT_DELAY_MS = 2_000;
 /**
  * Interval between pings to the server. Leaf node links are often slow to detect a disconnection.
  */
-const PING_MS = 10_000;
+const PING_INTERVAL_MS = 10_000;
 
 /** The URL of a NATS server, and the paths of the credentials and TLS files to connect with. */
 export interface NatsOptions {
@@ -26,13 +26,13 @@ export interface NatsOptions {
   readonly natsCertKey?: string;
 }
 
-const tlsOf = ({ nats, natsCa, natsCert, natsCertKey }: NatsOptions): ConnectionOptions => {
+const loadTlsOptions = ({ nats, natsCa, natsCert, natsCertKey }: NatsOptions): ConnectionOptions => {
   if (natsCa === undefined && natsCert === undefined && !nats.startsWith('tls:')) return {};
   return {
     tls: {
-      ...(natsCa !== undefined && { ca: contentOf(natsCa).toString() }),
-      ...(natsCert !== undefined && { cert: contentOf(natsCert).toString() }),
-      ...(natsCertKey !== undefined && { key: contentOf(natsCertKey).toString() }),
+      ...(natsCa !== undefined && { ca: readInputFile(natsCa).toString() }),
+      ...(natsCert !== undefined && { cert: readInputFile(natsCert).toString() }),
+      ...(natsCertKey !== undefined && { key: readInputFile(natsCertKey).toString() }),
     },
   };
 };
@@ -43,18 +43,18 @@ const tlsOf = ({ nats, natsCa, natsCert, natsCertKey }: NatsOptions): Connection
  */
 export const connectToNats = async (
   options: NatsOptions,
-  { name, isPatient = false }: { name: string; isPatient?: boolean },
+  { name, waitsForServer = false }: { name: string; waitsForServer?: boolean },
 ): Promise<NatsConnection> => {
   const { nats, natsCreds } = options;
   const settings: ConnectionOptions = {
     servers: nats,
     name,
-    ...tlsOf(options),
-    ...(natsCreds !== undefined && { authenticator: credsAuthenticator(contentOf(natsCreds)) }),
+    ...loadTlsOptions(options),
+    ...(natsCreds !== undefined && { authenticator: credsAuthenticator(readInputFile(natsCreds)) }),
     maxReconnectAttempts: -1,
-    reconnectTimeWait: AGAIN_MS,
-    waitOnFirstConnect: isPatient,
-    pingInterval: PING_MS,
+    reconnectTimeWait: RECONNECT_DELAY_MS,
+    waitOnFirstConnect: waitsForServer,
+    pingInterval: PING_INTERVAL_MS,
     maxPingOut: 2,
   };
   try {

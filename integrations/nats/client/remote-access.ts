@@ -6,12 +6,12 @@
 
 import { randomUUID } from 'node:crypto';
 import type { NatsConnection } from '@nats-io/transport-node';
-import { stateAfter } from '../../../machines/replicated-state/apply-command.ts';
-import type { Emitted, Heard } from '../../../protocol/cluster/event.ts';
+import { applyEventToState } from '../../../machines/replicated-state/apply-command.ts';
+import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { assertOperator, namedKeyring } from '../../../runtime/keys/keyring.ts';
+import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
 import type {
   ClientOptions,
   Committed,
@@ -19,39 +19,39 @@ import type {
   LampStatus,
 } from '../../../runtime/operator/district-client.ts';
 import type { Keyring } from '../../../transport/keyring.ts';
-import { LIFETIME_MS_MAX, type Ordered, orderWord } from '../order-desk.ts';
+import { LIFETIME_MS_MAX, type RemoteCommand, buildSignedText } from '../order-desk.ts';
 import {
-  type Answers,
-  answerChecks,
-  type Question,
+  type GatewayResponses,
+  responseChecks,
+  type GatewayQuery,
   type RelayedEvent,
-  refusalCheck,
+  errorResponseCheck,
 } from '../questions.ts';
-import { subjectsOf, tokenOf } from '../subjects.ts';
-import { ask, NoAnswerError } from './answers.ts';
+import { subjectsOf, toSubjectToken } from '../subjects.ts';
+import { sendRequest, NoResponseError } from './answers.ts';
 import { connectToNats, type NatsOptions } from './connection.ts';
 
 /** Request timeouts. Orders have a longer timeout because the response follows the commit. */
-const ANSWER_MS_MAX = 5_000;
-const AGREED_MS_MAX = 25_000;
+const QUERY_TIMEOUT_MS = 5_000;
+const ORDER_TIMEOUT_MS = 25_000;
 /**
  * Delay before a request is retried, and how long a gateway may be unresponsive before the client
  * fails.
  */
-const AGAIN_MS = 500;
-const SILENT_MS_MAX = 15_000;
+const RETRY_DELAY_MS = 500;
+const GATEWAY_TIMEOUT_MS = 15_000;
 
-type RemoteJoining = ClientOptions & NatsOptions;
-type Watch = (event: Emitted & { at: number }) => void;
+type RemoteOptions = ClientOptions & NatsOptions;
+type EventCallback = (event: Emitted & { at: number }) => void;
 
 /** Connects to the district, runs `act`, and disconnects, even if `act` throws. */
 export const withRemote = async <T>(
   district: District,
-  joining: RemoteJoining,
+  options: RemoteOptions,
   act: (access: DistrictClient) => Promise<T>,
 ): Promise<T> => {
-  const line = await open(district, joining);
-  const access = new RemoteAccess(line, joining.onEvent);
+  const client = await open(district, options);
+  const access = new RemoteAccess(client, options.onEvent);
   try {
     await access.open();
     return await Promise.race([act(access), access.failed]);
@@ -61,13 +61,13 @@ export const withRemote = async <T>(
 };
 
 /** Fetches the latest status messages of a district's nodes. */
-export const nodesOver = async (district: District, joining: RemoteJoining): Promise<Heard[]> => {
-  const line = await open(district, { ...joining, onlyWatches: true });
+export const fetchRemoteNodeStatus = async (district: District, options: RemoteOptions): Promise<InboundMessage[]> => {
+  const client = await open(district, { ...options, onlyWatches: true });
   try {
-    const { messages } = await line.ask('nodes');
-    return messages.map((message) => eventOf(message) as Heard);
+    const { messages } = await client.query('nodes');
+    return messages.map((message) => toObserverEvent(message) as InboundMessage);
   } finally {
-    line.close();
+    client.close();
   }
 };
 
@@ -75,59 +75,59 @@ export const nodesOver = async (district: District, joining: RemoteJoining): Pro
  * Converts a relayed event to the form that an observer receives, without the header fields that
  * only journals need.
  */
-const eventOf = (relayed: RelayedEvent): (Emitted | Heard) & { at: number } => {
+const toObserverEvent = (relayed: RelayedEvent): (Emitted | InboundMessage) & { at: number } => {
   const agoMs = 'agoMs' in relayed ? relayed.agoMs : 0;
-  return { ...relayed, at: performance.now() - agoMs } as (Emitted | Heard) & { at: number };
+  return { ...relayed, at: performance.now() - agoMs } as (Emitted | InboundMessage) & { at: number };
 };
 
-const open = async (district: District, joining: RemoteJoining): Promise<Line> => {
-  const { onlyWatches, nats } = joining;
-  const keyring = namedKeyring(district.name, joining);
-  if (!onlyWatches) assertOperator(keyring, joining);
-  const connection = await connectToNats(joining, { name: `greenwave for ${district.name}` });
-  const line = new Line(connection, { district: district.name, nats, keyring });
+const open = async (district: District, options: RemoteOptions): Promise<GatewayClient> => {
+  const { onlyWatches, nats } = options;
+  const keyring = loadOptionalKeyring(district.name, options);
+  if (!onlyWatches) assertOperator(keyring, options);
+  const connection = await connectToNats(options, { name: `greenwave for ${district.name}` });
+  const client = new GatewayClient(connection, { district: district.name, nats, keyring });
   try {
-    await line.greet(!onlyWatches);
-    return line;
+    await client.discover(!onlyWatches);
+    return client;
   } catch (error) {
-    line.close();
+    client.close();
     throw error;
   }
 };
 
-interface Place {
+interface GatewayTarget {
   readonly district: string;
   readonly nats: string;
   readonly keyring: Keyring | undefined;
 }
 
 /** Sends queries and orders to the gateway of one district. */
-class Line {
+class GatewayClient {
   readonly #connection: NatsConnection;
-  readonly #place: Place;
+  readonly #target: GatewayTarget;
   readonly #subjects: ReturnType<typeof subjectsOf>;
   #gateway = '';
 
-  constructor(connection: NatsConnection, place: Place) {
+  constructor(connection: NatsConnection, target: GatewayTarget) {
     this.#connection = connection;
-    this.#place = place;
-    this.#subjects = subjectsOf(tokenOf(place.district));
+    this.#target = target;
+    this.#subjects = subjectsOf(toSubjectToken(target.district));
   }
 
   /**
    * Discovers a gateway. Throws `OperatorError` if no gateway responds, or if orders are required
    * and the gateway would reject them.
    */
-  async greet(isForOrders: boolean): Promise<void> {
-    const { district, nats, keyring } = this.#place;
-    const orders: Question['orders'] = keyring?.isOperator ? 'signed' : 'unsigned';
-    const question = { about: 'gateway' as const, ...(isForOrders && { orders }) };
+  async discover(isForOrders: boolean): Promise<void> {
+    const { district, nats, keyring } = this.#target;
+    const orders: GatewayQuery['orders'] = keyring?.isOperator ? 'signed' : 'unsigned';
+    const query = { about: 'gateway' as const, ...(isForOrders && { orders }) };
     try {
-      const { gateway, objection } = await this.#ask(question);
+      const { gateway, objection } = await this.#query(query);
       if (objection !== undefined) throw new OperatorError(objection);
       this.#gateway = gateway;
     } catch (error) {
-      if (!(error instanceof NoAnswerError) || !error.isNobody) throw error;
+      if (!(error instanceof NoResponseError) || !error.hasNoResponders) throw error;
       throw new OperatorError(
         `no gateway responds for ${district} at ${nats}: check that \`greenwave city\` is running ` +
           'for the district and that its NATS server is connected to this server',
@@ -135,20 +135,20 @@ class Line {
     }
   }
 
-  ask<K extends Exclude<Question['about'], 'gateway'>>(
+  query<K extends Exclude<GatewayQuery['about'], 'gateway'>>(
     about: K,
-    more: Pick<Question, 'after'> = {},
-  ): Promise<Answers[K]> {
-    return this.#ask({ about, gateway: this.#gateway, ...more });
+    more: Pick<GatewayQuery, 'after'> = {},
+  ): Promise<GatewayResponses[K]> {
+    return this.#query({ about, gateway: this.#gateway, ...more });
   }
 
-  async order(command: Ordered): Promise<Answers['order']> {
-    const { district, keyring } = this.#place;
-    const { number } = await this.ask('number');
+  async order(command: RemoteCommand): Promise<GatewayResponses['order']> {
+    const { district, keyring } = this.#target;
+    const { number } = await this.query('number');
     const gateway = this.#gateway;
     const order = { gateway, number, district, lifetimeMs: LIFETIME_MS_MAX, command };
     const signature = keyring?.isOperator && {
-      proof: keyring.signed(orderWord(order)),
+      proof: keyring.signText(buildSignedText(order)),
       ...(keyring.grant !== undefined && { grant: keyring.grant }),
     };
     return this.#send('order', { ...order, ...signature });
@@ -158,41 +158,41 @@ class Line {
     void this.#connection.close();
   }
 
-  #ask<K extends Question['about']>(question: Omit<Question, 'id'> & { about: K }) {
-    return this.#send(question.about, question) as Promise<Answers[K]>;
+  #query<K extends GatewayQuery['about']>(query: Omit<GatewayQuery, 'id'> & { about: K }) {
+    return this.#send(query.about, query) as Promise<GatewayResponses[K]>;
   }
 
-  async #send<K extends keyof Answers>(kind: K, content: object): Promise<Answers[K]> {
+  async #send<K extends keyof GatewayResponses>(kind: K, content: object): Promise<GatewayResponses[K]> {
     const isOrder = kind === 'order';
-    const asking = {
+    const requestOptions = {
       subject: isOrder ? this.#subjects.order : this.#subjects.ask,
-      limitMs: isOrder ? AGREED_MS_MAX : ANSWER_MS_MAX,
-      keys: this.#place.keyring,
+      limitMs: isOrder ? ORDER_TIMEOUT_MS : QUERY_TIMEOUT_MS,
+      keys: this.#target.keyring,
     };
-    const answer = await ask(this.#connection, { ...content, id: randomUUID() }, asking);
-    if (refusalCheck.isValid(answer)) {
-      throw answer.isBusy ? new NoAnswerError(answer.refusal) : new OperatorError(answer.refusal);
+    const response = await sendRequest(this.#connection, { ...content, id: randomUUID() }, requestOptions);
+    if (errorResponseCheck.isValid(response)) {
+      throw response.isBusy ? new NoResponseError(response.refusal) : new OperatorError(response.refusal);
     }
-    if (!answerChecks[kind].isValid(answer)) {
+    if (!responseChecks[kind].isValid(response)) {
       throw new OperatorError('this version of greenwave cannot parse the response of the gateway');
     }
-    return answer as Answers[K];
+    return response as GatewayResponses[K];
   }
 }
 
 class RemoteAccess implements DistrictClient {
   readonly failed: Promise<never>;
-  readonly #line: Line;
-  readonly #watchers: Watch[];
+  readonly #client: GatewayClient;
+  readonly #listeners: EventCallback[];
   #state: State = { voters: [], members: [] };
   #leader: string | null = null;
-  #last = 0;
+  #lastSequence = 0;
   #isClosed = false;
   #fail: (error: Error) => void = () => {};
 
-  constructor(line: Line, onEvent: Watch | undefined) {
-    this.#line = line;
-    this.#watchers = onEvent ? [onEvent] : [];
+  constructor(client: GatewayClient, onEvent: EventCallback | undefined) {
+    this.#client = client;
+    this.#listeners = onEvent ? [onEvent] : [];
     this.failed = new Promise((_, reject) => {
       this.#fail = reject;
     });
@@ -201,8 +201,8 @@ class RemoteAccess implements DistrictClient {
 
   /** Loads the district's state, then polls for events in the background. */
   async open(): Promise<void> {
-    await this.#learn();
-    void this.#follow();
+    await this.#loadState();
+    void this.#pollEvents();
   }
 
   state(): State {
@@ -225,17 +225,17 @@ class RemoteAccess implements DistrictClient {
 
   onCommit(listener: (command: Command, before: State) => void): void {
     let state = this.#state;
-    this.#watchers.push((event) => {
+    this.#listeners.push((event) => {
       const before = state;
-      state = stateAfter(before, event);
+      state = applyEventToState(before, event);
       if (event.type === 'replica.committed') listener(event.command, before);
     });
   }
 
-  onLampStatus(listener: (tell: LampStatus) => void): void {
-    this.#watchers.push((event) => {
-      const told = event as { type: string };
-      if (told.type === 'phases.tell') listener(told as LampStatus);
+  onLampStatus(listener: (status: LampStatus) => void): void {
+    this.#listeners.push((event) => {
+      const message = event as { type: string };
+      if (message.type === 'phases.tell') listener(message as LampStatus);
     });
   }
 
@@ -244,64 +244,64 @@ class RemoteAccess implements DistrictClient {
 
   close(): void {
     this.#isClosed = true;
-    this.#line.close();
+    this.#client.close();
   }
 
   /** Sends an order. Orders are idempotent, so the order is retried if there is no response. */
-  async #order(command: Ordered): Promise<Answers['order']> {
-    const untilMs = performance.now() + AGREED_MS_MAX;
+  async #order(command: RemoteCommand): Promise<GatewayResponses['order']> {
+    const untilMs = performance.now() + ORDER_TIMEOUT_MS;
     for (;;) {
       try {
-        return await this.#line.order(command);
+        return await this.#client.order(command);
       } catch (error) {
-        if (!(error instanceof NoAnswerError)) throw error;
+        if (!(error instanceof NoResponseError)) throw error;
         if (performance.now() > untilMs) {
           throw new OperatorError(
             `${error.message}. The command may or may not have been committed: ` +
               'check the status of the district before you retry',
           );
         }
-        await paused();
+        await waitBeforeRetry();
       }
     }
   }
 
-  async #learn(): Promise<void> {
-    const { state, leader = null, last, events } = await this.#line.ask('state');
-    [this.#leader, this.#last] = [leader, last];
-    const known = { type: 'replica.restored' as const, index: 0, term: 0, state };
-    for (const event of [known, ...events]) this.#see(event);
+  async #loadState(): Promise<void> {
+    const { state, leader = null, last, events } = await this.#client.query('state');
+    [this.#leader, this.#lastSequence] = [leader, last];
+    const restoredEvent = { type: 'replica.restored' as const, index: 0, term: 0, state };
+    for (const event of [restoredEvent, ...events]) this.#dispatch(event);
   }
 
   /**
    * Polls for events. After an error, reloads the state, because a different gateway with different
    * sequence numbers may respond next.
    */
-  async #follow(): Promise<void> {
-    let [heardAtMs, isFollowing] = [performance.now(), true];
+  async #pollEvents(): Promise<void> {
+    let [lastResponseAtMs, isFollowing] = [performance.now(), true];
     while (!this.#isClosed) {
       try {
-        if (!isFollowing) await this.#line.greet(false);
-        const news = isFollowing && (await this.#line.ask('news', { after: this.#last }));
-        if (!news || news.isLost) await this.#learn();
+        if (!isFollowing) await this.#client.discover(false);
+        const batch = isFollowing && (await this.#client.query('news', { after: this.#lastSequence }));
+        if (!batch || batch.isLost) await this.#loadState();
         else {
-          [this.#leader, this.#last] = [news.leader ?? null, news.last];
-          for (const event of news.events) this.#see(event);
+          [this.#leader, this.#lastSequence] = [batch.leader ?? null, batch.last];
+          for (const event of batch.events) this.#dispatch(event);
         }
-        [heardAtMs, isFollowing] = [performance.now(), true];
+        [lastResponseAtMs, isFollowing] = [performance.now(), true];
       } catch (error) {
-        if (performance.now() - heardAtMs > SILENT_MS_MAX) return this.#fail(error as Error);
+        if (performance.now() - lastResponseAtMs > GATEWAY_TIMEOUT_MS) return this.#fail(error as Error);
         isFollowing = false;
-        await paused();
+        await waitBeforeRetry();
       }
     }
   }
 
-  #see(relayed: RelayedEvent): void {
-    const event = eventOf(relayed);
-    this.#state = stateAfter(this.#state, event);
-    for (const watch of this.#watchers) watch(event as Emitted & { at: number });
+  #dispatch(relayed: RelayedEvent): void {
+    const event = toObserverEvent(relayed);
+    this.#state = applyEventToState(this.#state, event);
+    for (const listener of this.#listeners) listener(event as Emitted & { at: number });
   }
 }
 
-const paused = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, AGAIN_MS));
+const waitBeforeRetry = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));

@@ -20,7 +20,7 @@ import { schemaCheck } from '../../../protocol/schema-check.ts';
 export const STOPS_MAX = 100;
 export const DISTRICTS_MAX = 32;
 
-const instant = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
+const timestamp = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 const name = Type.String({ minLength: 1, maxLength: 64 });
 const { cycleS, intersections } = planSchema.properties;
@@ -45,7 +45,7 @@ const corridorPlanSchema = Type.Object({
   /** The district that proposed the plan. */
   by: name,
   /** Unix time at which the plan expires. */
-  untilMs: instant,
+  untilMs: timestamp,
   cycleS,
   districts: Type.Array(
     Type.Object({
@@ -63,7 +63,7 @@ export type CorridorPlan = Static<typeof corridorPlanSchema>;
 const corridorMessageSchema = Type.Object({
   district: idSchema,
   /** Send time, on the sender's wall clock. */
-  atMs: instant,
+  atMs: timestamp,
   part: partSchema,
   plan: Type.Optional(corridorPlanSchema),
 });

@@ -18,8 +18,8 @@
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { type Pairs, withPair } from '../../../machines/collections/immutable-map.ts';
-import { isOfCorridor, isOwnChoice } from '../../../machines/coordination/plan-selection.ts';
-import { problemsOf } from '../../../machines/replicated-state/apply-command.ts';
+import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/coordination/plan-selection.ts';
+import { validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import {
@@ -30,38 +30,38 @@ import {
 } from './corridor-messages.ts';
 import { planCorridor } from './corridor-plan.ts';
 import {
-  differenceS,
-  districtPlan,
-  type Filed,
-  ownPlan,
-  type Present,
-  partOf,
+  maxOffsetDifferenceS,
+  deriveDistrictPlan,
+  type DistrictConfig,
+  computeOwnPlan,
+  type PlanningInputs,
+  computeCorridorPart,
 } from './district-plan.ts';
-import { isGoodReference } from './time-reference.ts';
+import { isAccurateEnough } from './time-reference.ts';
 
 /**
  * Interval between a district's messages, and the timeout after which a district is considered
  * unreachable.
  */
-const TELL_MS = 60_000;
-const SILENCE_MS = 150_000;
+const PUBLISH_INTERVAL_MS = 60_000;
+const PEER_TIMEOUT_MS = 150_000;
 /** Validity period of a plan, and how long before its expiry the plan is renewed. */
-const VALID_MS = 1_800_000;
-const RENEW_MS = 1_200_000;
+const PLAN_VALIDITY_MS = 1_800_000;
+const RENEW_BEFORE_EXPIRY_MS = 1_200_000;
 /**
  * A new plan is proposed only after all parts have been unchanged for this long, so that a brief
  * node restart does not trigger replanning.
  */
 const SETTLE_MS = 120_000;
 /** Maximum tolerated clock skew between districts. */
-const AHEAD_MS_MAX = 1_000;
+const CLOCK_SKEW_MS_MAX = 1_000;
 /** Offset corrections up to this size do not justify a new log entry. */
 const TOLERANCE_S = 0.2;
 
 export interface CorridorInput {
   /** The name of the corridor. All its districts must use the same name. */
   readonly corridor: string;
-  readonly filed: Filed;
+  readonly filed: DistrictConfig;
 }
 
 interface Context extends CorridorInput {
@@ -86,7 +86,7 @@ interface Context extends CorridorInput {
 }
 
 /** The current status of the district. The gateway sends this event every ten seconds. */
-export interface Look extends Present {
+export interface CorridorTick extends PlanningInputs {
   readonly type: 'corridor.look';
   /** Unix time and its error bound. The bound is null if it is unknown. */
   readonly atMs: number;
@@ -96,7 +96,7 @@ export interface Look extends Present {
 }
 
 type Events =
-  | Look
+  | CorridorTick
   /** A message arrived from another district, or from another gateway of this district. */
   | { readonly type: 'corridor.told'; readonly atMs: number; readonly message: CorridorMessage };
 
@@ -105,16 +105,16 @@ export type CorridorRequest =
   | { readonly type: 'corridor.adopt'; readonly plan: Plan }
   | { readonly type: 'corridor.refuse'; readonly by: string; readonly problems: readonly string[] };
 
-const othersThere = ({ peerMessages }: Context, atMs: number): string[] =>
+const reachablePeers = ({ peerMessages }: Context, atMs: number): string[] =>
   peerMessages.flatMap(([district, message]) =>
-    Math.abs(atMs - message.atMs) < SILENCE_MS ? [district] : [],
+    Math.abs(atMs - message.atMs) < PEER_TIMEOUT_MS ? [district] : [],
   );
 
 /**
  * Returns all other districts ever seen in the corridor, including unreachable ones, which may
  * return.
  */
-const othersKnown = ({ peerMessages, plan, filed }: Context): string[] => {
+const knownPeers = ({ peerMessages, plan, filed }: Context): string[] => {
   const named = [
     ...peerMessages.map(([one]) => one),
     ...(plan?.districts ?? []).map((d) => d.district),
@@ -123,19 +123,19 @@ const othersKnown = ({ peerMessages, plan, filed }: Context): string[] => {
 };
 
 /** Returns the inputs that the district's own plan and its part depend on. */
-const basisOf = (context: Context, { state, minute }: Look): readonly unknown[] => {
+const buildCacheKey = (context: Context, { state, minute }: CorridorTick): readonly unknown[] => {
   const { members, timetable } = state;
   const isTimed = timetable !== undefined || context.filed.plans.some(({ hours }) => hours);
-  return [members, timetable, isTimed && minute, ...othersKnown(context)];
+  return [members, timetable, isTimed && minute, ...knownPeers(context)];
 };
 
-const ownPart = (context: Context, look: Look): Pick<Context, 'own' | 'part'> => {
-  const own = ownPlan(context.filed, look);
-  const { state } = look;
-  return { own, part: partOf(context.filed, own, { state, others: othersKnown(context) }) };
+const computeOwnPart = (context: Context, tick: CorridorTick): Pick<Context, 'own' | 'part'> => {
+  const own = computeOwnPlan(context.filed, tick);
+  const { state } = tick;
+  return { own, part: computeCorridorPart(context.filed, own, { state, others: knownPeers(context) }) };
 };
 
-const partsOf = ({ peerMessages, filed, part }: Context) => [
+const collectParts = ({ peerMessages, filed, part }: Context) => [
   ...peerMessages.map(([district, message]) => [district, message.part] as const),
   ...(part ? [[filed.name, part] as const] : []),
 ];
@@ -147,39 +147,39 @@ const isValid = (plan: CorridorPlan | null, atMs: number): plan is CorridorPlan 
  * Returns the newer of two plans. Ignores a plan dated in the future, which would override all
  * later proposals.
  */
-const laterPlan = (
-  known: CorridorPlan | null,
-  told: CorridorPlan | undefined,
+const pickNewerPlan = (
+  current: CorridorPlan | null,
+  received: CorridorPlan | undefined,
   atMs: number,
 ): CorridorPlan | null => {
-  if (!told || told.number * 1000 > atMs + AHEAD_MS_MAX) return known;
-  if (told.untilMs > atMs + VALID_MS + AHEAD_MS_MAX) return known;
-  if (!known || told.number > known.number) return told;
-  return told.number === known.number && told.by < known.by ? told : known;
+  if (!received || received.number * 1000 > atMs + CLOCK_SKEW_MS_MAX) return current;
+  if (received.untilMs > atMs + PLAN_VALIDITY_MS + CLOCK_SKEW_MS_MAX) return current;
+  if (!current || received.number > current.number) return received;
+  return received.number === current.number && received.by < current.by ? received : current;
 };
 
 /** True if the plan was computed from the current parts of all reachable districts. */
-const fitsAll = (plan: CorridorPlan, context: Context, atMs: number): boolean => {
-  const there = new Set([...othersThere(context, atMs), context.filed.name]);
-  return partsOf(context)
-    .filter(([district]) => there.has(district))
+const matchesCurrentParts = (plan: CorridorPlan, context: Context, atMs: number): boolean => {
+  const reachable = new Set([...reachablePeers(context, atMs), context.filed.name]);
+  return collectParts(context)
+    .filter(([district]) => reachable.has(district))
     .every(([district, part]) =>
       plan.districts.some((one) => one.district === district && one.digest === digestOf(part)),
     );
 };
 
 /** Returns a new or renewed plan to propose, or undefined if none is due. */
-const proposal = (context: Context, atMs: number): CorridorPlan | undefined => {
+const proposePlan = (context: Context, atMs: number): CorridorPlan | undefined => {
   const { plan, filed, known } = context;
   const number = Math.max(Math.floor(atMs / 1000), (plan?.number ?? 0) + 1);
-  const news = { number, by: filed.name, untilMs: atMs + VALID_MS };
-  if (isValid(plan, atMs) && fitsAll(plan, context, atMs)) {
-    return plan.untilMs - atMs < RENEW_MS ? { ...plan, ...news } : undefined;
+  const header = { number, by: filed.name, untilMs: atMs + PLAN_VALIDITY_MS };
+  if (isValid(plan, atMs) && matchesCurrentParts(plan, context, atMs)) {
+    return plan.untilMs - atMs < RENEW_BEFORE_EXPIRY_MS ? { ...plan, ...header } : undefined;
   }
   if (!known || atMs - known.sinceMs < SETTLE_MS) return undefined;
-  const parts = partsOf(context);
+  const parts = collectParts(context);
   const isJoined = parts.some(([, { borders }]) => borders.length > 0);
-  return isJoined ? { ...news, ...planCorridor(parts) } : undefined;
+  return isJoined ? { ...header, ...planCorridor(parts) } : undefined;
 };
 
 export const corridorMachine = setup({
@@ -192,63 +192,63 @@ export const corridorMachine = setup({
   guards: {
     isUnsure: ({ event }) => {
       assertEvent(event, 'corridor.look');
-      return !isGoodReference(event.boundMs) || event.aheadMs === null;
+      return !isAccurateEnough(event.boundMs) || event.aheadMs === null;
     },
-    isAlone: ({ context, event }) => othersThere(context, event.atMs).length === 0,
+    isAlone: ({ context, event }) => reachablePeers(context, event.atMs).length === 0,
     isFirst: ({ context, event }) =>
-      othersThere(context, event.atMs).every((other) => context.filed.name < other),
+      reachablePeers(context, event.atMs).every((other) => context.filed.name < other),
   },
   actions: {
-    hear: assign(({ context, event }) => {
+    recordMessage: assign(({ context, event }) => {
       assertEvent(event, 'corridor.told');
       const { peerMessages, filed } = context;
       const { message, atMs } = event;
       const { district } = message;
-      const plan = laterPlan(context.plan, message.plan, atMs);
+      const plan = pickNewerPlan(context.plan, message.plan, atMs);
       const isKnown = peerMessages.some(([one]) => one === district);
       const isOther =
         district !== filed.name && (isKnown || peerMessages.length < DISTRICTS_MAX - 1);
       return { plan, ...(isOther && { peerMessages: withPair(peerMessages, district, message) }) };
     }),
-    notePart: assign(({ context, event }) => {
+    updatePart: assign(({ context, event }) => {
       assertEvent(event, 'corridor.look');
-      const basis = basisOf(context, event);
+      const basis = buildCacheKey(context, event);
       const isSame =
         basis.length === context.basis.length && basis.every((one, k) => one === context.basis[k]);
-      const next = isSame ? context : { ...context, ...ownPart(context, event), basis };
-      const digest = digestOf(partsOf(next));
+      const next = isSame ? context : { ...context, ...computeOwnPart(context, event), basis };
+      const digest = digestOf(collectParts(next));
       if (digest === context.known?.digest) return next;
       return { ...next, known: { digest, sinceMs: event.atMs } };
     }),
     propose: assign(({ context, event }) => ({
-      plan: proposal(context, event.atMs) ?? context.plan,
+      plan: proposePlan(context, event.atMs) ?? context.plan,
     })),
     adopt: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'corridor.look');
       const { plan, own, filed, corridor } = context;
       const { state, atMs, aheadMs } = event;
-      const present = state.plan;
-      if (!isValid(plan, atMs) || !own || !present || aheadMs === null) return;
-      const isConcerned = plan.districts.some(
+      const active = state.plan;
+      if (!isValid(plan, atMs) || !own || !active || aheadMs === null) return;
+      const isIncluded = plan.districts.some(
         ({ district, intersections }) => district === filed.name && intersections.length > 0,
       );
-      if (!isConcerned || !(isOwnChoice(present) || isOfCorridor(state))) return;
+      if (!isIncluded || !(isAutomaticPlan(active) || hasCorridorPlan(state))) return;
       const id = `corridor:${corridor}.${plan.number}`;
-      const wanted = districtPlan(id, { plan, own, filed, state, aheadMs });
-      if (present.id === id && differenceS(present, wanted) <= TOLERANCE_S) return;
-      const problems = problemsOf(state, { kind: 'plan.adopt', plan: wanted });
+      const desired = deriveDistrictPlan(id, { plan, own, filed, state, aheadMs });
+      if (active.id === id && maxOffsetDifferenceS(active, desired) <= TOLERANCE_S) return;
+      const problems = validateCommand(state, { kind: 'plan.adopt', plan: desired });
       if (problems.length > 0) enqueue.emit({ type: 'corridor.refuse', by: plan.by, problems });
-      else enqueue.emit({ type: 'corridor.adopt', plan: wanted });
+      else enqueue.emit({ type: 'corridor.adopt', plan: desired });
     }),
-    tell: enqueueActions(({ context, event, enqueue }) => {
+    publish: enqueueActions(({ context, event, enqueue }) => {
       const { part, plan, filed, lastPublished } = context;
       const { atMs } = event;
       if (!part) return;
-      const news = { part, ...(isValid(plan, atMs) && { plan }) };
-      const digest = digestOf(news);
-      if (lastPublished?.digest === digest && atMs - lastPublished.atMs < TELL_MS) return;
+      const content = { part, ...(isValid(plan, atMs) && { plan }) };
+      const digest = digestOf(content);
+      if (lastPublished?.digest === digest && atMs - lastPublished.atMs < PUBLISH_INTERVAL_MS) return;
       enqueue.assign({ lastPublished: { digest, atMs } });
-      enqueue.emit({ type: 'corridor.tell', message: { district: filed.name, atMs, ...news } });
+      enqueue.emit({ type: 'corridor.tell', message: { district: filed.name, atMs, ...content } });
     }),
   },
 }).createMachine({
@@ -265,16 +265,16 @@ export const corridorMachine = setup({
   }),
   initial: 'unsure',
   on: {
-    'corridor.told': { actions: 'hear' },
+    'corridor.told': { actions: 'recordMessage' },
     'corridor.look': [
       { guard: 'isUnsure', target: '.unsure' },
-      { guard: 'isAlone', target: '.alone', actions: ['notePart', 'adopt', 'tell'] },
+      { guard: 'isAlone', target: '.alone', actions: ['updatePart', 'adopt', 'publish'] },
       {
         guard: 'isFirst',
         target: '.proposing',
-        actions: ['notePart', 'propose', 'adopt', 'tell'],
+        actions: ['updatePart', 'propose', 'adopt', 'publish'],
       },
-      { target: '.following', actions: ['notePart', 'adopt', 'tell'] },
+      { target: '.following', actions: ['updatePart', 'adopt', 'publish'] },
     ],
   },
   states: {

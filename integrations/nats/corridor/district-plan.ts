@@ -10,27 +10,27 @@
  * Rejected alternative: a plan field for the shift. Nodes of earlier releases would reject that
  * field, and with it the log.
  */
-import { corridorsOf } from '../../../machines/coordination/corridors.ts';
-import { withOrderedHours } from '../../../machines/coordination/ordered-hours.ts';
-import { changedPlan } from '../../../machines/coordination/plan-changes.ts';
-import { nextPlan } from '../../../machines/coordination/plan-selection.ts';
+import { findCorridors } from '../../../machines/coordination/corridors.ts';
+import { applyTimetable } from '../../../machines/coordination/ordered-hours.ts';
+import { applyPlanChanges } from '../../../machines/coordination/plan-changes.ts';
+import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Border, Link } from '../../../protocol/district/district.ts';
-import type { FiledPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { type CorridorPart, type CorridorPlan, STOPS_MAX } from './corridor-messages.ts';
 
 /** The fields of the district file that corridor planning needs. */
-export interface Filed {
+export interface DistrictConfig {
   readonly name: string;
   readonly links: readonly Link[];
-  readonly plans: readonly FiledPlan[];
+  readonly plans: readonly ConfiguredPlan[];
   readonly borders?: readonly Border[];
 }
 
 /** The inputs to a district's plan that do not come from the district file. */
-export interface Present {
+export interface PlanningInputs {
   readonly state: State;
   /** Minutes since midnight and the current day names, used to select scheduled plans. */
   readonly minute: number;
@@ -38,9 +38,9 @@ export interface Present {
 }
 
 /** Computes the plan that the district would choose without a corridor or traffic measurements. */
-export const ownPlan = ({ plans }: Filed, { state, minute, days }: Present): Plan =>
-  nextPlan({
-    filed: withOrderedHours(plans, state.timetable),
+export const computeOwnPlan = ({ plans }: DistrictConfig, { state, minute, days }: PlanningInputs): Plan =>
+  selectNextPlan({
+    filed: applyTimetable(plans, state.timetable),
     state,
     minute,
     days,
@@ -54,26 +54,26 @@ export const ownPlan = ({ plans }: Filed, { state, minute, days }: Present): Pla
  * Returns the intersections along the busiest street that ends at `id`, or only `id` if there is no
  * such street.
  */
-const streetTo = (id: string, corridors: ReturnType<typeof corridorsOf>): readonly string[] =>
+const findStreetEndingAt = (id: string, corridors: ReturnType<typeof findCorridors>): readonly string[] =>
   corridors.find(({ stops }) => stops[0] === id || stops.at(-1) === id)?.stops ?? [id];
 
 /**
  * Computes the district's part: the streets that lead to the districts in `others`, with all inputs
  * that their offsets depend on.
  */
-export const partOf = (
-  filed: Filed,
+export const computeCorridorPart = (
+  filed: DistrictConfig,
   { intersections: planned, cycleS }: Plan,
   { state, others }: { readonly state: State; readonly others: readonly string[] },
 ): CorridorPart => {
   const served = intersectionsOf(state);
-  const isHere = (id: string) => served.some((one) => one.id === id);
+  const isLocal = (id: string) => served.some((one) => one.id === id);
   const borders = (filed.borders ?? []).filter(
-    ({ district, from, to }) => others.includes(district) && (isHere(from) || isHere(to)),
+    ({ district, from, to }) => others.includes(district) && (isLocal(from) || isLocal(to)),
   );
-  const corridors = corridorsOf(served, filed.links);
+  const corridors = findCorridors(served, filed.links);
   const stops = new Set(
-    borders.flatMap(({ from, to }) => streetTo(isHere(from) ? from : to, corridors)),
+    borders.flatMap(({ from, to }) => findStreetEndingAt(isLocal(from) ? from : to, corridors)),
   );
   const chosen = new Set([...stops].sort().slice(0, STOPS_MAX));
   const byId = (a: { id: string }, b: { id: string }) => (a.id < b.id ? -1 : 1);
@@ -88,14 +88,14 @@ export const partOf = (
 
 const mod = (value: number, by: number) => ((value % by) + by) % by;
 /** Wraps an offset into the cycle and rounds it to the plan resolution of 0.01 s. */
-const offsetIn = (seconds: number, cycleS: number) =>
+const normaliseOffset = (seconds: number, cycleS: number) =>
   mod(Math.round(mod(seconds, cycleS) * 100) / 100, cycleS);
 
-const neighboursOf = (links: readonly Link[]): ReadonlyMap<string, readonly string[]> => {
+const indexNeighbours = (links: readonly Link[]): ReadonlyMap<string, readonly string[]> => {
   const neighbours = new Map<string, string[]>();
   const add = (one: string, other: string) => {
-    const known = neighbours.get(one);
-    if (known) known.push(other);
+    const existing = neighbours.get(one);
+    if (existing) existing.push(other);
     else neighbours.set(one, [other]);
   };
   for (const { from, to } of links) {
@@ -111,43 +111,43 @@ const neighboursOf = (links: readonly Link[]): ReadonlyMap<string, readonly stri
  *
  * `aheadMs` is cluster time minus Unix time.
  */
-export const districtPlan = (
+export const deriveDistrictPlan = (
   id: string,
   { plan: corridor, own, filed, state, aheadMs }: DistrictPlanInput,
 ): Plan => {
   const { cycleS } = corridor;
   const served = intersectionsOf(state);
-  const given = new Map(
+  const corridorTimings = new Map(
     corridor.districts
       .find(({ district }) => district === filed.name)
       ?.intersections.map((one) => [one.id, one]),
   );
-  const stretched = changedPlan(own, { cycleS, offsets: [], splits: [] }, served).intersections;
-  const before = new Map(stretched.map((one) => [one.id, one.offsetS]));
+  const rescaled = applyPlanChanges(own, { cycleS, offsets: [], splits: [] }, served).intersections;
+  const ownOffsets = new Map(rescaled.map((one) => [one.id, one.offsetS]));
   /** Shift of each intersection's offset relative to the district's own plan. */
-  const laterS = new Map(
-    [...given].map(([one, { offsetS }]) => [one, offsetS - (before.get(one) ?? 0)]),
+  const shiftsS = new Map(
+    [...corridorTimings].map(([one, { offsetS }]) => [one, offsetS - (ownOffsets.get(one) ?? 0)]),
   );
-  const neighbours = neighboursOf(filed.links);
+  const neighbours = indexNeighbours(filed.links);
   // Breadth-first search: iterating a Map also visits the entries added during iteration.
-  for (const [place, shiftS] of laterS) {
-    for (const next of neighbours.get(place) ?? []) {
-      if (!laterS.has(next)) laterS.set(next, shiftS);
+  for (const [intersectionId, shiftS] of shiftsS) {
+    for (const next of neighbours.get(intersectionId) ?? []) {
+      if (!shiftsS.has(next)) shiftsS.set(next, shiftS);
     }
   }
-  const shifted = ({ id: one, offsetS, splits }: IntersectionPlan): IntersectionPlan => ({
+  const applyShift = ({ id: one, offsetS, splits }: IntersectionPlan): IntersectionPlan => ({
     id: one,
-    offsetS: offsetIn(offsetS + (laterS.get(one) ?? 0) + aheadMs / 1000, cycleS),
-    splits: given.get(one)?.splits ?? splits,
+    offsetS: normaliseOffset(offsetS + (shiftsS.get(one) ?? 0) + aheadMs / 1000, cycleS),
+    splits: corridorTimings.get(one)?.splits ?? splits,
   });
-  return { id, cycleS, intersections: stretched.map(shifted) };
+  return { id, cycleS, intersections: rescaled.map(applyShift) };
 };
 
 interface DistrictPlanInput {
   readonly plan: CorridorPlan;
   /** The plan that the district would use without the corridor. */
   readonly own: Plan;
-  readonly filed: Filed;
+  readonly filed: DistrictConfig;
   readonly state: State;
   readonly aheadMs: number;
 }
@@ -156,7 +156,7 @@ interface DistrictPlanInput {
  * Returns the largest offset difference between two plans, or Infinity if they differ in more than
  * their offsets.
  */
-export const differenceS = (a: Plan, b: Plan): number => {
+export const maxOffsetDifferenceS = (a: Plan, b: Plan): number => {
   if (a.cycleS !== b.cycleS || a.intersections.length !== b.intersections.length) return Infinity;
   const others = new Map(b.intersections.map((one) => [one.id, one]));
   return Math.max(
@@ -164,8 +164,8 @@ export const differenceS = (a: Plan, b: Plan): number => {
     ...a.intersections.map(({ id, offsetS, splits }) => {
       const other = others.get(id);
       if (!other || JSON.stringify(other.splits) !== JSON.stringify(splits)) return Infinity;
-      const apartS = mod(offsetS - other.offsetS, a.cycleS);
-      return Math.min(apartS, a.cycleS - apartS);
+      const deltaS = mod(offsetS - other.offsetS, a.cycleS);
+      return Math.min(deltaS, a.cycleS - deltaS);
     }),
   );
 };

@@ -15,20 +15,20 @@ const [REFERENCE, SYSTEM_TIME, ROOT_DELAY, ROOT_DISPERSION, LEAP_STATUS] = [0, 4
  * Reference id of a chronyd that follows its own clock (the `local` directive). The error of such a
  * clock is unbounded.
  */
-const ITSELF = '7F7F0101';
+const LOCAL_REFERENCE_ID = '7F7F0101';
 
 /**
  * Computes the error bound of the host's clock, in milliseconds, from the output of `chronyc -c
  * tracking`, using the formula in the chronyc manual. Returns null if the host is not synchronised.
  */
-export const boundOfChrony = (output: string): number | null => {
+export const parseChronyBound = (output: string): number | null => {
   const fields = output.trim().split(',');
-  const secondsAt = (place: number) => Math.abs(Number.parseFloat(fields[place] ?? ''));
-  if (fields[REFERENCE] === ITSELF || fields[LEAP_STATUS] === 'Not synchronised') return null;
+  const secondsAt = (index: number) => Math.abs(Number.parseFloat(fields[index] ?? ''));
+  if (fields[REFERENCE] === LOCAL_REFERENCE_ID || fields[LEAP_STATUS] === 'Not synchronised') return null;
   const errorS = secondsAt(SYSTEM_TIME) + secondsAt(ROOT_DISPERSION) + secondsAt(ROOT_DELAY) / 2;
   return Number.isFinite(errorS) && fields.length > LEAP_STATUS ? errorS * 1000 : null;
 };
 
 /** True if a clock with this error bound is accurate enough for a corridor. */
-export const isGoodReference = (boundMs: number | null): boundMs is number =>
+export const isAccurateEnough = (boundMs: number | null): boundMs is number =>
   boundMs !== null && boundMs <= BOUND_MS_MAX;

@@ -7,19 +7,19 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { type Actor, createActor } from 'xstate';
-import { daysOf, localTimeIn } from '../../../actors/bus/clock.ts';
+import { getDayNames, createLocalTimeConverter } from '../../../actors/bus/clock.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
 import { corridorMachine } from '../corridor/corridor.ts';
 import { corridorCheck } from '../corridor/corridor-messages.ts';
-import { BOUND_MS_MAX, boundOfChrony } from '../corridor/time-reference.ts';
-import { bytesOf, read } from '../messages.ts';
-import { subjectsOf, tokenOf } from '../subjects.ts';
+import { BOUND_MS_MAX, parseChronyBound } from '../corridor/time-reference.ts';
+import { encodeJson, decodeJson } from '../messages.ts';
+import { subjectsOf, toSubjectToken } from '../subjects.ts';
 
-const LOOK_MS = 10_000;
+const TICK_INTERVAL_MS = 10_000;
 /** Timeout for the `chronyc` command. */
-const CHRONY_MS_MAX = 2_000;
+const CHRONY_TIMEOUT_MS = 2_000;
 
 interface MemberOptions {
   readonly corridor: string;
@@ -30,11 +30,11 @@ interface MemberOptions {
    * Error bound of this host's clock, in milliseconds. If omitted, the bound is read from chrony.
    */
   readonly clockBound?: number;
-  readonly tell: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 /** The message to log when the corridor machine enters each state. */
-const PARTS = {
+const STATE_MESSAGES = {
   unsure:
     `the clock of this host is not known to be accurate to within ${BOUND_MS_MAX} ms, ` +
     'so the district does not join the corridor (see --clock-bound)',
@@ -46,49 +46,49 @@ const PARTS = {
 export class CorridorMember {
   readonly #options: MemberOptions;
   readonly #actor: Actor<typeof corridorMachine>;
-  readonly #localTime: ReturnType<typeof localTimeIn>;
+  readonly #localTime: ReturnType<typeof createLocalTimeConverter>;
   readonly #timer: NodeJS.Timeout;
-  readonly #stopListening: () => void;
+  readonly #unsubscribe: () => void;
   #isAdopting = false;
   #isClosed = false;
-  #part: keyof typeof PARTS | undefined;
+  #lastState: keyof typeof STATE_MESSAGES | undefined;
   #lastText = '';
 
   constructor(options: MemberOptions) {
     this.#options = options;
     const { corridor, district, connection } = options;
-    this.#localTime = localTimeIn(district.timeZone);
+    this.#localTime = createLocalTimeConverter(district.timeZone);
     this.#actor = createActor(corridorMachine, { input: { corridor, filed: district } });
-    const subject = subjectsOf(tokenOf(district.name)).corridor(corridor);
+    const subject = subjectsOf(toSubjectToken(district.name)).corridor(corridor);
     this.#actor.on('corridor.tell', ({ message }) => {
-      if (!connection.isClosed()) connection.publish(subject, bytesOf(message));
+      if (!connection.isClosed()) connection.publish(subject, encodeJson(message));
     });
     this.#actor.on('corridor.adopt', ({ plan }) => void this.#adopt(plan));
     this.#actor.on('corridor.refuse', ({ by, problems }) =>
-      this.#tell(`rejected the plan proposed by ${by}: ${problems.join('; ')}`),
+      this.#log(`rejected the plan proposed by ${by}: ${problems.join('; ')}`),
     );
-    const all = connection.subscribe(subjectsOf('*').corridor(corridor), {
+    const subscription = connection.subscribe(subjectsOf('*').corridor(corridor), {
       callback: (_, { data }) => {
-        const message = read(data, corridorCheck);
+        const message = decodeJson(data, corridorCheck);
         if (message) this.#actor.send({ type: 'corridor.told', atMs: Date.now(), message });
       },
     });
-    this.#stopListening = () => all.unsubscribe();
+    this.#unsubscribe = () => subscription.unsubscribe();
     this.#actor.start();
-    this.#timer = setInterval(() => void this.#look(), LOOK_MS);
-    void this.#look();
+    this.#timer = setInterval(() => void this.#tick(), TICK_INTERVAL_MS);
+    void this.#tick();
   }
 
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#timer);
-    this.#stopListening();
+    this.#unsubscribe();
     this.#actor.stop();
   }
 
-  async #look(): Promise<void> {
+  async #tick(): Promise<void> {
     const { observer, district, clockBound } = this.#options;
-    const boundMs = clockBound ?? (await boundByChrony());
+    const boundMs = clockBound ?? (await queryChronyBound());
     if (this.#isClosed) return;
     const atMs = Date.now();
     const commonMs = observer.commonMs();
@@ -100,11 +100,11 @@ export class CorridorMember {
       minute,
       state: observer.state(),
       aheadMs: commonMs === undefined ? null : commonMs - atMs,
-      days: daysOf(date, district.holidays ?? []),
+      days: getDayNames(date, district.holidays ?? []),
     });
     const { value } = this.#actor.getSnapshot();
-    if (value !== this.#part) this.#tell(PARTS[value]);
-    this.#part = value;
+    if (value !== this.#lastState) this.#log(STATE_MESSAGES[value]);
+    this.#lastState = value;
   }
 
   async #adopt(plan: Plan): Promise<void> {
@@ -112,25 +112,25 @@ export class CorridorMember {
     this.#isAdopting = true;
     try {
       const { index } = await this.#options.observer.commit({ kind: 'plan.adopt', plan });
-      this.#tell(`plan ${plan.id} committed as entry ${index}`);
+      this.#log(`plan ${plan.id} committed as entry ${index}`);
     } catch (error) {
-      this.#tell((error as Error).message);
+      this.#log((error as Error).message);
     }
     this.#isAdopting = false;
   }
 
-  #tell(text: string): void {
+  #log(text: string): void {
     if (text === this.#lastText) return;
     this.#lastText = text;
-    this.#options.tell(`corridor ${this.#options.corridor}: ${text}`);
+    this.#options.log(`corridor ${this.#options.corridor}: ${text}`);
   }
 }
 
-const boundByChrony = async (): Promise<number | null> => {
+const queryChronyBound = async (): Promise<number | null> => {
   try {
     const run = promisify(execFile);
-    const { stdout } = await run('chronyc', ['-c', 'tracking'], { timeout: CHRONY_MS_MAX });
-    return boundOfChrony(stdout);
+    const { stdout } = await run('chronyc', ['-c', 'tracking'], { timeout: CHRONY_TIMEOUT_MS });
+    return parseChronyBound(stdout);
   } catch {
     // chrony is not installed or did not respond.
     return null;

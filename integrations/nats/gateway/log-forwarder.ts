@@ -4,19 +4,19 @@
  * after a restart.
  */
 
-import type { Teller } from '../district-report.ts';
-import { checks, type LogPart, PART_ROWS_MAX, read } from '../messages.ts';
+import type { ReportHeader } from '../district-report.ts';
+import { messageChecks, type LogChunk, CHUNK_ROWS_MAX, decodeJson } from '../messages.ts';
 import type { StreamEngine } from './stream-engine.ts';
 
 /** Maximum age of the events in the first chunk. */
-const BACK_MS_MAX = 24 * 3_600_000;
+const BACKFILL_MS_MAX = 24 * 3_600_000;
 /**
  * After a longer period without events, the forwarder checks whether the cabinet has deleted
  * events.
  */
 const QUIET_MS_MAX = 3_600_000;
 /** The interval between two rounds of forwarding. */
-const FORWARD_MS = 60_000;
+const FORWARD_INTERVAL_MS = 60_000;
 
 interface LoggedEvent {
   /** In milliseconds since the Unix epoch. */
@@ -38,7 +38,7 @@ export interface LogSource {
 interface ForwarderOptions {
   readonly engine: StreamEngine;
   readonly logs: LogSource;
-  readonly tell: () => Teller;
+  readonly createHeader: () => ReportHeader;
 }
 
 /**
@@ -47,26 +47,26 @@ interface ForwarderOptions {
  */
 const forwardLog = async (
   intersection: string,
-  { engine, logs, tell }: ForwarderOptions,
+  { engine, logs, createHeader }: ForwarderOptions,
 ): Promise<void> => {
-  const nextPart = async (bytes: Uint8Array | undefined): Promise<LogPart | undefined> => {
-    const before = bytes && read(bytes, checks.log);
-    const teller = tell();
-    const sinceMs = before?.untilMs ?? teller.atMs - BACK_MS_MAX;
+  const buildNextChunk = async (bytes: Uint8Array | undefined): Promise<LogChunk | undefined> => {
+    const previous = bytes && decodeJson(bytes, messageChecks.log);
+    const header = createHeader();
+    const sinceMs = previous?.untilMs ?? header.atMs - BACKFILL_MS_MAX;
     // Stop `lateMsMax` before the current time, because more recent events may not have been
     // written yet.
-    const wanted = { fromMs: sinceMs, untilMs: teller.atMs - logs.lateMsMax };
-    const { events, untilMs } = await eventsBetween(logs, intersection, wanted);
+    const range = { fromMs: sinceMs, untilMs: header.atMs - logs.lateMsMax };
+    const { events, untilMs } = await readChunk(logs, intersection, range);
     const [first] = events;
     if (!first) return undefined;
-    const isLate = before !== undefined && first.at > sinceMs + QUIET_MS_MAX;
-    const keptMs = isLate ? await logs.retainedSince(intersection) : 0;
-    const lostMs = Math.max(0, keptMs - sinceMs);
+    const isAfterQuietPeriod = previous !== undefined && first.at > sinceMs + QUIET_MS_MAX;
+    const retainedSinceMs = isAfterQuietPeriod ? await logs.retainedSince(intersection) : 0;
+    const lostMs = Math.max(0, retainedSinceMs - sinceMs);
     // Exclude the periods without data: before the first chunk, and where the cabinet deleted
     // events.
-    const fromMs = before ? sinceMs + lostMs : first.at;
+    const fromMs = previous ? sinceMs + lostMs : first.at;
     return {
-      ...teller,
+      ...header,
       intersection,
       fromMs,
       untilMs,
@@ -74,28 +74,28 @@ const forwardLog = async (
       rows: events.map(({ at, code, parameter }) => [at - fromMs, code, parameter]),
     };
   };
-  while (await engine.append(intersection, nextPart));
+  while (await engine.append(intersection, buildNextChunk));
 };
 
-interface Part {
+interface Chunk {
   readonly events: readonly LoggedEvent[];
   /** All events before this time are in this chunk or an earlier one. */
   readonly untilMs: number;
 }
 
-const eventsBetween = async (
+const readChunk = async (
   logs: LogSource,
   intersection: string,
   { fromMs, untilMs }: { fromMs: number; untilMs: number },
-): Promise<Part> => {
+): Promise<Chunk> => {
   const events: LoggedEvent[] = [];
-  for await (const some of logs.events(intersection, fromMs)) {
-    for (const event of some) if (event.at >= fromMs && event.at < untilMs) events.push(event);
-    if (events.length > PART_ROWS_MAX) break;
+  for await (const batch of logs.events(intersection, fromMs)) {
+    for (const event of batch) if (event.at >= fromMs && event.at < untilMs) events.push(event);
+    if (events.length > CHUNK_ROWS_MAX) break;
   }
-  if (events.length <= PART_ROWS_MAX) return { events, untilMs };
+  if (events.length <= CHUNK_ROWS_MAX) return { events, untilMs };
   // Keep events with the same timestamp in the same chunk.
-  const end = events[PART_ROWS_MAX]?.at ?? untilMs;
+  const end = events[CHUNK_ROWS_MAX]?.at ?? untilMs;
   return { events: events.filter(({ at }) => at < end), untilMs: end };
 };
 
@@ -103,7 +103,7 @@ const eventsBetween = async (
 export const forwardLogs = (intersections: readonly string[], options: ForwarderOptions): void => {
   const forward = async () => {
     for (const intersection of intersections) await forwardLog(intersection, options);
-    setTimeout(forward, FORWARD_MS);
+    setTimeout(forward, FORWARD_INTERVAL_MS);
   };
   void forward();
 };

@@ -8,8 +8,8 @@ import type { GreenwaveNode } from '../../../actors/node.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { BorderForecasts } from '../border-forecasts.ts';
-import { bytesOf } from '../messages.ts';
-import { subjectsOf, tokenOf } from '../subjects.ts';
+import { encodeJson } from '../messages.ts';
+import { subjectsOf, toSubjectToken } from '../subjects.ts';
 
 interface ExchangeOptions {
   readonly district: District;
@@ -21,21 +21,21 @@ interface ExchangeOptions {
 /** Starts the exchange and returns a function that stops it. */
 export const exchangePlatoons = ({ district, node, connection }: ExchangeOptions): (() => void) => {
   const forecasts = new BorderForecasts(district);
-  const own = subjectsOf(tokenOf(district.name));
+  const ownSubjects = subjectsOf(toSubjectToken(district.name));
   let isClosed = false;
   node.watch((emitted) => {
     // The watcher also receives messages from other nodes.
     const event = emitted as BusEvent;
     if (event.type !== 'arrivals.forecast' || isClosed || connection.isClosed()) return;
-    for (const { district: to, message } of forecasts.tell(event, Date.now())) {
-      connection.publish(own.platoons(to), bytesOf(message));
+    for (const { district: to, message } of forecasts.exportForecast(event, Date.now())) {
+      connection.publish(ownSubjects.platoons(to), encodeJson(message));
     }
   });
   const subscriptions = forecasts.districts.map((from): Subscription => {
-    const subject = subjectsOf(tokenOf(from)).platoons(district.name);
+    const subject = subjectsOf(toSubjectToken(from)).platoons(district.name);
     return connection.subscribe(subject, {
       callback: (_, { data }) => {
-        const forecast = forecasts.hear(data, from, Date.now());
+        const forecast = forecasts.importForecast(data, from, Date.now());
         if (forecast) node.tell(forecast);
       },
     });

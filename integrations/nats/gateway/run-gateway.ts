@@ -8,26 +8,26 @@ import { randomUUID } from 'node:crypto';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { type Joining, withObserver } from '../../../runtime/operator/observer.ts';
+import { type JoinOptions, withObserver } from '../../../runtime/operator/observer.ts';
 import { connectToNats, type NatsOptions } from '../client/connection.ts';
 import { Gateway } from '../gateway.ts';
 import { CorridorMember } from './corridor-member.ts';
 import { forwardLogs, type LogSource } from './log-forwarder.ts';
-import { OperatorsDesk } from './operators-desk.ts';
+import { OperatorService } from './operators-desk.ts';
 import { exchangePlatoons } from './platoon-exchange.ts';
 import { StreamEngine } from './stream-engine.ts';
 
 /**
  * Interval between surveys of the nodes' alarms, and how long the nodes report after each survey.
  */
-const ASK_MS = 10_000;
-const FOLLOW_MS = 30_000;
+const SURVEY_INTERVAL_MS = 10_000;
+const SURVEY_DURATION_MS = 30_000;
 /** Delay between attempts to discover the district. */
-const FIND_AGAIN_MS = 2_000;
+const DISCOVERY_RETRY_DELAY_MS = 2_000;
 
-export interface GatewayRunOptions extends NatsOptions, Omit<Joining, 'onEvent' | 'onlyWatches'> {
+export interface GatewayRunOptions extends NatsOptions, Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
   /** Size limit of the stream in which the local server buffers messages for the control centre. */
-  readonly keptBytesMax: number;
+  readonly retainedBytesMax: number;
   readonly acceptsUnsignedOrders: boolean;
   /** The event logs to forward, if any. */
   readonly logs: LogSource | undefined;
@@ -44,20 +44,20 @@ export interface GatewayRunOptions extends NatsOptions, Omit<Joining, 'onEvent' 
 /** Waits for the server and the district without a timeout, then runs until `stopped` resolves. */
 export const runGateway = async (
   district: District,
-  { keptBytesMax, acceptsUnsignedOrders, logs, report, stopped, ...options }: GatewayRunOptions,
+  { retainedBytesMax, acceptsUnsignedOrders, logs, report, stopped, ...options }: GatewayRunOptions,
 ): Promise<void> => {
   report(`connecting to ${options.nats}`);
   const connection = await connectToNats(options, {
     name: `greenwave city ${district.name}`,
-    isPatient: true,
+    waitsForServer: true,
   });
   report(`connected to ${options.nats}`);
   const engine = new StreamEngine({
     connection,
     district: district.name,
-    keptBytesMax,
-    tell: (trouble) =>
-      report(trouble === undefined ? 'the NATS server is storing events' : trouble),
+    retainedBytesMax,
+    onError: (error) =>
+      report(error === undefined ? 'the NATS server is storing events' : error),
   });
   const name = randomUUID();
   const gateway = new Gateway({
@@ -65,38 +65,38 @@ export const runGateway = async (
     engine,
     gateway: name,
     clock: { setTimeout, clearTimeout, wall: Date.now },
-    tell: ({ text }) => report(text),
+    onEvent: ({ text }) => report(text),
   });
-  const desk = new OperatorsDesk({
+  const operatorService = new OperatorService({
     connection,
-    tell: report,
+    log: report,
     gateway: name,
     district: district.name,
     keys: options.keyring,
-    isOpen: acceptsUnsignedOrders,
+    acceptsUnsignedOrders,
   });
   const onEvent: typeof gateway.record = (event) => {
     gateway.record(event);
-    desk.record(event);
+    operatorService.record(event);
   };
   const { corridor, clockBound } = options;
   const onlyWatches = corridor === undefined;
   const joining = { ...options, onlyWatches, onEvent };
-  await untilFound(report, () =>
+  await retryUntilJoined(report, () =>
     withObserver(district, joining, async (observer) => {
       const { node } = observer;
       report(`discovered district ${district.name}`);
       gateway.open(() => node.stateOf('replica')?.context as Replica | undefined);
-      desk.open(observer);
-      const ask = () => node.survey(FOLLOW_MS, { alarms: true });
-      ask();
-      setInterval(ask, ASK_MS);
+      operatorService.open(observer);
+      const surveyAlarms = () => node.survey(SURVEY_DURATION_MS, { alarms: true });
+      surveyAlarms();
+      setInterval(surveyAlarms, SURVEY_INTERVAL_MS);
       if (logs) {
         const ids = district.intersections.map(({ id }) => id);
-        const tell = () => ({ district: district.name, gateway: name, atMs: Date.now() });
-        forwardLogs(ids, { engine, logs, tell });
+        const createHeader = () => ({ district: district.name, gateway: name, atMs: Date.now() });
+        forwardLogs(ids, { engine, logs, createHeader });
       }
-      const endExchange = exchangePlatoons({ district, node, connection });
+      const stopExchange = exchangePlatoons({ district, node, connection });
       const member =
         corridor !== undefined &&
         new CorridorMember({
@@ -104,13 +104,13 @@ export const runGateway = async (
           district,
           observer,
           connection,
-          tell: report,
+          log: report,
           ...(clockBound !== undefined && { clockBound }),
         });
       await stopped;
       if (member) member.close();
-      endExchange();
-      desk.close();
+      stopExchange();
+      operatorService.close();
       gateway.close();
     }),
   );
@@ -119,7 +119,7 @@ export const runGateway = async (
 /**
  * Retries joining the district, which may start after its gateway or temporarily have no leader.
  */
-const untilFound = async (
+const retryUntilJoined = async (
   report: (text: string) => void,
   join: () => Promise<void>,
 ): Promise<void> => {
@@ -129,7 +129,7 @@ const untilFound = async (
     } catch (error) {
       if (!(error instanceof OperatorError)) throw error;
       report(error.message);
-      await new Promise((resolve) => setTimeout(resolve, FIND_AGAIN_MS));
+      await new Promise((resolve) => setTimeout(resolve, DISCOVERY_RETRY_DELAY_MS));
     }
   }
 };

@@ -16,65 +16,65 @@ import {
   jetstream,
 } from '@nats-io/jetstream';
 import type { NatsConnection } from '@nats-io/transport-node';
-import type { Engine } from '../gateway.ts';
-import { bytesOf, type CityEvent, checks, read, type Summary } from '../messages.ts';
-import { streamsOf, subjectsOf, tokenOf } from '../subjects.ts';
+import type { StorageEngine } from '../gateway.ts';
+import { encodeJson, type CityEvent, messageChecks, decodeJson, type Summary } from '../messages.ts';
+import { streamsOf, subjectsOf, toSubjectToken } from '../subjects.ts';
 
 /** Timeout for JetStream requests. */
-const ANSWER_MS_MAX = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 /** How long the district's server retains events for the control centre. */
-const KEPT_NS = 14 * 24 * 3_600 * 1e9;
+const RETENTION_NS = 14 * 24 * 3_600 * 1e9;
 /** JetStream error code for "wrong last sequence": the subject already has a message. */
-const WRITTEN = 10_071;
+const WRONG_LAST_SEQUENCE = 10_071;
 
 interface EngineOptions {
   readonly connection: NatsConnection;
   readonly district: string;
   /** Size limit of the stream that buffers events and logs for the control centre. */
-  readonly keptBytesMax: number;
+  readonly retainedBytesMax: number;
   /** Called with an error message when the server fails, and with undefined when it recovers. */
-  readonly tell: (trouble: string | undefined) => void;
+  readonly onError: (errorMessage: string | undefined) => void;
 }
 
-export class StreamEngine implements Engine {
+export class StreamEngine implements StorageEngine {
   readonly #options: EngineOptions;
   readonly #client: JetStreamClient;
   readonly #subjects: ReturnType<typeof subjectsOf>;
   #domain: string | undefined;
-  #isOpen = false;
-  #trouble: string | undefined;
+  #hasStreams = false;
+  #lastError: string | undefined;
 
   constructor(options: EngineOptions) {
     this.#options = options;
-    this.#client = jetstream(options.connection, { timeout: ANSWER_MS_MAX });
-    this.#subjects = subjectsOf(tokenOf(options.district));
+    this.#client = jetstream(options.connection, { timeout: REQUEST_TIMEOUT_MS });
+    this.#subjects = subjectsOf(toSubjectToken(options.district));
   }
 
-  keep = (event: CityEvent, done: (isKept: boolean) => void): void => {
+  keep = (event: CityEvent, done: (isStored: boolean) => void): void => {
     const subject = this.#subjects.event(event.id);
-    void this.#add(subject, event, { expect: { lastSubjectSequence: 0 } }).then(done);
+    void this.#publishOnce(subject, event, { expect: { lastSubjectSequence: 0 } }).then(done);
   };
 
-  replace: Engine['replace'] = (message) => {
+  replace: StorageEngine['replace'] = (message) => {
     const isSummary = 'term' in message;
     const publish = async () => {
-      await this.#open();
-      const told =
+      await this.#ensureStreams();
+      const payload =
         isSummary && this.#domain !== undefined ? { ...message, domain: this.#domain } : message;
-      await this.#client.publish(this.#subjects[isSummary ? 'summary' : 'map'], bytesOf(told));
+      await this.#client.publish(this.#subjects[isSummary ? 'summary' : 'map'], encodeJson(payload));
     };
-    void publish().catch((error) => this.#tell(error));
+    void publish().catch((error) => this.#reportStatus(error));
   };
 
-  lastSummary: Engine['lastSummary'] = (done) => {
+  lastSummary: StorageEngine['lastSummary'] = (done) => {
     const find = async (): Promise<Summary | null> => {
       const { last } = streamsOf(this.#options.district);
-      const bytes = (await this.#lastOn(last, this.#subjects.summary))?.data;
-      return (bytes && read(bytes, checks.summary)) ?? null;
+      const bytes = (await this.#getLastMessage(last, this.#subjects.summary))?.data;
+      return (bytes && decodeJson(bytes, messageChecks.summary)) ?? null;
     };
     void find()
       .catch((error) => {
-        this.#tell(error);
+        this.#reportStatus(error);
         return undefined;
       })
       .then(done);
@@ -90,21 +90,21 @@ export class StreamEngine implements Engine {
   ): Promise<boolean> {
     const subject = this.#subjects.log(intersection);
     try {
-      const last = await this.#lastOn(streamsOf(this.#options.district).past, subject);
+      const last = await this.#getLastMessage(streamsOf(this.#options.district).past, subject);
       const message = await next(last?.data);
       // If two gateways append after the same chunk, the message id makes the server keep only one.
       // An expected-sequence header is not used, because it would be copied to the control centre's
       // stream, which has different sequence numbers.
       const msgID = `${subject} after ${last?.seq ?? 0}`;
-      return message !== undefined && (await this.#add(subject, message, { msgID }));
+      return message !== undefined && (await this.#publishOnce(subject, message, { msgID }));
     } catch (error) {
-      this.#tell(error);
+      this.#reportStatus(error);
       return false;
     }
   }
 
-  async #lastOn(stream: string, subject: string) {
-    await this.#open();
+  async #getLastMessage(stream: string, subject: string) {
+    await this.#ensureStreams();
     const manager = await this.#client.jetstreamManager(false);
     return manager.streams.getMessage(stream, { last_by_subj: subject });
   }
@@ -113,37 +113,37 @@ export class StreamEngine implements Engine {
    * Publishes a message unless it is already stored. Resolves to true if the server has the
    * message.
    */
-  async #add(
+  async #publishOnce(
     subject: string,
     message: object,
-    once: Partial<JetStreamPublishOptions>,
+    deduplication: Partial<JetStreamPublishOptions>,
   ): Promise<boolean> {
     try {
-      await this.#open();
-      await this.#client.publish(subject, bytesOf(message), once);
+      await this.#ensureStreams();
+      await this.#client.publish(subject, encodeJson(message), deduplication);
     } catch (error) {
-      const isWritten = error instanceof JetStreamApiError && error.code === WRITTEN;
-      if (!isWritten) {
-        this.#tell(error);
+      const isDuplicate = error instanceof JetStreamApiError && error.code === WRONG_LAST_SEQUENCE;
+      if (!isDuplicate) {
+        this.#reportStatus(error);
         return false;
       }
     }
-    this.#tell();
+    this.#reportStatus();
     return true;
   }
 
   /** Creates the streams if they do not exist. */
-  async #open(): Promise<void> {
-    if (this.#isOpen) return;
-    const { district, keptBytesMax } = this.#options;
+  async #ensureStreams(): Promise<void> {
+    if (this.#hasStreams) return;
+    const { district, retainedBytesMax } = this.#options;
     const manager = await this.#client.jetstreamManager(false);
     const { past, last } = streamsOf(district);
     const { events, logs, summary, map } = this.#subjects;
     await manager.streams.add({
       name: past,
       subjects: [events, logs],
-      max_age: KEPT_NS,
-      max_bytes: keptBytesMax,
+      max_age: RETENTION_NS,
+      max_bytes: retainedBytesMax,
     });
     await manager.streams.add({
       name: last,
@@ -152,13 +152,13 @@ export class StreamEngine implements Engine {
     });
     // The control centre locates the streams by this server's JetStream domain.
     this.#domain = (await manager.getAccountInfo()).domain;
-    this.#isOpen = true;
+    this.#hasStreams = true;
   }
 
-  #tell(error?: unknown): void {
-    const trouble = error === undefined ? undefined : (error as Error).message;
-    if (trouble === this.#trouble) return;
-    this.#trouble = trouble;
-    this.#options.tell(trouble);
+  #reportStatus(error?: unknown): void {
+    const errorMessage = error === undefined ? undefined : (error as Error).message;
+    if (errorMessage === this.#lastError) return;
+    this.#lastError = errorMessage;
+    this.#options.onError(errorMessage);
   }
 }

@@ -4,37 +4,37 @@
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import type { City } from '../../../simulation/district/city.ts';
-import { eventOfEntry } from '../district-report.ts';
+import type { Simulation } from '../../../simulation/district/city.ts';
+import { entryToEvent } from '../district-report.ts';
 
 /** A log entry that the control centre should receive, with its commit time. */
-export interface ToldEntry {
+export interface ExpectedEntry {
   readonly id: string;
   readonly atMs: number;
 }
 
-type Told = Extract<JournalLine, { kind: 'fact' }>['event'];
+type LocalEvent = Extract<JournalLine, { kind: 'fact' }>['event'];
 
 /** Tracks the cluster, the membership view and the committed entries of each simulated node. */
-export class CityRecord {
-  readonly #city: City;
-  readonly #entries = new Map<string, ToldEntry & { readonly group: string }>();
+export class DistrictRecorder {
+  readonly #simulation: Simulation;
+  readonly #entries = new Map<string, ExpectedEntry & { readonly group: string }>();
   /** The bootstrap and membership events of each node since its last start. */
-  readonly #facts = new Map<string, Told[]>();
+  readonly #facts = new Map<string, LocalEvent[]>();
 
-  constructor(city: City) {
-    this.#city = city;
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
   }
 
   /** The entries of the cluster that contains the most running nodes. */
-  get entries(): ToldEntry[] {
-    const groups = this.#city.running().map((node) => this.groupOf(node));
+  get entries(): ExpectedEntry[] {
+    const groups = this.#simulation.running().map((node) => this.groupOf(node));
     const count = (group: string) => groups.filter((one) => one === group).length;
-    const [most] = [...new Set(groups)].sort((one, other) => count(other) - count(one));
-    return [...this.#entries.values()].filter(({ group }) => group === most);
+    const [largestCluster] = [...new Set(groups)].sort((one, other) => count(other) - count(one));
+    return [...this.#entries.values()].filter(({ group }) => group === largestCluster);
   }
 
-  factsOf(node: string): readonly Told[] {
+  factsOf(node: string): readonly LocalEvent[] {
     return this.#facts.get(node) ?? [];
   }
 
@@ -43,7 +43,7 @@ export class CityRecord {
     return formed?.type === 'genesis.formed' ? formed.group : '';
   }
 
-  hear = (line: JournalLine): void => {
+  onJournalLine = (line: JournalLine): void => {
     if (line.kind !== 'fact') return;
     const { node, event } = line;
     // `wire.opened` is the first event after each start of a node.
@@ -53,10 +53,10 @@ export class CityRecord {
     }
     if (event.type !== 'replica.committed') return;
     const group = this.groupOf(node);
-    const atMs = this.#city.now();
-    const told = eventOfEntry({ district: '', gateway: '', atMs }, { ...event, group });
-    if (told && !this.#entries.has(told.id)) {
-      this.#entries.set(told.id, { id: told.id, atMs, group });
+    const atMs = this.#simulation.now();
+    const cityEvent = entryToEvent({ district: '', gateway: '', atMs }, { ...event, group });
+    if (cityEvent && !this.#entries.has(cityEvent.id)) {
+      this.#entries.set(cityEvent.id, { id: cityEvent.id, atMs, group });
     }
   };
 }

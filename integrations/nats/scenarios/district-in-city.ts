@@ -6,27 +6,27 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Violation } from '../../../simulation/checks/invariants.ts';
-import { createCity } from '../../../simulation/district/city.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import {
-  clockErrorsAt,
-  drawSchedule,
+  clockErrorsOf,
+  generateSchedule,
   type FaultLevel,
 } from '../../../simulation/scenarios/fault-schedule.ts';
-import { inject } from '../../../simulation/scenarios/faults.ts';
-import { giveOrders, proposePlans } from '../../../simulation/scenarios/workload.ts';
-import { CityRecord, type ToldEntry } from './city-record.ts';
-import { GatewayRuns } from './gateway-runs.ts';
+import { injectFaults } from '../../../simulation/scenarios/faults.ts';
+import { proposeOverrides, proposePlans } from '../../../simulation/scenarios/workload.ts';
+import { DistrictRecorder, type ExpectedEntry } from './city-record.ts';
+import { SimulatedGateway } from './gateway-runs.ts';
 import { SimulatedEngine } from './simulated-engine.ts';
 
 /** Intervals between proposed plans and between operator orders, in virtual time. */
-const PLAN_MS = 20_000;
-const ORDERS_MS = 20_000;
+const PLAN_INTERVAL_MS = 20_000;
+const ORDER_INTERVAL_MS = 20_000;
 /** Virtual time after the last fault within which the control centre must have all events. */
-const SETTLED_MS = 240_000;
+const SETTLE_MS = 240_000;
 /** Maximum virtual time by which a node may learn of a commit later than the first node. */
-const LATE_MS = 5_000;
-const PROGRESS_MS = 30_000;
+const COMMIT_LAG_MS_MAX = 5_000;
+const PROGRESS_INTERVAL_MS = 30_000;
 
 export interface DistrictInCityOptions {
   readonly seed: number;
@@ -60,64 +60,64 @@ export const simulateDistrictInCity = async (
 ): Promise<CityOutcome> => {
   const { seed, nodes, durationMs, faults: level, isInCity = true, progress } = options;
   const hasFaults = level !== 'none';
-  const clocks = clockErrorsAt(level);
-  const hear: ((line: JournalLine) => void)[] = options.journal ? [options.journal] : [];
-  const city = createCity({
+  const clocks = clockErrorsOf(level);
+  const listeners: ((line: JournalLine) => void)[] = options.journal ? [options.journal] : [];
+  const simulation = createSimulation({
     seed,
-    district: town(nodes),
+    district: createDistrict(nodes),
     reference: options.reference,
     ...(clocks && { clocks }),
     journal: (line) => {
-      for (const listen of hear) listen(line);
+      for (const listener of listeners) listener(line);
     },
   });
-  const record = new CityRecord(city);
-  hear.push(record.hear);
-  const engine = new SimulatedEngine(city, { hasFaults });
-  const runs = (isInCity ? ['one', 'two'] : []).map(
-    (name) => new GatewayRuns(name, { city, engine, record, hasFaults }),
+  const recorder = new DistrictRecorder(simulation);
+  listeners.push(recorder.onJournalLine);
+  const engine = new SimulatedEngine(simulation, { hasFaults });
+  const gateways = (isInCity ? ['one', 'two'] : []).map(
+    (name) => new SimulatedGateway(name, { city: simulation, engine, record: recorder, hasFaults }),
   );
-  for (const run of runs) hear.push(run.hear);
-  city.start();
-  proposePlans(city, PLAN_MS);
-  giveOrders(city, ORDERS_MS);
-  inject(city, drawSchedule({ seed, nodes: city.ids, untilMs: durationMs, level }));
-  for (let nextMs = 0; nextMs < durationMs && city.violations.length === 0; ) {
-    nextMs = Math.min(durationMs, nextMs + PROGRESS_MS);
-    await city.run(nextMs);
+  for (const gateway of gateways) listeners.push(gateway.onJournalLine);
+  simulation.start();
+  proposePlans(simulation, PLAN_INTERVAL_MS);
+  proposeOverrides(simulation, ORDER_INTERVAL_MS);
+  injectFaults(simulation, generateSchedule({ seed, nodes: simulation.ids, untilMs: durationMs, level }));
+  for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0; ) {
+    nextMs = Math.min(durationMs, nextMs + PROGRESS_INTERVAL_MS);
+    await simulation.run(nextMs);
     progress?.(nextMs, durationMs);
   }
-  city.heal();
-  for (const id of city.ids) city.restart(id);
+  simulation.heal();
+  for (const id of simulation.ids) simulation.restart(id);
   engine.heal();
-  for (const run of runs) run.heal();
-  const { entries } = record;
-  await city.run(city.now() + SETTLED_MS);
+  for (const gateway of gateways) gateway.heal();
+  const { entries } = recorder;
+  await simulation.run(simulation.now() + SETTLE_MS);
   return {
     seed,
-    virtualSeconds: Math.round(city.now() / 1000),
+    virtualSeconds: Math.round(simulation.now() / 1000),
     events: engine.atCentre.length,
     gaps: engine.atCentre.filter(({ kind }) => kind === 'unwatched').length,
     outages: engine.outages,
-    gatewayStarts: runs.reduce((sum, { starts }) => sum + starts, 0),
-    problems: isInCity ? problemsIn(engine, entries) : [],
-    violations: [...city.violations],
+    gatewayStarts: gateways.reduce((sum, { starts }) => sum + starts, 0),
+    problems: isInCity ? findProblems(engine, entries) : [],
+    violations: [...simulation.violations],
   };
 };
 
 /** Finds events that the control centre has twice, or is missing outside any reported gap. */
-const problemsIn = (
+const findProblems = (
   { atCentre: events, sinceMs }: SimulatedEngine,
-  entries: readonly ToldEntry[],
+  entries: readonly ExpectedEntry[],
 ): string[] => {
   const ids = new Set(events.map(({ id }) => id));
   const gaps = events.filter(({ kind }) => kind === 'unwatched');
-  const isNamed = ({ atMs }: ToldEntry) =>
-    gaps.some((gap) => (gap.sinceMs ?? gap.atMs) - LATE_MS <= atMs && atMs <= gap.atMs + LATE_MS);
+  const isInReportedGap = ({ atMs }: ExpectedEntry) =>
+    gaps.some((gap) => (gap.sinceMs ?? gap.atMs) - COMMIT_LAG_MS_MAX <= atMs && atMs <= gap.atMs + COMMIT_LAG_MS_MAX);
   return [
     ...(ids.size < events.length ? ['the control centre has a duplicate event'] : []),
     ...entries
-      .filter((entry) => entry.atMs > sinceMs && !ids.has(entry.id) && !isNamed(entry))
+      .filter((entry) => entry.atMs > sinceMs && !ids.has(entry.id) && !isInReportedGap(entry))
       .map(
         ({ id, atMs }) =>
           `the control centre is missing "${id}", committed at ${Math.round(atMs)} ms`,

@@ -2,45 +2,45 @@
 
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import type { City } from '../../../simulation/district/city.ts';
+import type { Simulation } from '../../../simulation/district/city.ts';
 import type { Random } from '../../../simulation/district/random.ts';
 import { Gateway } from '../gateway.ts';
-import type { CityRecord } from './city-record.ts';
+import type { DistrictRecorder } from './city-record.ts';
 import type { SimulatedEngine } from './simulated-engine.ts';
 
 /** Maximum uptime and maximum downtime of a gateway, in virtual time. */
-const RUN_MS_MAX = 600_000;
-const AWAY_MS_MAX = 90_000;
-const HEALED_MS = 1_000;
+const UPTIME_MS_MAX = 600_000;
+const DOWNTIME_MS_MAX = 90_000;
+const HEALED_RESTART_DELAY_MS = 1_000;
 
-interface GatewayPlace {
-  readonly city: City;
+interface GatewayEnvironment {
+  readonly city: Simulation;
   readonly engine: SimulatedEngine;
-  readonly record: CityRecord;
+  readonly record: DistrictRecorder;
   readonly hasFaults: boolean;
 }
 
-export class GatewayRuns {
+export class SimulatedGateway {
   starts = 0;
   readonly #name: string;
-  readonly #place: GatewayPlace;
-  readonly #draw: Random;
+  readonly #environment: GatewayEnvironment;
+  readonly #random: Random;
   #gateway: Gateway | undefined;
   #node = '';
   #isHealed = false;
 
-  constructor(name: string, place: GatewayPlace) {
+  constructor(name: string, environment: GatewayEnvironment) {
     this.#name = name;
-    this.#place = place;
-    this.#draw = place.city.random(`gateway ${name}`);
-    this.#startLater();
+    this.#environment = environment;
+    this.#random = environment.city.random(`gateway ${name}`);
+    this.#scheduleStart();
   }
 
-  hear = (line: JournalLine): void => {
+  onJournalLine = (line: JournalLine): void => {
     if (line.kind !== 'fact' || line.node !== this.#node) return;
     // The node has restarted, so the gateway's observer on that node has lost its connection.
-    if (line.event.type === 'wire.opened') this.#end();
-    else this.#gateway?.record({ ...line.event, at: this.#place.city.now() } as never);
+    if (line.event.type === 'wire.opened') this.#crash();
+    else this.#gateway?.record({ ...line.event, at: this.#environment.city.now() } as never);
   };
 
   /** Ends fault injection for this gateway. */
@@ -48,23 +48,23 @@ export class GatewayRuns {
     this.#isHealed = true;
   }
 
-  #startLater(): void {
-    const { city } = this.#place;
-    const awayMs = this.#isHealed ? HEALED_MS : this.#draw.between(1_000, AWAY_MS_MAX);
-    city.at(city.now() + awayMs, () => this.#start());
+  #scheduleStart(): void {
+    const { city } = this.#environment;
+    const downtimeMs = this.#isHealed ? HEALED_RESTART_DELAY_MS : this.#random.between(1_000, DOWNTIME_MS_MAX);
+    city.at(city.now() + downtimeMs, () => this.#start());
   }
 
   #start(): void {
-    const { city, engine, record, hasFaults } = this.#place;
-    const [node] = this.#draw.shuffle(city.running());
-    const follow = () =>
+    const { city, engine, record, hasFaults } = this.#environment;
+    const [node] = this.#random.shuffle(city.running());
+    const getReplica = () =>
       node === undefined
         ? undefined
         : (city.place(node).stateOf('replica')?.context as Replica | undefined);
     // An observer has joined once it knows the leader and the replicated state.
-    const { leader = null, state } = follow() ?? {};
+    const { leader = null, state } = getReplica() ?? {};
     if (node === undefined || leader === null || !state || state.voters.length === 0) {
-      this.#startLater();
+      this.#scheduleStart();
       return;
     }
     this.starts += 1;
@@ -72,31 +72,31 @@ export class GatewayRuns {
       district: city.district,
       engine,
       gateway: `${this.#name} ${this.starts}`,
-      clock: { ...timersOf(city), wall: city.now },
+      clock: { ...createTimers(city), wall: city.now },
     });
     this.#node = node;
     this.#gateway = gateway;
     for (const fact of record.factsOf(node)) gateway.record({ ...fact, at: city.now() } as never);
-    gateway.open(follow);
+    gateway.open(getReplica);
     if (!hasFaults) return;
-    city.at(city.now() + this.#draw.between(1_000, RUN_MS_MAX), () => {
-      if (this.#gateway === gateway && !this.#isHealed) this.#end();
+    city.at(city.now() + this.#random.between(1_000, UPTIME_MS_MAX), () => {
+      if (this.#gateway === gateway && !this.#isHealed) this.#crash();
     });
   }
 
-  #end(): void {
+  #crash(): void {
     this.#gateway?.close();
     this.#gateway = undefined;
     this.#node = '';
-    this.#startLater();
+    this.#scheduleStart();
   }
 }
 
 /** Adapts the simulation's virtual clock to XState's clock interface. */
-const timersOf = (city: City) => ({
-  setTimeout: (act: () => void, ms: number) => {
+const createTimers = (city: Simulation) => ({
+  setTimeout: (callback: () => void, ms: number) => {
     const timer = { isCleared: false };
-    city.at(city.now() + ms, () => timer.isCleared || act());
+    city.at(city.now() + ms, () => timer.isCleared || callback());
     return timer;
   },
   clearTimeout: (timer: { isCleared: boolean }) => {

@@ -29,8 +29,8 @@ export const simulateCity = async ({
     const progress = (nowMs: number, untilMs: number) => onProgress(k, nowMs, untilMs);
     outcomes.push(await simulateDistrictInCity({ ...options, seed: options.seed + k, progress }));
   }
-  const sum = (of: (outcome: CityOutcome) => number) =>
-    outcomes.reduce((total, outcome) => total + of(outcome), 0);
+  const sum = (select: (outcome: CityOutcome) => number) =>
+    outcomes.reduce((total, outcome) => total + select(outcome), 0);
   return {
     districts,
     seed: options.seed,

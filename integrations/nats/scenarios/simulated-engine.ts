@@ -4,21 +4,21 @@
  * control centre.
  */
 
-import type { City } from '../../../simulation/district/city.ts';
+import type { Simulation } from '../../../simulation/district/city.ts';
 import type { Random } from '../../../simulation/district/random.ts';
-import type { Engine } from '../gateway.ts';
+import type { StorageEngine } from '../gateway.ts';
 import type { CityEvent, DistrictMap, Summary } from '../messages.ts';
 
 const STATES = ['well', 'well', 'away', 'full', 'slow', 'cut'] as const;
 type State = (typeof STATES)[number];
 /** Maximum duration of a server state, and maximum response times. */
 const STATE_MS_MAX = 90_000;
-const ANSWER_MS_MAX = 300;
-const SLOW_MS_MAX = 20_000;
+const RESPONSE_MS_MAX = 300;
+const SLOW_RESPONSE_MS_MAX = 20_000;
 const TIMEOUT_MS = 5_000;
-const LOST_ANSWERS = 0.1;
+const RESPONSE_LOSS_RATE = 0.1;
 
-export class SimulatedEngine implements Engine {
+export class SimulatedEngine implements StorageEngine {
   /** The events that the control centre has received, in arrival order. */
   readonly atCentre: CityEvent[] = [];
   outages = 0;
@@ -26,30 +26,30 @@ export class SimulatedEngine implements Engine {
    * Time of the first summary. Before that time, the control centre was unaware of the district.
    */
   sinceMs = Number.POSITIVE_INFINITY;
-  readonly #city: City;
-  readonly #draw: Random;
-  readonly #kept: CityEvent[] = [];
+  readonly #simulation: Simulation;
+  readonly #random: Random;
+  readonly #stored: CityEvent[] = [];
   readonly #ids = new Set<string>();
   #summary: Summary | null = null;
   #state: State = 'well';
   #isHealed = false;
 
-  constructor(city: City, { hasFaults }: { hasFaults: boolean }) {
-    this.#city = city;
-    this.#draw = city.random('engine');
-    if (hasFaults) this.#change();
+  constructor(simulation: Simulation, { hasFaults }: { hasFaults: boolean }) {
+    this.#simulation = simulation;
+    this.#random = simulation.random('engine');
+    if (hasFaults) this.#changeState();
   }
 
-  keep: Engine['keep'] = (event, done) => {
-    const isAway = this.#state === 'away';
-    const canKeep = !isAway && this.#state !== 'full';
-    if (canKeep && !this.#ids.has(event.id)) {
+  keep: StorageEngine['keep'] = (event, done) => {
+    const isDown = this.#state === 'away';
+    const canStore = !isDown && this.#state !== 'full';
+    if (canStore && !this.#ids.has(event.id)) {
       this.#ids.add(event.id);
-      this.#kept.push(event);
-      this.#source();
+      this.#stored.push(event);
+      this.#copyToCentre();
     }
-    const isLost = isAway || (!this.#isHealed && this.#draw.chance(LOST_ANSWERS));
-    this.#answer(isLost, () => done(canKeep && !isLost));
+    const isLost = isDown || (!this.#isHealed && this.#random.chance(RESPONSE_LOSS_RATE));
+    this.#respond(isLost, () => done(canStore && !isLost));
   };
 
   replace = (message: Summary | DistrictMap): void => {
@@ -59,36 +59,36 @@ export class SimulatedEngine implements Engine {
     }
   };
 
-  lastSummary: Engine['lastSummary'] = (done) => {
+  lastSummary: StorageEngine['lastSummary'] = (done) => {
     const found = this.#state === 'away' ? undefined : this.#summary;
-    this.#answer(found === undefined, () => done(found));
+    this.#respond(found === undefined, () => done(found));
   };
 
   /** Ends fault injection permanently. */
   heal(): void {
     this.#isHealed = true;
     this.#state = 'well';
-    this.#source();
+    this.#copyToCentre();
   }
 
   /** Copies new events to the control centre, unless the link is down. */
-  #source(): void {
+  #copyToCentre(): void {
     if (this.#state === 'cut') return;
-    this.atCentre.push(...this.#kept.slice(this.atCentre.length));
+    this.atCentre.push(...this.#stored.slice(this.atCentre.length));
   }
 
-  #answer(isLost: boolean, act: () => void): void {
-    const slowMs = this.#state === 'slow' ? SLOW_MS_MAX : ANSWER_MS_MAX;
-    const ms = Math.min(TIMEOUT_MS, this.#draw.between(1, slowMs));
-    this.#city.at(this.#city.now() + (isLost ? TIMEOUT_MS : ms), act);
+  #respond(isLost: boolean, callback: () => void): void {
+    const slowMs = this.#state === 'slow' ? SLOW_RESPONSE_MS_MAX : RESPONSE_MS_MAX;
+    const ms = Math.min(TIMEOUT_MS, this.#random.between(1, slowMs));
+    this.#simulation.at(this.#simulation.now() + (isLost ? TIMEOUT_MS : ms), callback);
   }
 
-  #change(): void {
+  #changeState(): void {
     if (this.#isHealed) return;
-    this.#state = this.#draw.pick(STATES);
+    this.#state = this.#random.pick(STATES);
     if (this.#state !== 'well') this.outages += 1;
-    this.#source();
-    const endMs = this.#city.now() + this.#draw.between(1_000, STATE_MS_MAX);
-    this.#city.at(endMs, () => this.#change());
+    this.#copyToCentre();
+    const endMs = this.#simulation.now() + this.#random.between(1_000, STATE_MS_MAX);
+    this.#simulation.at(endMs, () => this.#changeState());
   }
 }

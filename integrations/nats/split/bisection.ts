@@ -10,13 +10,13 @@
 /**
  * An intersection in the coupling graph. `coupled` maps each neighbour's index to the edge weight.
  */
-export interface Place {
+export interface Vertex {
   readonly position: readonly [x: number, y: number];
   readonly coupled: ReadonlyMap<number, number>;
 }
 
 /** Minimum and maximum number of vertices in the first half. */
-interface Range {
+interface SizeRange {
   readonly least: number;
   readonly most: number;
 }
@@ -24,26 +24,26 @@ interface Range {
 const DIRECTIONS = 12;
 const LINES_REFINED = 3;
 /** A refinement pass ends after this many consecutive moves without improvement. */
-const PATIENCE = 60;
+const STALLED_MOVES_MAX = 60;
 const PASSES_MAX = 10;
 
 /** Returns the two halves, each in the order of `members`. The result is deterministic. */
 export const bisect = (
-  places: readonly Place[],
+  vertices: readonly Vertex[],
   members: readonly number[],
-  range: Range,
+  range: SizeRange,
 ): readonly [number[], number[]] => {
   const lines = Array.from({ length: DIRECTIONS }, (_, k) =>
-    bestLine(places, members, { ...range, angle: (Math.PI * k) / DIRECTIONS }),
+    findBestLine(vertices, members, { ...range, angle: (Math.PI * k) / DIRECTIONS }),
   );
   const [best] = lines
     .sort((a, b) => a.cut - b.cut)
     .slice(0, LINES_REFINED)
-    .map((line) => refined(places, members, { ...range, line }))
+    .map((line) => refineCut(vertices, members, { ...range, line }))
     .sort((a, b) => a.cut - b.cut);
   return [
-    members.filter((place) => best?.first.has(place)),
-    members.filter((place) => !best?.first.has(place)),
+    members.filter((vertex) => best?.first.has(vertex)),
+    members.filter((vertex) => !best?.first.has(vertex)),
   ];
 };
 
@@ -54,82 +54,82 @@ interface Cut {
 }
 
 /** Finds the best straight cut perpendicular to a direction. */
-const bestLine = (
-  places: readonly Place[],
+const findBestLine = (
+  vertices: readonly Vertex[],
   members: readonly number[],
-  { least, most, angle }: Range & { readonly angle: number },
+  { least, most, angle }: SizeRange & { readonly angle: number },
 ): Cut => {
-  const along = (place: number): number => {
-    const [x, y] = places[place]?.position ?? [0, 0];
+  const project = (vertex: number): number => {
+    const [x, y] = vertices[vertex]?.position ?? [0, 0];
     return x * Math.cos(angle) + y * Math.sin(angle);
   };
-  const inOrder = members
-    .map((place) => ({ place, at: along(place) }))
+  const sorted = members
+    .map((vertex) => ({ place: vertex, at: project(vertex) }))
     .sort((a, b) => a.at - b.at || a.place - b.place)
-    .map(({ place }) => place);
+    .map(({ place: vertex }) => vertex);
   const within = new Set(members);
   const passed = new Set<number>();
   let cut = 0;
   let best = { count: least, cut: Number.POSITIVE_INFINITY };
-  for (const place of inOrder.slice(0, most)) {
-    for (const [near, coupling] of places[place]?.coupled ?? []) {
-      if (within.has(near)) cut += passed.has(near) ? -coupling : coupling;
+  for (const vertex of sorted.slice(0, most)) {
+    for (const [neighbour, coupling] of vertices[vertex]?.coupled ?? []) {
+      if (within.has(neighbour)) cut += passed.has(neighbour) ? -coupling : coupling;
     }
-    passed.add(place);
+    passed.add(vertex);
     if (passed.size >= least && cut < best.cut) best = { count: passed.size, cut };
   }
-  return { first: new Set(inOrder.slice(0, best.count)), cut: best.cut };
+  return { first: new Set(sorted.slice(0, best.count)), cut: best.cut };
 };
 
-const refined = (
-  places: readonly Place[],
+const refineCut = (
+  vertices: readonly Vertex[],
   members: readonly number[],
-  { least, most, line }: Range & { readonly line: Cut },
+  { least, most, line }: SizeRange & { readonly line: Cut },
 ): Cut => {
   const within = new Set(members);
   const first = new Set(line.first);
   /** Returns the reduction in cut weight if a vertex moves to the other half. */
-  const gainOf = (place: number): number => {
+  const computeGain = (vertex: number): number => {
     let gain = 0;
-    for (const [near, coupling] of places[place]?.coupled ?? []) {
-      if (within.has(near)) gain += first.has(near) === first.has(place) ? -coupling : coupling;
+    for (const [neighbour, coupling] of vertices[vertex]?.coupled ?? []) {
+      if (within.has(neighbour)) gain += first.has(neighbour) === first.has(vertex) ? -coupling : coupling;
     }
     return gain;
   };
-  const change = (place: number) => {
-    if (!first.delete(place)) first.add(place);
+  const flip = (vertex: number) => {
+    if (!first.delete(vertex)) first.add(vertex);
   };
   let { cut } = line;
   for (let pass = 0; pass < PASSES_MAX; pass += 1) {
     const moved: number[] = [];
-    const gains = new Map(members.map((place) => [place, gainOf(place)] as const));
+    const gains = new Map(members.map((vertex) => [vertex, computeGain(vertex)] as const));
     // Only vertices with an edge across the cut can gain. Interior vertices become candidates when
     // a neighbour moves.
-    const open = new Set(members.filter((place) => isAtCut(places, place, { within, first })));
-    let now = cut;
+    const candidates = new Set(members.filter((vertex) => isOnBoundary(vertices, vertex, { within, first })));
+    let currentCut = cut;
     let best = { cut, moves: 0 };
-    while (open.size > 0 && moved.length - best.moves < PATIENCE) {
-      const place = mostGaining(open, gains, {
+    while (candidates.size > 0 && moved.length - best.moves < STALLED_MOVES_MAX) {
+      const vertex = findBestMove(candidates, gains, {
         // Allow the size limits to be exceeded by one vertex between moves.
         canLeave: first.size > least - 1,
         canEnter: first.size < most + 1,
         first,
       });
-      if (place === undefined) break;
-      now -= gains.get(place) ?? 0;
-      change(place);
-      moved.push(place);
-      open.delete(place);
-      gains.delete(place);
-      for (const near of places[place]?.coupled.keys() ?? []) {
-        if (!gains.has(near)) continue;
-        gains.set(near, gainOf(near));
-        open.add(near);
+      if (vertex === undefined) break;
+      currentCut -= gains.get(vertex) ?? 0;
+      flip(vertex);
+      moved.push(vertex);
+      candidates.delete(vertex);
+      gains.delete(vertex);
+      for (const neighbour of vertices[vertex]?.coupled.keys() ?? []) {
+        if (!gains.has(neighbour)) continue;
+        gains.set(neighbour, computeGain(neighbour));
+        candidates.add(neighbour);
       }
       const isAllowed = first.size >= least && first.size <= most;
-      if (isAllowed && now < best.cut - 1e-9) best = { cut: now, moves: moved.length };
+      if (isAllowed && currentCut < best.cut - 1e-9) best = { cut: currentCut, moves: moved.length };
     }
-    for (const place of moved.slice(best.moves)) change(place);
+    for (const vertex of moved.slice(best.moves)) flip(vertex);
     if (best.moves === 0) break;
     cut = best.cut;
   }
@@ -141,30 +141,30 @@ interface Halves {
   readonly first: ReadonlySet<number>;
 }
 
-const isAtCut = (places: readonly Place[], place: number, { within, first }: Halves): boolean => {
-  for (const near of places[place]?.coupled.keys() ?? []) {
-    if (within.has(near) && first.has(near) !== first.has(place)) return true;
+const isOnBoundary = (vertices: readonly Vertex[], vertex: number, { within, first }: Halves): boolean => {
+  for (const neighbour of vertices[vertex]?.coupled.keys() ?? []) {
+    if (within.has(neighbour) && first.has(neighbour) !== first.has(vertex)) return true;
   }
   return false;
 };
 
-interface Room {
+interface MoveConstraints {
   readonly canLeave: boolean;
   readonly canEnter: boolean;
   readonly first: ReadonlySet<number>;
 }
 
-const mostGaining = (
-  open: ReadonlySet<number>,
+const findBestMove = (
+  candidates: ReadonlySet<number>,
   gains: ReadonlyMap<number, number>,
-  { canLeave, canEnter, first }: Room,
+  { canLeave, canEnter, first }: MoveConstraints,
 ): number | undefined => {
   let best: number | undefined;
-  let most = Number.NEGATIVE_INFINITY;
-  for (const place of open) {
-    const gain = gains.get(place) ?? 0;
-    if (!(first.has(place) ? canLeave : canEnter)) continue;
-    if (gain > most || (gain === most && place < (best ?? 0))) [best, most] = [place, gain];
+  let bestGain = Number.NEGATIVE_INFINITY;
+  for (const vertex of candidates) {
+    const gain = gains.get(vertex) ?? 0;
+    if (!(first.has(vertex) ? canLeave : canEnter)) continue;
+    if (gain > bestGain || (gain === bestGain && vertex < (best ?? 0))) [best, bestGain] = [vertex, gain];
   }
   return best;
 };

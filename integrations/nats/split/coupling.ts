@@ -6,37 +6,37 @@
  * more lanes and more green time.
  */
 import type { Intersection, Link, Program } from '../../../protocol/district/district.ts';
-import { litBy } from '../../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 
 /** Extra weight for signals with the same cycle length, which already form a corridor. */
 const CORRIDOR_FACTOR = 2;
 /** Default green share, used if no signal program specifies one. */
-const GREEN_SHARE_USUAL = 0.4;
+const DEFAULT_GREEN_SHARE = 0.4;
 
 /**
  * Computes the coupling of a link between two intersections. The value is unitless and is
  * meaningful only for comparing links within one city.
  */
-export const couplingOf = (
+export const computeCoupling = (
   { lengthM, lanes = 1, toGroups = [] }: Link,
   from: Intersection,
   to: Intersection,
 ): number => {
-  const [before, program] = [from.programs?.[0], to.programs?.[0]];
-  const isCorridor = program && before && cycleOf(program) === cycleOf(before);
-  const shares = program ? toGroups.map((group) => greenShare(program, to, group)) : [];
-  const share = shares.length > 0 ? Math.max(...shares) : GREEN_SHARE_USUAL;
+  const [upstreamProgram, program] = [from.programs?.[0], to.programs?.[0]];
+  const isCorridor = program && upstreamProgram && computeCycleS(program) === computeCycleS(upstreamProgram);
+  const shares = program ? toGroups.map((group) => computeGreenShare(program, to, group)) : [];
+  const share = shares.length > 0 ? Math.max(...shares) : DEFAULT_GREEN_SHARE;
   return ((lanes * share) / lengthM) * (isCorridor ? CORRIDOR_FACTOR : 1);
 };
 
-const cycleOf = ({ steps, timetable }: Program): number =>
+const computeCycleS = ({ steps, timetable }: Program): number =>
   timetable?.cycleS ?? steps.reduce((sum, { greenS, splitS = greenS }) => sum + splitS, 0);
 
-const greenShare = (program: Program, { stages }: Intersection, group: string): number => {
-  const lit = new Set(stages.filter((one) => litBy(one).includes(group)).map(({ id }) => id));
+const computeGreenShare = (program: Program, { stages }: Intersection, group: string): number => {
+  const greenStages = new Set(stages.filter((one) => greenGroupsOf(one).includes(group)).map(({ id }) => id));
   const greenS = program.steps.reduce(
-    (sum, step) => sum + (lit.has(step.stage) ? step.greenS : 0),
+    (sum, step) => sum + (greenStages.has(step.stage) ? step.greenS : 0),
     0,
   );
-  return greenS / cycleOf(program);
+  return greenS / computeCycleS(program);
 };

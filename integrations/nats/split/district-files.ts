@@ -1,12 +1,12 @@
 /** Writes the districts of a split city into a directory, one file per district. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathText } from '../../../protocol/assert.ts';
+import { formatProblemPath } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
-import { schemaFrom, writeDistrict, writing } from '../../../runtime/files/written-district.ts';
+import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../../runtime/files/written-district.ts';
 
 export interface DistrictFilesOptions {
   /** The path of the city file, for error messages. */
@@ -23,12 +23,12 @@ export const writeDistrictFiles = (
 ): void => {
   for (const district of districts) assertValid(district, cityFile);
   const files = new Map(districts.map((district) => [fileNameOf(district), district]));
-  writing(directory, () => makeWritableFolder(directory));
+  withWriteErrors(directory, () => makeWritableFolder(directory));
   assertNoStaleFiles(directory, files);
   onStart(files.size);
   for (const [name, district] of files) {
     const path = join(directory, name);
-    writeDistrict(path, { $schema: schemaFrom(path), ...district });
+    writeDistrict(path, { $schema: relativeSchemaPath(path), ...district });
   }
 };
 
@@ -36,7 +36,7 @@ export const writeDistrictFiles = (
 const assertValid = (district: DistrictFile, file: string): void => {
   const result = checkDistrict(district);
   if (!('problems' in result)) return;
-  const list = result.problems.map(({ path, message }) => `  ${pathText(path)}: ${message}`);
+  const list = result.problems.map(({ path, message }) => `  ${formatProblemPath(path)}: ${message}`);
   throw new OperatorError(
     `splitting ${file} produces an invalid district ${district.name}:\n${list.join('\n')}`,
   );

@@ -2,35 +2,35 @@
  * Partitions a city into districts of similar size by recursive bisection. Each cut leaves slack in
  * the size limits for later cuts.
  */
-import { bisect, type Place } from './bisection.ts';
+import { bisect, type Vertex } from './bisection.ts';
 
 /**
  * Target size as a fraction of the maximum. Full districts would leave no choice of cut and no
  * capacity for new signals.
  */
-const FILL = 0.9;
+const TARGET_FILL = 0.9;
 /** Minimum district size, as a fraction of the mean size. */
-const SMALLEST = 0.75;
+const SIZE_RATIO_MIN = 0.75;
 
 /** Returns the vertex indices of each district. `most` is the maximum district size. */
-export const partition = (places: readonly Place[], most: number): number[][] => {
-  const all = places.map((_, k) => k);
+export const partition = (vertices: readonly Vertex[], most: number): number[][] => {
+  const all = vertices.map((_, k) => k);
   if (all.length <= most) return [all];
   const needed = Math.ceil(all.length / most);
-  const count = Math.max(needed, Math.min(all.length, Math.round(all.length / (most * FILL))));
-  const least = Math.max(1, Math.floor((SMALLEST * all.length) / count));
+  const count = Math.max(needed, Math.min(all.length, Math.round(all.length / (most * TARGET_FILL))));
+  const least = Math.max(1, Math.floor((SIZE_RATIO_MIN * all.length) / count));
   const parts: number[][] = [];
-  const part = (members: readonly number[], into: number) => {
+  const splitRecursively = (members: readonly number[], into: number) => {
     if (into === 1) {
       parts.push([...members]);
       return;
     }
-    const range = rangeOf(members.length, { into, least, most });
-    const [first, second] = bisect(places, members, range);
-    part(first, Math.floor(into / 2));
-    part(second, Math.ceil(into / 2));
+    const range = computeSizeRange(members.length, { into, least, most });
+    const [first, second] = bisect(vertices, members, range);
+    splitRecursively(first, Math.floor(into / 2));
+    splitRecursively(second, Math.ceil(into / 2));
   };
-  part(all, count);
+  splitRecursively(all, count);
   return parts;
 };
 
@@ -41,7 +41,7 @@ interface Sizes {
 }
 
 /** Returns the size range for the first half that allows both halves to be partitioned further. */
-const rangeOf = (count: number, { into, least, most }: Sizes) => {
+const computeSizeRange = (count: number, { into, least, most }: Sizes) => {
   const [first, second] = [Math.floor(into / 2), Math.ceil(into / 2)];
   const bounds = {
     least: Math.max(first * least, count - second * most),

@@ -6,8 +6,8 @@ import type { Border, DistrictFile, Link } from '../../../protocol/district/dist
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Discovery, discoveryDefault } from '../../../protocol/district/timing.ts';
-import type { Place } from './bisection.ts';
-import { couplingOf } from './coupling.ts';
+import type { Vertex } from './bisection.ts';
+import { computeCoupling } from './coupling.ts';
 import { partition } from './partition.ts';
 
 export interface Split {
@@ -20,50 +20,50 @@ export interface Split {
  * Splits a city into districts of at most `maxIntersections` intersections. The result is
  * deterministic.
  */
-export const splitCity = (city: DistrictFile, most: number): Split => {
+export const splitCity = (city: DistrictFile, maxIntersections: number): Split => {
   const { intersections, links = [] } = city;
-  const places = new Map(intersections.map(({ id }, k) => [id, k]));
+  const indexById = new Map(intersections.map(({ id }, k) => [id, k]));
   const coupled = intersections.map(() => new Map<number, number>());
   for (const link of links) {
-    const [a, b] = [places.get(link.from), places.get(link.to)];
+    const [a, b] = [indexById.get(link.from), indexById.get(link.to)];
     const [from, to] = [intersections[a ?? -1], intersections[b ?? -1]];
     if (a === undefined || b === undefined || a === b || !from || !to) continue;
-    const coupling = couplingOf(link, from, to);
+    const coupling = computeCoupling(link, from, to);
     for (const [one, other] of [[a, b] as const, [b, a] as const]) {
       coupled[one]?.set(other, (coupled[one].get(other) ?? 0) + coupling);
     }
   }
   const parts = partition(
-    intersections.map(({ position }, k): Place => ({ position, coupled: coupled[k] ?? new Map() })),
-    most,
+    intersections.map(({ position }, k): Vertex => ({ position, coupled: coupled[k] ?? new Map() })),
+    maxIntersections,
   );
   const owners = new Map<string, number>();
   parts.forEach((part, district) => {
-    for (const place of part) owners.set(intersections[place]?.id ?? '', district);
+    for (const index of part) owners.set(intersections[index]?.id ?? '', district);
   });
   return {
-    districts: districtsOf(city, parts, owners),
-    lostCoupling: lostOf(coupled, parts),
+    districts: buildDistricts(city, parts, owners),
+    lostCoupling: computeLostCoupling(coupled, parts),
   };
 };
 
-const districtsOf = (
+const buildDistricts = (
   city: DistrictFile,
   parts: readonly (readonly number[])[],
   owners: ReadonlyMap<string, number>,
 ): DistrictFile[] => {
   const { name, intersections, plans = [], discovery } = city;
   const { $schema, expect, links: _links, borders: _borders, ...others } = city;
-  const names = parts.map((_, k) => nameOf(name, k, parts.length));
-  const streets = streetsOf(city, names, owners);
+  const names = parts.map((_, k) => buildDistrictName(name, k, parts.length));
+  const streets = assignStreets(city, names, owners);
   // Assign device numbers across the whole city; otherwise each district would number from 1.
   const { intersections: numbers } = numbersOf({ intersections });
   return parts.map((part, k) => {
-    const members = part.flatMap((place) => intersections[place] ?? []);
-    const isHere = ({ id }: { readonly id: string }) => owners.get(id) === k;
+    const members = part.flatMap((index) => intersections[index] ?? []);
+    const isLocal = ({ id }: { readonly id: string }) => owners.get(id) === k;
     const own = plans.map((plan) => ({
       ...plan,
-      intersections: plan.intersections.filter(isHere),
+      intersections: plan.intersections.filter(isLocal),
     }));
     const { links = [], borders = [] } = streets[k] ?? {};
     return {
@@ -78,7 +78,7 @@ const districtsOf = (
       links,
       ...(borders.length > 0 && { borders }),
       ...(plans.length > 0 && { plans: own.filter((plan) => plan.intersections.length > 0) }),
-      discovery: discoveryOf(k, discovery),
+      discovery: buildDiscovery(k, discovery),
     };
   });
 };
@@ -86,10 +86,10 @@ const districtsOf = (
 const NAME_MAX = 64;
 
 /** Builds a district name such as `town-07`, truncating the city name to fit the length limit. */
-const nameOf = (city: string, place: number, count: number): string => {
+const buildDistrictName = (city: string, index: number, count: number): string => {
   if (count === 1) return city;
-  const end = `-${`${place + 1}`.padStart(`${count}`.length, '0')}`;
-  return `${[...city].slice(0, NAME_MAX - end.length).join('')}${end}`;
+  const suffix = `-${`${index + 1}`.padStart(`${count}`.length, '0')}`;
+  return `${[...city].slice(0, NAME_MAX - suffix.length).join('')}${suffix}`;
 };
 
 /**
@@ -97,10 +97,10 @@ const nameOf = (city: string, place: number, count: number): string => {
  * but separate addresses stop switches from forwarding one district's multicast traffic to another
  * district's hosts.
  */
-const discoveryOf = (place: number, given: Partial<Discovery> = {}): Discovery => {
-  const { address, ...ports } = { ...discoveryDefault, ...given };
+const buildDiscovery = (index: number, configured: Partial<Discovery> = {}): Discovery => {
+  const { address, ...ports } = { ...discoveryDefault, ...configured };
   const network = address.split('.').slice(0, 2).join('.');
-  const host = place + 1;
+  const host = index + 1;
   return { address: `${network}.${host >> 8}.${host & 255}`, ...ports };
 };
 
@@ -113,7 +113,7 @@ interface Streets {
  * Assigns links and borders to districts. A link with one unknown end goes to the district of its
  * other end.
  */
-const streetsOf = (
+const assignStreets = (
   { links = [], borders = [] }: DistrictFile,
   names: readonly string[],
   owners: ReadonlyMap<string, number>,
@@ -134,16 +134,16 @@ const streetsOf = (
   return streets;
 };
 
-const lostOf = (
+const computeLostCoupling = (
   coupled: readonly ReadonlyMap<number, number>[],
   parts: readonly (readonly number[])[],
 ): number => {
-  const owner = new Map(parts.flatMap((part, k) => part.map((place) => [place, k] as const)));
+  const owner = new Map(parts.flatMap((part, k) => part.map((index) => [index, k] as const)));
   let [all, lost] = [0, 0];
-  coupled.forEach((others, place) => {
-    for (const [near, coupling] of others) {
+  coupled.forEach((others, index) => {
+    for (const [neighbour, coupling] of others) {
       all += coupling;
-      if (owner.get(near) !== owner.get(place)) lost += coupling;
+      if (owner.get(neighbour) !== owner.get(index)) lost += coupling;
     }
   });
   return all === 0 ? 0 : lost / all;

@@ -10,7 +10,7 @@ import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
  * dark mode and the first green. `flash` and `dark` result from an override; `failure` is flashing
  * or dark mode without an override.
  */
-export type Position = 'control' | 'startup' | 'flash' | 'dark' | 'failure';
+export type FunctionalPosition = 'control' | 'startup' | 'flash' | 'dark' | 'failure';
 
 /** The predicted time of a signal change, in milliseconds since the Unix epoch. */
 export interface Forecast {
@@ -28,13 +28,13 @@ export interface SignalGroup {
   readonly sinceS: number;
   readonly minGreenS: number;
   /** True if traffic is waiting for the signal group's green or is using it. */
-  readonly isWanted: boolean;
+  readonly hasDemand: boolean;
   readonly nextGreen?: Forecast;
   readonly nextRed?: Forecast;
 }
 
 /** A binary signal: a detector logic, an input or an output. */
-export interface Contact {
+export interface BinarySignal {
   readonly number: number;
   readonly isOn?: boolean;
   readonly isForced: boolean;
@@ -43,7 +43,7 @@ export interface Contact {
 }
 
 /** Traffic data of one detector logic. Values that could not be measured are absent. */
-export interface Traffic {
+export interface TrafficData {
   readonly vehicles?: number;
   /** Average speed in km/h. */
   readonly speedKmh?: number;
@@ -52,9 +52,9 @@ export interface Traffic {
 }
 
 /** Traffic data since `startMs`, keyed by detector logic number. */
-export interface Count {
+export interface TrafficCount {
   readonly startMs: number;
-  readonly byDetector: ReadonlyMap<number, Traffic>;
+  readonly byDetector: ReadonlyMap<number, TrafficData>;
 }
 
 export interface TimePlan {
@@ -69,7 +69,7 @@ export interface TimePlan {
  * A time table entry: the minute after midnight at which a plan starts. If `plan` is absent, the
  * controller selects the plan.
  */
-export interface Switching {
+export interface TimeTableEntry {
   readonly minute: number;
   readonly plan?: number;
 }
@@ -80,7 +80,7 @@ export interface Switching {
  */
 export interface WeekTables {
   readonly week: readonly number[];
-  readonly tables: readonly { readonly number: number; readonly switches: readonly Switching[] }[];
+  readonly tables: readonly { readonly number: number; readonly switches: readonly TimeTableEntry[] }[];
 }
 
 export interface PriorityRequest {
@@ -92,11 +92,11 @@ export interface PriorityRequest {
 export interface Controller {
   /** Current time on the site's clock, in milliseconds since the Unix epoch. */
   readonly nowMs: number;
-  readonly position?: Position;
+  readonly position?: FunctionalPosition;
   readonly groups: readonly SignalGroup[];
-  readonly detectors: readonly Contact[];
-  readonly inputs: readonly Contact[];
-  readonly outputs: readonly Contact[];
+  readonly detectors: readonly BinarySignal[];
+  readonly inputs: readonly BinarySignal[];
+  readonly outputs: readonly BinarySignal[];
   /**
    * True if a manual control override (`isManual`) or a fixed-time override (`isFixed`) is active.
    */
@@ -109,7 +109,7 @@ export interface Controller {
   /** One-based index of the current stage. */
   readonly stage?: number;
   readonly plan?: number;
-  readonly isPlanOrdered: boolean;
+  readonly isPlanForced: boolean;
   readonly cycleS?: number;
   /**
    * Base cycle counter (common to the district) and local cycle counter (shifted by the offset), in
@@ -127,7 +127,7 @@ export interface Controller {
    * Minutes without a supervisor connection after which the supervisor's timing changes expire. 0
    * disables the timeout.
    */
-  readonly bandTimeoutM: number;
+  readonly bandTimeoutMinutes: number;
   readonly version: string;
   /** The configuration of the intersection and its plans, with its SHA-256 checksum. */
   readonly parameters: {
@@ -139,5 +139,5 @@ export interface Controller {
    * Returns the traffic counts of the last complete interval of the given length or, by default,
    * since the last full minute.
    */
-  readonly count: (intervalMs?: number) => Count;
+  readonly count: (intervalMs?: number) => TrafficCount;
 }

@@ -1,10 +1,10 @@
 /** Encodes the state of a signal group as a character of the S0001 signal group status. */
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
-import type { Position, SignalGroup } from './controller.ts';
+import type { FunctionalPosition, SignalGroup } from './controller.ts';
 
-export const letterOf = (
-  { lamp, sinceS, minGreenS, isWanted }: SignalGroup,
-  position: Position,
+export const encodeSignalGroupStatus = (
+  { lamp, sinceS, minGreenS, hasDemand }: SignalGroup,
+  position: FunctionalPosition,
 ): string => {
   // Yellow flash applies to the whole intersection, including signal groups that flash red or are
   // dark.
@@ -12,12 +12,12 @@ export const letterOf = (
   if (isGreen(lamp)) {
     if (sinceS < minGreenS) return '1';
     // `3` is green extended by demand; `4` is green that rests until there is conflicting demand.
-    return isWanted ? '3' : '4';
+    return hasDemand ? '3' : '4';
   }
   switch (lamp) {
     case 'red':
       if (position === 'startup') return 'g';
-      return isWanted ? 'F' : 'B';
+      return hasDemand ? 'F' : 'B';
     case 'redAmber':
       return '0';
     case 'amber':

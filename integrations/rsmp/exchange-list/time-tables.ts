@@ -2,30 +2,30 @@
  * Formats and parses the week time table and the daily time tables of the SXL (statuses S0026 and
  * S0027, commands M0016 and M0017).
  */
-import type { Switching, WeekTables } from './controller.ts';
+import type { TimeTableEntry, WeekTables } from './controller.ts';
 
 /**
  * Builds time tables from the entries of each day of the week, Monday first. Days with identical
  * entries share a table.
  */
-export const sharedTables = (days: readonly (readonly Switching[])[]): WeekTables => {
+export const buildWeekTables = (days: readonly (readonly TimeTableEntry[])[]): WeekTables => {
   const texts = days.map((day) => JSON.stringify(day));
-  const kinds = [...new Set(texts)];
+  const distinctDays = [...new Set(texts)];
   return {
-    week: texts.map((text) => kinds.indexOf(text) + 1),
-    tables: kinds.map((text, k) => ({ number: k + 1, switches: JSON.parse(text) as Switching[] })),
+    week: texts.map((text) => distinctDays.indexOf(text) + 1),
+    tables: distinctDays.map((text, k) => ({ number: k + 1, switches: JSON.parse(text) as TimeTableEntry[] })),
   };
 };
 
 /** Formats the week time table as `day-table` pairs, such as `0-1,1-1`. Day 0 is Monday. */
-export const weekTable = ({ week }: WeekTables): string =>
+export const formatWeekTable = ({ week }: WeekTables): string =>
   week.map((table, day) => `${day}-${table}`).join(',');
 
 /**
  * Formats the time tables as `table-plan-hour-minute` entries, such as `1-2-7-30`. Plan 0 means
  * that no plan is scheduled.
  */
-export const dayTables = ({ tables }: WeekTables): string =>
+export const formatTimeTables = ({ tables }: WeekTables): string =>
   tables
     .flatMap(({ number, switches }) =>
       switches.map(
@@ -38,7 +38,7 @@ export const dayTables = ({ tables }: WeekTables): string =>
  * Parses comma-separated rows of hyphen-separated integers. Returns undefined if the text is
  * malformed or a value exceeds its column's limit.
  */
-const rowsOf = (text: string, limits: readonly number[]): number[][] | undefined => {
+const parseRows = (text: string, limits: readonly number[]): number[][] | undefined => {
   const rows = text
     .split(',')
     .filter((row) => row.trim() !== '')
@@ -54,7 +54,7 @@ const rowsOf = (text: string, limits: readonly number[]): number[][] | undefined
  * malformed.
  */
 export const withWeekTable = (before: WeekTables, text: string): WeekTables | undefined => {
-  const rows = rowsOf(text, [6, 255]);
+  const rows = parseRows(text, [6, 255]);
   if (!rows) return undefined;
   const week = [...before.week];
   for (const [day = 0, table = 0] of rows) week[day] = table;
@@ -64,15 +64,15 @@ export const withWeekTable = (before: WeekTables, text: string): WeekTables | un
 /**
  * Replaces the time tables that the text (M0017) lists. Returns undefined if the text is malformed.
  */
-export const withDayTables = (before: WeekTables, text: string): WeekTables | undefined => {
-  const rows = rowsOf(text, [255, 255, 23, 59]);
+export const withTimeTables = (before: WeekTables, text: string): WeekTables | undefined => {
+  const rows = parseRows(text, [255, 255, 23, 59]);
   if (!rows || rows.some(([table]) => table === 0)) return undefined;
-  const named = new Map<number, Switching[]>();
+  const entriesByTable = new Map<number, TimeTableEntry[]>();
   for (const [table = 0, plan = 0, hour = 0, minute = 0] of rows) {
-    const switching = { minute: hour * 60 + minute, ...(plan > 0 && { plan }) };
-    named.set(table, [...(named.get(table) ?? []), switching]);
+    const entry = { minute: hour * 60 + minute, ...(plan > 0 && { plan }) };
+    entriesByTable.set(table, [...(entriesByTable.get(table) ?? []), entry]);
   }
-  const others = before.tables.filter(({ number }) => !named.has(number));
-  const tables = [...named].map(([number, switches]) => ({ number, switches }));
+  const others = before.tables.filter(({ number }) => !entriesByTable.has(number));
+  const tables = [...entriesByTable].map(([number, switches]) => ({ number, switches }));
   return { ...before, tables: [...others, ...tables].sort((a, b) => a.number - b.number) };
 };

@@ -4,21 +4,21 @@
 export type Value = string | readonly Readonly<Record<string, string>>[] | null;
 
 /** A status value before encoding. */
-export type Raw =
+export type RawValue =
   | string
   | number
   | boolean
   | readonly Readonly<Record<string, string>>[]
   | undefined;
 
-export const toValue = (raw: Raw): Value => {
+export const encodeValue = (raw: RawValue): Value => {
   if (raw === undefined) return null;
   if (typeof raw === 'boolean') return raw ? 'True' : 'False';
   return typeof raw === 'number' ? `${Math.round(raw)}` : raw;
 };
 
 /** Formats an RSMP timestamp, such as `2026-12-24T12:00:00.000Z`. */
-export const timestampOf = (ms: number): string => new Date(ms).toISOString();
+export const formatTimestamp = (ms: number): string => new Date(ms).toISOString();
 
 interface Numbered {
   readonly number: number;
@@ -28,15 +28,15 @@ interface Numbered {
  * Encodes one character for each number from 1 to the highest in use. Unused numbers are encoded as
  * `gap`.
  */
-export const charactersOf = <T extends Numbered>(
-  things: readonly T[],
-  of: (thing: T) => string,
+export const encodeByNumber = <T extends Numbered>(
+  items: readonly T[],
+  encode: (item: T) => string,
   gap: string,
 ): string => {
-  const byNumber = new Map(things.map((thing) => [thing.number, thing]));
+  const byNumber = new Map(items.map((item) => [item.number, item]));
   const highest = Math.max(0, ...byNumber.keys());
   return Array.from({ length: highest }, (_, k) => {
-    const thing = byNumber.get(k + 1);
-    return thing ? of(thing) : gap;
+    const item = byNumber.get(k + 1);
+    return item ? encode(item) : gap;
   }).join('');
 };

@@ -5,44 +5,44 @@
  */
 
 /** Supported SXL versions, oldest first. */
-export const LIST_VERSIONS = [
+export const SXL_VERSIONS = [
   ...(['1.0.7', '1.0.8', '1.0.9', '1.0.10', '1.0.13', '1.0.14', '1.0.15'] as const),
   ...(['1.1', '1.2', '1.2.1'] as const),
 ] as const;
-export type ListVersion = (typeof LIST_VERSIONS)[number];
+export type SxlVersion = (typeof SXL_VERSIONS)[number];
 
 /** Supported core protocol versions, oldest first. */
 export const CORE_VERSIONS = ['3.1.2', '3.1.3', '3.1.4', '3.1.5', '3.2', '3.2.1', '3.2.2'] as const;
 export type CoreVersion = (typeof CORE_VERSIONS)[number];
 
 /** Strips a zero patch number, so that `1.1.0` equals `1.1`. */
-const plain = (version: string): string => version.replace(/^(\d+\.\d+)\.0$/, '$1');
+const normalise = (version: string): string => version.replace(/^(\d+\.\d+)\.0$/, '$1');
 
 /** Parses an SXL version. Returns undefined if the version is not supported. */
-export const listVersionOf = (text: string): ListVersion | undefined =>
-  LIST_VERSIONS.find((known) => known === plain(text));
+export const parseSxlVersion = (text: string): SxlVersion | undefined =>
+  SXL_VERSIONS.find((known) => known === normalise(text));
 
 /** An inclusive range of SXL versions. */
-export interface Span {
-  readonly since?: ListVersion;
-  readonly until?: ListVersion;
+export interface VersionRange {
+  readonly since?: SxlVersion;
+  readonly until?: SxlVersion;
 }
 
-export const isIn = (list: ListVersion, { since = '1.0.7', until = '1.2.1' }: Span): boolean => {
-  const place = LIST_VERSIONS.indexOf(list);
-  return place >= LIST_VERSIONS.indexOf(since) && place <= LIST_VERSIONS.indexOf(until);
+export const isInVersionRange = (sxlVersion: SxlVersion, { since = '1.0.7', until = '1.2.1' }: VersionRange): boolean => {
+  const index = SXL_VERSIONS.indexOf(sxlVersion);
+  return index >= SXL_VERSIONS.indexOf(since) && index <= SXL_VERSIONS.indexOf(until);
 };
 
-export const isSameVersion = (a: string, b: string): boolean => plain(a) === plain(b);
+export const isSameVersion = (a: string, b: string): boolean => normalise(a) === normalise(b);
 
 /**
  * Returns the latest core version that both sides support. `supported` must be sorted oldest first.
  */
-export const latestCommon = (
-  ours: readonly CoreVersion[],
+export const negotiateCoreVersion = (
+  supported: readonly CoreVersion[],
   offered: readonly string[],
 ): CoreVersion | undefined =>
-  ours.findLast((known) => offered.some((one) => isSameVersion(one, known)));
+  supported.findLast((known) => offered.some((one) => isSameVersion(one, known)));
 
 /** True if the core version allows null as the value of an unknown status. */
-export const hasUnknown = (core: CoreVersion): boolean => core !== '3.1.2';
+export const supportsNullValues = (core: CoreVersion): boolean => core !== '3.1.2';

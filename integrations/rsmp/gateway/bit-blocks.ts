@@ -12,23 +12,23 @@ export interface Bits {
   readonly unset: readonly number[];
 }
 
-export const readBits = (text: string): Bits => {
+export const parseBitBlocks = (text: string): Bits => {
   const blocks = text
     .replaceAll(' ', '')
     .split(/[;:]/)
     .filter((block) => block !== '');
-  const strange = blocks.find((block) => !BLOCK.test(block));
-  if (strange !== undefined || blocks.length === 0) {
+  const invalidBlock = blocks.find((block) => !BLOCK.test(block));
+  if (invalidBlock !== undefined || blocks.length === 0) {
     throw new OperatorError(
-      `Invalid block "${strange ?? text}": expected start number, bits to set and bits to unset, ` +
+      `Invalid block "${invalidBlock ?? text}": expected start number, bits to set and bits to unset, ` +
         'such as 3,4134,65',
     );
   }
-  const numbers = (first: number, bits: number) =>
+  const expandMask = (first: number, bits: number) =>
     Array.from({ length: BITS }, (_, k) => k).flatMap((k) => ((bits >> k) & 1 ? [first + k] : []));
   const parts = blocks.map((block) => block.split(',').map(Number));
   return {
-    set: parts.flatMap(([first = 0, set = 0]) => numbers(first, set)),
-    unset: parts.flatMap(([first = 0, , unset = 0]) => numbers(first, unset)),
+    set: parts.flatMap(([first = 0, set = 0]) => expandMask(first, set)),
+    unset: parts.flatMap(([first = 0, , unset = 0]) => expandMask(first, unset)),
   };
 };

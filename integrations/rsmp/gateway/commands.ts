@@ -9,30 +9,30 @@ import type { Order } from '../../../protocol/cluster/orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import type { Arguments, ServedCommand } from '../exchange-list/commands.ts';
+import type { Arguments, SupportedCommand } from '../exchange-list/commands.ts';
 import type { Component, SiteNames } from '../session/equipment.ts';
-import { readBits } from './bit-blocks.ts';
+import { parseBitBlocks } from './bit-blocks.ts';
 import type { DetectorLogic } from './detectors.ts';
 import type { Input } from './inputs.ts';
 import type { IntersectionView } from './intersection-view.ts';
-import { changedByNumber, leadersChoice, planByNumber } from './plan-orders.ts';
+import { buildChangePlanCommand, buildReleasePlanCommand, buildActivatePlanCommand } from './plan-orders.ts';
 import type { PriorityRequests } from './priority-requests.ts';
 import type { SecurityCodes } from './security-codes.ts';
-import { daysByOrder, weekByOrder } from './timetables.ts';
+import { buildTimeTablesCommand, buildWeekTableCommand } from './timetables.ts';
 
 const MINUTE_MS = 60_000;
 /** Maximum preemption duration that the district accepts. */
-const ROUTE_S = 600;
+const MAX_PREEMPTION_S = 600;
 /** Duration of the restart sequence, including the time needed to end the current greens. */
 const RESTART_MS = 60_000;
 /**
  * Default estimated time of arrival of a priority vehicle, and the extra time allowed for a late
  * arrival.
  */
-const ETA_S = 30;
-const LATE_S = 30;
+const DEFAULT_ETA_S = 30;
+const LATE_ARRIVAL_MARGIN_S = 30;
 
-export interface Place {
+export interface CommandContext {
   readonly district: District;
   readonly view: IntersectionView;
   readonly names: SiteNames;
@@ -48,225 +48,225 @@ export interface Place {
   readonly setBandTimeout: (minutes: number) => void;
 }
 
-type Carry = (place: Place, values: Arguments, component: Component) => unknown;
+type CommandHandler = (context: CommandContext, values: Arguments, component: Component) => unknown;
 
-const refuse = (reason: string): never => {
+const reject = (reason: string): never => {
   throw new OperatorError(reason);
 };
 
-type Given = Omit<Order, 'intersection'>;
+type OverrideFields = Omit<Order, 'intersection'>;
 
-const give = ({ commit, view }: Place, order: Given) =>
+const setOverride = ({ commit, view }: CommandContext, order: OverrideFields) =>
   commit({ kind: 'order.give', intersection: view.intersection.id, ...order });
 
 /** Cancels an override if it is active. */
-const end = async ({ commit, view }: Place, { order, of }: Pick<Given, 'order' | 'of'>) => {
-  const isIt = (one: Order) => one.order === order && (of === undefined || one.of === of);
-  if (!view.orders().some(isIt)) return;
+const cancelOverride = async ({ commit, view }: CommandContext, { order, of }: Pick<OverrideFields, 'order' | 'of'>) => {
+  const isMatch = (one: Order) => one.order === order && (of === undefined || one.of === of);
+  if (!view.orders().some(isMatch)) return;
   const { id: intersection } = view.intersection;
   await commit({ kind: 'order.end', intersection, order, ...(of !== undefined && { of }) });
 };
 
-const force = (place: Place, order: 'sensor' | 'input' | 'output', of: string, on: boolean) =>
-  give(place, { order, of, on, untilMs: Date.now() + place.forcedMs });
+const force = (context: CommandContext, order: 'sensor' | 'input' | 'output', of: string, on: boolean) =>
+  setOverride(context, { order, of, on, untilMs: Date.now() + context.forcedMs });
 
-const inputBy = ({ view: { inputs } }: Place, number: number): Input =>
+const requireInput = ({ view: { inputs } }: CommandContext, number: number): Input =>
   inputs.find((one) => one.number === number) ??
-  refuse(`Unknown input ${number}; available inputs: ${inputs.map((one) => one.number).join(',')}`);
+  reject(`Unknown input ${number}; available inputs: ${inputs.map((one) => one.number).join(',')}`);
 
-const detectorBy = ({ view: { detectors } }: Place, number: number): DetectorLogic =>
-  detectors.find((one) => one.number === number) ?? refuse(`Unknown detector logic ${number}`);
+const requireDetector = ({ view: { detectors } }: CommandContext, number: number): DetectorLogic =>
+  detectors.find((one) => one.number === number) ?? reject(`Unknown detector logic ${number}`);
 
-const groupBy = ({ view: { own, intersection } }: Place, number: number): string =>
+const requireGroup = ({ view: { ownNumbers: own, intersection } }: CommandContext, number: number): string =>
   intersection.groups.find(({ id }) => own.groups.get(id) === number)?.id ??
-  refuse(`Unknown signal group ${number}`);
+  reject(`Unknown signal group ${number}`);
 
 /** Submits a single priority request for a signal group, like the request of a bus. */
-const favour = ({ view, commit }: Place, group: string) => {
+const requestGreen = ({ view, commit }: CommandContext, group: string) => {
   const { id: intersection } = view.intersection;
   const id = `rsmp:${digestOf([intersection, group, view.nowMs()])}`;
-  return commit({ kind: 'priority.call', id, intersection, group, forS: ETA_S });
+  return commit({ kind: 'priority.call', id, intersection, group, forS: DEFAULT_ETA_S });
 };
 
-const planning = ({ district, view, state }: Place) => ({
+const toPlanContext = ({ district, view, state }: CommandContext) => ({
   district,
   numbers: view.numbers,
   state: state(),
 });
 
-const commitIfAny = ({ commit }: Place, command: Command | undefined) => command && commit(command);
+const commitIfAny = ({ commit }: CommandContext, command: Command | undefined) => command && commit(command);
 
-const requestPriority: Carry = async (place, values) => {
+const requestPriority: CommandHandler = async (context, values) => {
   const { requestId: id = '', type, eta, signalGroupId, inputId } = values;
-  const { priorities, names, view, commit } = place;
+  const { priorities, names, view, commit } = context;
   const nowMs = view.nowMs();
-  const known = priorities.find(id);
-  if (type !== 'new' && !known) refuse(`Unknown priority request ${id}`);
+  const existing = priorities.find(id);
+  if (type !== 'new' && !existing) reject(`Unknown priority request ${id}`);
   if (type === 'cancel') return priorities.end(id, 'completed', nowMs);
-  if (type === 'new' && known) refuse(`Priority request ${id} already exists`);
-  if (priorities.isFull) refuse('Too many priority requests');
+  if (type === 'new' && existing) reject(`Priority request ${id} already exists`);
+  if (priorities.isFull) reject('Too many priority requests');
   const component = signalGroupId === undefined ? undefined : names.componentOf(signalGroupId);
   const group =
-    known?.group ??
-    (component?.kind === 'group' ? groupBy(place, component.number) : undefined) ??
-    (inputId === undefined ? undefined : inputBy(place, Number(inputId)).group) ??
-    refuse('A priority request must identify the movement by signalGroupId or inputId');
-  const etaS = eta === undefined ? ETA_S : Number(eta);
+    existing?.group ??
+    (component?.kind === 'group' ? requireGroup(context, component.number) : undefined) ??
+    (inputId === undefined ? undefined : requireInput(context, Number(inputId)).group) ??
+    reject('A priority request must identify the movement by signalGroupId or inputId');
+  const etaS = eta === undefined ? DEFAULT_ETA_S : Number(eta);
   priorities.add(id, group, { nowMs, etaS });
   const { id: intersection } = view.intersection;
   const call = { id: `rsmp:${digestOf([intersection, id])}`, intersection, group };
   try {
-    await commit({ kind: 'priority.call', ...call, forS: etaS + LATE_S });
-    priorities.agreed(id);
+    await commit({ kind: 'priority.call', ...call, forS: etaS + LATE_ARRIVAL_MARGIN_S });
+    priorities.markCommitted(id);
   } catch (error) {
     priorities.end(id, 'rejected', view.nowMs());
     throw error;
   }
 };
 
-export const carriers: Readonly<Record<ServedCommand, Carry>> = {
-  M0001: async (place, { status, timeout = '0', intersection = '0' }) => {
-    const { own } = place.view;
+export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>> = {
+  M0001: async (context, { status, timeout = '0', intersection = '0' }) => {
+    const { ownNumbers: own } = context.view;
     if (!['0', '1', `${own.device}`].includes(intersection)) {
-      refuse(`Unknown intersection ${intersection}: this site has only one intersection`);
+      reject(`Unknown intersection ${intersection}: this site has only one intersection`);
     }
     if (status === 'NormalControl') {
-      for (const order of ['flash', 'dark', 'stage'] as const) await end(place, { order });
+      for (const order of ['flash', 'dark', 'stage'] as const) await cancelOverride(context, { order });
       return;
     }
     const order = status === 'Dark' ? 'dark' : 'flash';
     const untilMs = Date.now() + Number(timeout) * MINUTE_MS;
-    await give(place, { order, ...(timeout !== '0' && { untilMs }) });
+    await setOverride(context, { order, ...(timeout !== '0' && { untilMs }) });
   },
-  M0002: (place, { status, timeplan }) =>
+  M0002: (context, { status, timeplan }) =>
     commitIfAny(
-      place,
+      context,
       status === 'True'
-        ? planByNumber(Number(timeplan), planning(place))
-        : leadersChoice(planning(place)),
+        ? buildActivatePlanCommand(Number(timeplan), toPlanContext(context))
+        : buildReleasePlanCommand(toPlanContext(context)),
     ),
   M0003: (_, { status, traficsituation }) => {
     if (status === 'True' && traficsituation !== '1')
-      refuse('Only traffic situation 1 is supported');
+      reject('Only traffic situation 1 is supported');
   },
   // The site closes its connection after it has sent the command response.
-  M0004: async (place) => {
-    const isOrdered = place.view.orders().some(isLampOrder);
-    if (!isOrdered) await give(place, { order: 'flash', untilMs: Date.now() + RESTART_MS });
+  M0004: async (context) => {
+    const hasLampOverride = context.view.orders().some(isLampOrder);
+    if (!hasLampOverride) await setOverride(context, { order: 'flash', untilMs: Date.now() + RESTART_MS });
   },
-  M0005: async (place, { status, emergencyroute }) => {
-    const { view, commit } = place;
+  M0005: async (context, { status, emergencyroute }) => {
+    const { view, commit } = context;
     const { id: intersection } = view.intersection;
     const [group] =
-      [...view.own.preemptions].find(([, number]) => number === Number(emergencyroute)) ??
-      refuse(`Unknown emergency route ${emergencyroute}`);
+      [...view.ownNumbers.preemptions].find(([, number]) => number === Number(emergencyroute)) ??
+      reject(`Unknown emergency route ${emergencyroute}`);
     const id = `rsmp:${digestOf([intersection, group])}`;
     if (status === 'True') {
-      await commit({ kind: 'preempt.call', id, intersection, group, forS: ROUTE_S });
+      await commit({ kind: 'preempt.call', id, intersection, group, forS: MAX_PREEMPTION_S });
     } else if (view.preemptions().some((one) => one.id === id)) {
       await commit({ kind: 'preempt.clear', id });
     }
   },
-  M0006: (place, { status, input }) => {
-    const { of } = inputBy(place, Number(input));
-    return status === 'True' ? force(place, 'input', of, true) : end(place, { order: 'input', of });
+  M0006: (context, { status, input }) => {
+    const { of } = requireInput(context, Number(input));
+    return status === 'True' ? force(context, 'input', of, true) : cancelOverride(context, { order: 'input', of });
   },
-  M0007: (place, { status }) =>
-    status === 'True' ? give(place, { order: 'fixed' }) : end(place, { order: 'fixed' }),
-  M0008: (place, { status, mode }, { number }) => {
-    const { of } = detectorBy(place, number);
+  M0007: (context, { status }) =>
+    status === 'True' ? setOverride(context, { order: 'fixed' }) : cancelOverride(context, { order: 'fixed' }),
+  M0008: (context, { status, mode }, { number }) => {
+    const { of } = requireDetector(context, number);
     return status === 'True'
-      ? force(place, 'sensor', of, mode === 'True')
-      : end(place, { order: 'sensor', of });
+      ? force(context, 'sensor', of, mode === 'True')
+      : cancelOverride(context, { order: 'sensor', of });
   },
-  M0010: (place, { status }, { number }) =>
-    status === 'True' ? favour(place, groupBy(place, number)) : undefined,
-  M0011: (place, { status }, { number }) => {
-    const group = groupBy(place, number);
-    const { conflicts } = place.view.intersection;
+  M0010: (context, { status }, { number }) =>
+    status === 'True' ? requestGreen(context, requireGroup(context, number)) : undefined,
+  M0011: (context, { status }, { number }) => {
+    const group = requireGroup(context, number);
+    const { conflicts } = context.view.intersection;
     const [one, other] = conflicts.find((pair) => pair.includes(group)) ?? [group, group];
-    return status === 'True' ? favour(place, one === group ? other : one) : undefined;
+    return status === 'True' ? requestGreen(context, one === group ? other : one) : undefined;
   },
-  M0012: async (place, { status = '' }) => {
-    const { set } = readBits(status);
-    for (const [group, number] of place.view.own.groups) {
-      if (set.includes(number)) await favour(place, group);
+  M0012: async (context, { status = '' }) => {
+    const { set } = parseBitBlocks(status);
+    for (const [group, number] of context.view.ownNumbers.groups) {
+      if (set.includes(number)) await requestGreen(context, group);
     }
   },
-  M0013: async (place, { status = '' }) => {
-    const { set, unset } = readBits(status);
-    for (const { number, of } of place.view.inputs) {
-      if (set.includes(number)) await force(place, 'input', of, true);
-      else if (unset.includes(number)) await end(place, { order: 'input', of });
+  M0013: async (context, { status = '' }) => {
+    const { set, unset } = parseBitBlocks(status);
+    for (const { number, of } of context.view.inputs) {
+      if (set.includes(number)) await force(context, 'input', of, true);
+      else if (unset.includes(number)) await cancelOverride(context, { order: 'input', of });
     }
   },
-  M0014: (place, { plan, status = '' }) => {
+  M0014: (context, { plan, status = '' }) => {
     const bands = status.split(',').map((band) => band.split('-').map(Number));
-    const { id: intersection } = place.view.intersection;
-    const command = changedByNumber(Number(plan), {
-      ...planning(place),
-      changes: (present, filed) => {
-        const here = present.intersections.find(({ id }) => id === intersection)?.splits ?? [];
-        const before = filed?.intersections.find(({ id }) => id === intersection)?.splits ?? here;
-        const splits = bands.map(([band = 0, byS = Number.NaN]) => {
-          const split = here[band - 1];
-          if (!split || !(byS >= 0)) return refuse(`Unknown dynamic band ${band}`);
-          const filedS = before.find(({ stage }) => stage === split.stage)?.splitS ?? split.splitS;
-          return { intersection, stage: split.stage, splitS: filedS + byS };
+    const { id: intersection } = context.view.intersection;
+    const command = buildChangePlanCommand(Number(plan), {
+      ...toPlanContext(context),
+      changes: (activePlan, configuredPlan) => {
+        const activeSplits = activePlan.intersections.find(({ id }) => id === intersection)?.splits ?? [];
+        const baseSplits = configuredPlan?.intersections.find(({ id }) => id === intersection)?.splits ?? activeSplits;
+        const splits = bands.map(([band = 0, extensionS = Number.NaN]) => {
+          const split = activeSplits[band - 1];
+          if (!split || !(extensionS >= 0)) return reject(`Unknown dynamic band ${band}`);
+          const configuredS = baseSplits.find(({ stage }) => stage === split.stage)?.splitS ?? split.splitS;
+          return { intersection, stage: split.stage, splitS: configuredS + extensionS };
         });
         return { splits };
       },
     });
-    return commitIfAny(place, command);
+    return commitIfAny(context, command);
   },
-  M0015: (place, { plan, status }) => {
-    const { id: intersection } = place.view.intersection;
-    const command = changedByNumber(Number(plan), {
-      ...planning(place),
+  M0015: (context, { plan, status }) => {
+    const { id: intersection } = context.view.intersection;
+    const command = buildChangePlanCommand(Number(plan), {
+      ...toPlanContext(context),
       changes: ({ cycleS }) => ({
         offsets: [{ intersection, offsetS: Number(status) % cycleS }],
       }),
     });
-    return commitIfAny(place, command);
+    return commitIfAny(context, command);
   },
-  M0016: (place, { status = '' }) => place.commit(weekByOrder(status, planning(place))),
-  M0017: (place, { status = '' }) => place.commit(daysByOrder(status, planning(place))),
-  M0018: (place, { plan, status }) =>
+  M0016: (context, { status = '' }) => context.commit(buildWeekTableCommand(status, toPlanContext(context))),
+  M0017: (context, { status = '' }) => context.commit(buildTimeTablesCommand(status, toPlanContext(context))),
+  M0018: (context, { plan, status }) =>
     commitIfAny(
-      place,
-      changedByNumber(Number(plan), {
-        ...planning(place),
+      context,
+      buildChangePlanCommand(Number(plan), {
+        ...toPlanContext(context),
         changes: () => ({ cycleS: Number(status) }),
       }),
     ),
-  M0019: (place, { status, input, inputValue }) => {
-    const { of } = inputBy(place, Number(input));
+  M0019: (context, { status, input, inputValue }) => {
+    const { of } = requireInput(context, Number(input));
     return status === 'True'
-      ? force(place, 'input', of, inputValue === 'True')
-      : end(place, { order: 'input', of });
+      ? force(context, 'input', of, inputValue === 'True')
+      : cancelOverride(context, { order: 'input', of });
   },
   // For M0020, the SXL defines `False` as force and `True` as release.
-  M0020: (place, { status, output = '', outputValue }) =>
+  M0020: (context, { status, output = '', outputValue }) =>
     status === 'False'
-      ? force(place, 'output', output, outputValue === 'True')
-      : end(place, { order: 'output', of: output }),
-  M0021: async (place, { status = '' }) => {
+      ? force(context, 'output', output, outputValue === 'True')
+      : cancelOverride(context, { order: 'output', of: output }),
+  M0021: async (context, { status = '' }) => {
     const levels = status.split(',').map((one) => /^\s*(\d{1,3})-(\d{1,3})\s*$/.exec(one));
     for (const level of levels) {
       const [, number, value] =
         level ??
-        refuse(`Invalid sensitivity "${status}": expected loop number and level, such as 1-50`);
-      const { of } = detectorBy(place, Number(number));
-      await give(place, { order: 'sensitivity', of, value: Number(value) });
+        reject(`Invalid sensitivity "${status}": expected loop number and level, such as 1-50`);
+      const { of } = requireDetector(context, Number(number));
+      await setOverride(context, { order: 'sensitivity', of, value: Number(value) });
     }
   },
   M0022: requestPriority,
   M0023: ({ setBandTimeout }, { status }) => setBandTimeout(Number(status)),
   M0103: ({ codes }, { status, oldSecurityCode = '', newSecurityCode = '' }) => {
     const level = status === 'Level1' ? 1 : 2;
-    if (!codes) return refuse('No security code file is configured');
-    const refusal = codes.refusal(level, oldSecurityCode);
-    if (refusal !== undefined) refuse(refusal);
+    if (!codes) return reject('No security code file is configured');
+    const refusal = codes.verify(level, oldSecurityCode);
+    if (refusal !== undefined) reject(refusal);
     codes.change(level, newSecurityCode);
   },
   M0104: ({ setClock }, { year, month, day, hour, minute, second }) => {

@@ -14,27 +14,27 @@ export interface DetectorLogic {
   readonly groups: readonly string[];
 }
 
-export const detectorLogics = (
+export const deriveDetectorLogics = (
   { groups, lanes = [] }: Intersection,
   { stopLines }: Pick<IntersectionNumbers, 'stopLines'>,
 ): DetectorLogic[] => {
-  const logic = (of: string, number: number): DetectorLogic => {
+  const createLogic = (of: string, number: number): DetectorLogic => {
     const served = groups.filter(({ movements = [] }) => movements.some(({ from }) => from === of));
     return { of, number, groups: served.map(({ id }) => id) };
   };
   if (lanes.length > 0) {
     return lanes.flatMap(({ id }) => {
       const number = stopLines.get(id);
-      return number === undefined ? [] : [logic(id, number)];
+      return number === undefined ? [] : [createLogic(id, number)];
     });
   }
   const vehicles = groups.filter(({ kind }) => kind !== 'pedestrian');
   const from = vehicles.flatMap(({ movements = [] }) => movements.map((one) => one.from));
-  return [...new Set(from)].map((of, k) => logic(of, k + 1));
+  return [...new Set(from)].map((of, k) => createLogic(of, k + 1));
 };
 
 /** Returns the detector logic to which a sensor reading belongs. */
-export const logicOf = (
+export const findDetectorLogic = (
   logics: readonly DetectorLogic[],
   reading: Reading,
 ): DetectorLogic | undefined => {

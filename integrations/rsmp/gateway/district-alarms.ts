@@ -8,10 +8,10 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Component, RaisedAlarm } from '../session/equipment.ts';
 import type { IntersectionView } from './intersection-view.ts';
 
-const MAIN: Component = { kind: 'controller', number: 0 };
+const MAIN_COMPONENT: Component = { kind: 'controller', number: 0 };
 
 /** SXL codes of the district alarms that apply to the whole controller. */
-const CODES: Readonly<Record<string, string>> = {
+const CONTROLLER_ALARM_CODES: Readonly<Record<string, string>> = {
   lampsLost: 'A0001',
   nodeLost: 'A0001',
   storeFailed: 'A0002',
@@ -20,7 +20,7 @@ const CODES: Readonly<Record<string, string>> = {
   leaderless: 'A0005',
   lampsLatched: 'A0006',
 };
-const OTHER = 'A0009';
+const OTHER_ERROR_CODE = 'A0009';
 
 const LOGIC_ERRORS: Readonly<Record<SensorFault, string>> = {
   noActivity: 'always_off',
@@ -28,20 +28,20 @@ const LOGIC_ERRORS: Readonly<Record<SensorFault, string>> = {
   erraticCounts: 'intermittent',
 };
 
-export const raisedAlarms = (
-  all: readonly DistrictAlarm[],
+export const toSxlAlarms = (
+  districtAlarms: readonly DistrictAlarm[],
   view: IntersectionView,
 ): RaisedAlarm[] => {
   const nodes = nodesOf(view.intersection);
-  return all.flatMap((alarm) => {
+  return districtAlarms.flatMap((alarm) => {
     // A lost node cannot report its own failure, so `nodeLost` is raised by its peers and names it
     // in `about`.
     const node = alarm.alarm === 'nodeLost' ? (alarm.about ?? '') : alarm.node;
     if (!nodes.includes(node)) return [];
     const isAcknowledged = alarm.by !== undefined;
-    if (alarm.alarm === 'sensorFailed') return [{ ...sensorAlarm(alarm, view), isAcknowledged }];
-    const code = Object.hasOwn(CODES, alarm.alarm) ? CODES[alarm.alarm] : undefined;
-    return [{ component: MAIN, code: code ?? OTHER, details: {}, isAcknowledged }];
+    if (alarm.alarm === 'sensorFailed') return [{ ...toSensorAlarm(alarm, view), isAcknowledged }];
+    const code = Object.hasOwn(CONTROLLER_ALARM_CODES, alarm.alarm) ? CONTROLLER_ALARM_CODES[alarm.alarm] : undefined;
+    return [{ component: MAIN_COMPONENT, code: code ?? OTHER_ERROR_CODE, details: {}, isAcknowledged }];
   });
 };
 
@@ -49,9 +49,9 @@ export const raisedAlarms = (
  * Maps a sensor failure to a push button alarm, or to a detector alarm for the lane in the sensor's
  * name.
  */
-const sensorAlarm = (
+const toSensorAlarm = (
   { about = '', reason }: DistrictAlarm,
-  { own, detectors }: IntersectionView,
+  { ownNumbers: own, detectors }: IntersectionView,
 ): Omit<RaisedAlarm, 'isAcknowledged'> => {
   const group = about.startsWith(CROSSING_SENSOR_PREFIX)
     ? own.groups.get(about.slice(CROSSING_SENSOR_PREFIX.length))
@@ -60,7 +60,7 @@ const sensorAlarm = (
     return { component: { kind: 'group', number: group }, code: 'A0101', details: {} };
   }
   const logic = detectors.find(({ of }) => about.split(/[ ~]/).includes(of));
-  if (!logic) return { component: MAIN, code: OTHER, details: {} };
+  if (!logic) return { component: MAIN_COMPONENT, code: OTHER_ERROR_CODE, details: {} };
   const logicerror = LOGIC_ERRORS[reason as SensorFault] ?? 'intermittent';
   return {
     component: { kind: 'detector', number: logic.number },

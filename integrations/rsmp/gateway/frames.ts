@@ -7,70 +7,70 @@ import { MESSAGE_BYTES_MAX } from '../messages/messages.ts';
 
 const FORM_FEED = 0x0c;
 
-interface Pace {
+interface RateLimit {
   /**
    * Maximum number of messages delivered per interval. Further messages are delayed, which applies
    * backpressure to the sender.
    */
-  readonly most: number;
-  readonly everyMs: number;
+  readonly maxMessages: number;
+  readonly intervalMs: number;
 }
 
 export const readFrames = (
   socket: Socket,
-  heard: (text: string) => void,
-  { most, everyMs }: Pace,
+  onMessage: (text: string) => void,
+  { maxMessages, intervalMs }: RateLimit,
 ): void => {
   /** Complete messages awaiting delivery, followed by the start of the next message. */
-  let held: Buffer = Buffer.alloc(0);
+  let buffered: Buffer = Buffer.alloc(0);
   /**
    * Further chunks of the incomplete message. They are concatenated only when its delimiter
    * arrives.
    */
-  let parts: Buffer[] = [];
-  let partBytes = 0;
-  let room = most;
+  let chunks: Buffer[] = [];
+  let chunkBytes = 0;
+  let quota = maxMessages;
   let timer: NodeJS.Timeout | undefined;
-  const hear = () => {
+  const deliver = () => {
     let from = 0;
-    for (let end = held.indexOf(FORM_FEED); end >= 0; end = held.indexOf(FORM_FEED, from)) {
-      if (room <= 0 || socket.destroyed) break;
-      if (end - from > MESSAGE_BYTES_MAX) return refuse();
+    for (let end = buffered.indexOf(FORM_FEED); end >= 0; end = buffered.indexOf(FORM_FEED, from)) {
+      if (quota <= 0 || socket.destroyed) break;
+      if (end - from > MESSAGE_BYTES_MAX) return rejectOversized();
       if (end > from) {
-        heard(held.toString('utf8', from, end));
-        room -= 1;
+        onMessage(buffered.toString('utf8', from, end));
+        quota -= 1;
       }
       from = end + 1;
     }
-    held = held.subarray(from);
+    buffered = buffered.subarray(from);
   };
-  const refuse = () => {
+  const rejectOversized = () => {
     socket.destroy(new Error(`received a message larger than ${MESSAGE_BYTES_MAX} bytes`));
   };
-  const renew = () => {
+  const refillQuota = () => {
     timer = undefined;
-    room = most;
-    hear();
-    if (room > 0) socket.resume();
-    else wait();
+    quota = maxMessages;
+    deliver();
+    if (quota > 0) socket.resume();
+    else throttle();
   };
-  const wait = () => {
+  const throttle = () => {
     socket.pause();
-    timer ??= setTimeout(renew, everyMs);
+    timer ??= setTimeout(refillQuota, intervalMs);
   };
   socket.on('data', (bytes: Buffer) => {
-    parts.push(bytes);
-    partBytes += bytes.length;
+    chunks.push(bytes);
+    chunkBytes += bytes.length;
     if (!bytes.includes(FORM_FEED)) {
-      if (partBytes > MESSAGE_BYTES_MAX) refuse();
+      if (chunkBytes > MESSAGE_BYTES_MAX) rejectOversized();
       return;
     }
-    held = Buffer.concat([held, ...parts]);
-    parts = [];
-    partBytes = 0;
-    timer ??= setTimeout(renew, everyMs);
-    hear();
-    if (room <= 0) wait();
+    buffered = Buffer.concat([buffered, ...chunks]);
+    chunks = [];
+    chunkBytes = 0;
+    timer ??= setTimeout(refillQuota, intervalMs);
+    deliver();
+    if (quota <= 0) throttle();
   });
   socket.on('close', () => clearTimeout(timer));
 };

@@ -4,7 +4,7 @@
  */
 import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
 
-const PREEMPTIONS_FROM = 128;
+const PREEMPTION_INPUT_OFFSET = 128;
 const INPUT_MAX = 255;
 
 export interface Input {
@@ -15,16 +15,16 @@ export interface Input {
   readonly isPreemption: boolean;
 }
 
-export const inputsOf = ({
+export const deriveInputs = ({
   calls,
   preemptions,
 }: Pick<IntersectionNumbers, 'calls' | 'preemptions'>): Input[] => [
   ...[...calls]
-    .filter(([, number]) => number < PREEMPTIONS_FROM)
+    .filter(([, number]) => number < PREEMPTION_INPUT_OFFSET)
     .map(([group, number]) => ({ number, of: `call:${group}`, group, isPreemption: false })),
   ...[...preemptions]
     .map(([group, number]) => ({
-      number: number + PREEMPTIONS_FROM,
+      number: number + PREEMPTION_INPUT_OFFSET,
       of: `preempt:${group}`,
       group,
       isPreemption: true,

@@ -3,9 +3,9 @@
  * log, the messages that an observer receives, and the cabinet if it is on this host.
  */
 import { createHash } from 'node:crypto';
-import { isOwnChoice } from '../../../machines/coordination/plan-selection.ts';
+import { isAutomaticPlan } from '../../../machines/coordination/plan-selection.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Read } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
@@ -19,21 +19,21 @@ import type { District } from '../../../protocol/district/whole-district.ts';
 import type { ExpectedChange, GroupForecast } from '../../../protocol/signal-forecast.ts';
 import { VERSION } from '../../../runtime/version.ts';
 import type {
-  Contact,
+  BinarySignal,
   Controller,
   Forecast,
   PriorityRequest,
   SignalGroup,
 } from '../exchange-list/controller.ts';
-import { type DetectorLogic, detectorLogics } from './detectors.ts';
-import { type Input, inputsOf } from './inputs.ts';
-import { LampPosition } from './lamp-position.ts';
-import { numberOfPlan, timePlans } from './time-plans.ts';
-import { presentTables } from './timetables.ts';
+import { type DetectorLogic, deriveDetectorLogics } from './detectors.ts';
+import { type Input, deriveInputs } from './inputs.ts';
+import { PositionTracker } from './lamp-position.ts';
+import { numberOfPlan, toTimePlans } from './time-plans.ts';
+import { getCurrentTables } from './timetables.ts';
 import { TrafficCounts } from './traffic-counts.ts';
 
 /** Matches numeric output ids, because the SXL can only report numbered outputs. */
-const OUTPUT = /^\d{1,3}$/;
+const NUMERIC_OUTPUT = /^\d{1,3}$/;
 
 export interface ViewOptions {
   readonly district: District;
@@ -47,19 +47,19 @@ export interface ViewOptions {
 }
 
 /** Site state that the gateway holds outside the intersection view. */
-export interface SiteMemory {
+export interface GatewaySiteState {
   readonly priorities: readonly PriorityRequest[];
-  readonly bandTimeoutM: number;
+  readonly bandTimeoutMinutes: number;
 }
 
 export class IntersectionView {
   readonly intersection: Intersection;
   readonly numbers: DistrictNumbers;
-  readonly own: IntersectionNumbers;
+  readonly ownNumbers: IntersectionNumbers;
   readonly detectors: readonly DetectorLogic[];
   readonly inputs: readonly Input[];
   readonly #options: ViewOptions;
-  readonly #position = new LampPosition();
+  readonly #position = new PositionTracker();
   readonly #counts: TrafficCounts;
   readonly #parameters: Controller['parameters'];
   readonly #forecasts = new Map<string, GroupForecast & { readonly atMs: number }>();
@@ -74,9 +74,9 @@ export class IntersectionView {
     this.numbers = numbersOf(district);
     const own = this.numbers.intersections.get(intersection.id);
     if (!own) throw new Error(`${intersection.id} is not an intersection of ${district.name}`);
-    this.own = own;
-    this.detectors = detectorLogics(intersection, own);
-    this.inputs = inputsOf(own);
+    this.ownNumbers = own;
+    this.detectors = deriveDetectorLogics(intersection, own);
+    this.inputs = deriveInputs(own);
     this.#counts = new TrafficCounts(this.detectors, nowMs());
     const text = canonicalJson({ intersection, plans: district.plans });
     this.#parameters = {
@@ -87,19 +87,19 @@ export class IntersectionView {
   }
 
   /** Records the control mode and stage that a node of the intersection reported. */
-  follow({ mode, stage }: { readonly mode: string; readonly stage?: string }): void {
+  updateMode({ mode, stage }: { readonly mode: string; readonly stage?: string }): void {
     this.#mode = mode;
     this.#stage = stage ?? this.#stage;
   }
 
-  showLamps = (lamps: Record<string, Lamp> | undefined): void =>
-    this.#position.show(lamps, this.#options.nowMs());
+  updateLamps = (lamps: Record<string, Lamp> | undefined): void =>
+    this.#position.update(lamps, this.#options.nowMs());
 
-  readSensors = ({ readings, stepS }: Read): void =>
-    this.#counts.read(readings, stepS, this.#options.nowMs());
+  recordReadings = ({ readings, stepS }: SensorFrame): void =>
+    this.#counts.record(readings, stepS, this.#options.nowMs());
 
   /** Records a node's forecast of the next changes of its signal groups. */
-  foresee(groups: readonly GroupForecast[]): void {
+  updateForecasts(groups: readonly GroupForecast[]): void {
     const atMs = Date.now();
     for (const group of groups) this.#forecasts.set(group.group, { ...group, atMs });
   }
@@ -128,12 +128,12 @@ export class IntersectionView {
     return preemptions.filter(({ intersection }) => intersection === this.intersection.id);
   }
 
-  controller({ priorities, bandTimeoutM }: SiteMemory): Controller {
+  controller({ priorities, bandTimeoutMinutes }: GatewaySiteState): Controller {
     const nowMs = this.#options.nowMs();
     const orders = this.orders();
     const has = (kind: Order['order']) => orders.some(({ order }) => order === kind);
-    const ordered = has('flash') ? 'flash' : has('dark') ? 'dark' : undefined;
-    const position = this.#position.position(ordered, nowMs);
+    const lampOverride = has('flash') ? 'flash' : has('dark') ? 'dark' : undefined;
+    const position = this.#position.position(lampOverride, nowMs);
     const routes = this.#routes();
     const [route] = routes;
     if (route !== undefined) this.#lastRoute = route;
@@ -145,7 +145,7 @@ export class IntersectionView {
       detectors: this.#detectors(orders),
       inputs: this.#inputs(orders),
       outputs: orders.flatMap(({ order, of = '', on = false }) =>
-        order === 'output' && OUTPUT.test(of)
+        order === 'output' && NUMERIC_OUTPUT.test(of)
           ? [{ number: Number(of), isOn: on, isForced: true }]
           : [],
       ),
@@ -153,12 +153,12 @@ export class IntersectionView {
       isFixed: has('fixed'),
       ...(this.#mode !== undefined && { isCoordinated: this.#mode === 'coordinated' }),
       ...(stage > 0 && { stage }),
-      ...this.#planning(),
-      timetable: presentTables(this.#options.district, this.numbers, this.#options.state()),
+      ...this.#planStatus(),
+      timetable: getCurrentTables(this.#options.district, this.numbers, this.#options.state()),
       routes,
       lastRoute: this.#lastRoute,
       priorities,
-      bandTimeoutM,
+      bandTimeoutMinutes,
       version: `Greenwave ${VERSION}`,
       parameters: this.#parameters,
       count: (intervalMs) => this.#counts.count(nowMs, intervalMs),
@@ -168,16 +168,16 @@ export class IntersectionView {
   #groups(nowMs: number): SignalGroup[] {
     const { lamps } = this.#position;
     const { occupied } = this.#counts;
-    const wanted = new Set(
+    const groupsWithDemand = new Set(
       this.detectors.flatMap(({ number, groups }) => (occupied.has(number) ? groups : [])),
     );
     return this.intersection.groups.flatMap(({ id, minGreenS, amberS }) => {
-      const number = this.own.groups.get(id);
+      const number = this.ownNumbers.groups.get(id);
       if (number === undefined) return [];
       const lamp = lamps?.[id];
       const sinceS = this.#position.sinceS(id, nowMs);
-      const shown = { number, minGreenS, sinceS, isWanted: wanted.has(id), ...(lamp && { lamp }) };
-      return [{ ...shown, ...this.#forecastOf(id, amberS) }];
+      const groupState = { number, minGreenS, sinceS, hasDemand: groupsWithDemand.has(id), ...(lamp && { lamp }) };
+      return [{ ...groupState, ...this.#forecastOf(id, amberS) }];
     });
   }
 
@@ -185,12 +185,12 @@ export class IntersectionView {
     const { atMs = 0, greenStart, greenEnd } = this.#forecasts.get(id) ?? {};
     const aheadMs = atMs + this.#options.nowMs() - Date.now();
     return {
-      ...(greenStart && { nextGreen: forecastOf(greenStart, aheadMs) }),
-      ...(greenEnd && { nextRed: forecastOf(greenEnd, aheadMs + amberS * 1000) }),
+      ...(greenStart && { nextGreen: toAbsoluteForecast(greenStart, aheadMs) }),
+      ...(greenEnd && { nextRed: toAbsoluteForecast(greenEnd, aheadMs + amberS * 1000) }),
     };
   }
 
-  #detectors(orders: readonly Order[]): Contact[] {
+  #detectors(orders: readonly Order[]): BinarySignal[] {
     return this.detectors.map(({ number, of }) => {
       const forced = orders.find((one) => one.order === 'sensor' && one.of === of);
       const isOn = forced ? forced.on === true : this.#counts.occupied.has(number);
@@ -200,7 +200,7 @@ export class IntersectionView {
     });
   }
 
-  #inputs(orders: readonly Order[]): Contact[] {
+  #inputs(orders: readonly Order[]): BinarySignal[] {
     const preempted = this.preemptions().map(({ group }) => group);
     return this.inputs.map(({ number, of, group, isPreemption }) => {
       const forced = orders.find((one) => one.order === 'input' && one.of === of);
@@ -210,21 +210,21 @@ export class IntersectionView {
   }
 
   #routes(): number[] {
-    return this.preemptions().flatMap(({ group }) => this.own.preemptions.get(group) ?? []);
+    return this.preemptions().flatMap(({ group }) => this.ownNumbers.preemptions.get(group) ?? []);
   }
 
-  #planning() {
+  #planStatus() {
     const { district, state, commonMs } = this.#options;
     const { plan } = state();
     const { id: intersection } = this.intersection;
-    const plans = timePlans(district, this.numbers, { intersection, plan });
-    if (!plan) return { plans, isPlanOrdered: false };
+    const plans = toTimePlans(district, this.numbers, { intersection, plan });
+    if (!plan) return { plans, isPlanForced: false };
     const { cycleS } = plan;
     const offsetS = plan.intersections.find(({ id }) => id === intersection)?.offsetS ?? 0;
     const nowS = (commonMs() ?? 0) / 1000;
     return {
       plans,
-      isPlanOrdered: !isOwnChoice(plan),
+      isPlanForced: !isAutomaticPlan(plan),
       cycleS,
       plan: numberOfPlan(this.numbers, plan),
       baseCycleS: mod(nowS, cycleS),
@@ -234,7 +234,7 @@ export class IntersectionView {
 }
 
 /** Converts an expected change, whose times are relative to `fromMs`, to absolute times. */
-const forecastOf = (
+const toAbsoluteForecast = (
   { earliestMs, latestMs, likelyMs, confidence }: ExpectedChange,
   fromMs: number,
 ): Forecast => ({

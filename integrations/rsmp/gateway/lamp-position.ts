@@ -4,30 +4,30 @@
  * returning to normal control after the override.
  */
 import { isFlashing, isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Position } from '../exchange-list/controller.ts';
+import type { FunctionalPosition } from '../exchange-list/controller.ts';
 
 /** The override that replaces normal signal control, if any. */
-export type Ordered = 'flash' | 'dark' | undefined;
+export type LampOverride = 'flash' | 'dark' | undefined;
 
 /** How long the lamps may keep flashing after an override ends before a failure is reported. */
-const RETURN_MS = 60_000;
+const RECOVERY_TIMEOUT_MS = 60_000;
 
-export class LampPosition {
+export class PositionTracker {
   #lamps: Lamps | undefined;
   readonly #sinceMs = new Map<string, number>();
-  #position: Position | undefined;
-  #orderedMs = Number.NEGATIVE_INFINITY;
+  #position: FunctionalPosition | undefined;
+  #lastOverrideMs = Number.NEGATIVE_INFINITY;
 
   get lamps(): Lamps | undefined {
     return this.#lamps;
   }
 
-  show(lamps: Lamps | undefined, nowMs: number): void {
+  update(lamps: Lamps | undefined, nowMs: number): void {
     const before = this.#lamps;
     for (const [group, lamp] of Object.entries(lamps ?? {})) {
-      const former = before?.[group];
+      const previousLamp = before?.[group];
       // A change between protected and permissive green does not restart the green time.
-      const isSame = lamp === former || (isGreen(lamp) && isGreen(former));
+      const isSame = lamp === previousLamp || (isGreen(lamp) && isGreen(previousLamp));
       if (!isSame) this.#sinceMs.set(group, nowMs);
     }
     this.#lamps = lamps;
@@ -38,26 +38,26 @@ export class LampPosition {
     return (nowMs - (this.#sinceMs.get(group) ?? nowMs)) / 1000;
   }
 
-  position(ordered: Ordered, nowMs: number): Position | undefined {
+  position(lampOverride: LampOverride, nowMs: number): FunctionalPosition | undefined {
     const shown = Object.values(this.#lamps ?? {});
     if (shown.length === 0) {
       this.#position = undefined;
       return undefined;
     }
-    this.#position = this.#next(shown, ordered, nowMs);
+    this.#position = this.#next(shown, lampOverride, nowMs);
     return this.#position;
   }
 
-  #next(shown: readonly Lamp[], ordered: Ordered, nowMs: number): Position {
+  #next(shown: readonly Lamp[], lampOverride: LampOverride, nowMs: number): FunctionalPosition {
     if (!shown.every((lamp) => isFlashing(lamp) || lamp === 'dark')) {
       const isStarting = this.#position !== undefined && this.#position !== 'control';
       return isStarting && !shown.some(isGreen) ? 'startup' : 'control';
     }
     const isDark = shown.every((lamp) => lamp === 'dark');
-    if (ordered !== undefined && isDark === (ordered === 'dark')) {
-      this.#orderedMs = nowMs;
-      return ordered;
+    if (lampOverride !== undefined && isDark === (lampOverride === 'dark')) {
+      this.#lastOverrideMs = nowMs;
+      return lampOverride;
     }
-    return nowMs - this.#orderedMs < RETURN_MS ? 'startup' : 'failure';
+    return nowMs - this.#lastOverrideMs < RECOVERY_TIMEOUT_MS ? 'startup' : 'failure';
   }
 }

@@ -13,61 +13,61 @@ const UNREAD_BYTES_MAX = 4 * 1024 * 1024;
 const MESSAGES_MAX = 50;
 const PAUSE_MS = 100;
 /** Initial reconnect delay. The delay doubles after each failed attempt. */
-const AGAIN_MS_MIN = 1_000;
+const MIN_RECONNECT_DELAY_MS = 1_000;
 /** Timeout for establishing a connection. */
-const CONNECT_MS_MAX = 10_000;
+const CONNECT_TIMEOUT_MS = 10_000;
 
 export interface LinkOptions {
   readonly host: string;
   readonly port: number;
   readonly tls?: ConnectionOptions;
   /** Maximum reconnect delay. */
-  readonly againMsMax: number;
-  readonly opened: () => void;
-  readonly closed: (reason: string) => void;
-  readonly heard: (text: string) => void;
+  readonly maxReconnectDelayMs: number;
+  readonly onOpen: () => void;
+  readonly onClose: (reason: string) => void;
+  readonly onMessage: (text: string) => void;
 }
 
 export class Link {
   readonly #options: LinkOptions;
   #socket: Socket | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #againMs = AGAIN_MS_MIN;
+  #reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
   #reason = '';
-  #isEnded = false;
+  #isStopped = false;
 
   constructor(options: LinkOptions) {
     this.#options = options;
   }
 
   open(): void {
-    const { host, port, tls, opened, heard } = this.#options;
+    const { host, port, tls, onOpen, onMessage } = this.#options;
     const socket = tls ? connectTls({ host, port, ...tls }) : connectTcp({ host, port });
     this.#socket = socket;
     this.#reason = 'the supervisor closed the connection';
-    const limit = setTimeout(
+    const connectTimer = setTimeout(
       () => this.close('timed out connecting to the supervisor'),
-      CONNECT_MS_MAX,
+      CONNECT_TIMEOUT_MS,
     );
     socket.setNoDelay(true);
     socket.setKeepAlive(true, 30_000);
     socket.on(tls ? 'secureConnect' : 'connect', () => {
-      clearTimeout(limit);
-      opened();
+      clearTimeout(connectTimer);
+      onOpen();
     });
     socket.on('error', ({ message }) => {
       this.#reason = message;
     });
-    readFrames(socket, heard, { most: MESSAGES_MAX, everyMs: PAUSE_MS });
+    readFrames(socket, onMessage, { maxMessages: MESSAGES_MAX, intervalMs: PAUSE_MS });
     socket.on('close', () => {
-      clearTimeout(limit);
-      this.#again();
+      clearTimeout(connectTimer);
+      this.#scheduleReconnect();
     });
   }
 
   /** Resets the reconnect delay. Call this after a successful RSMP handshake. */
-  succeeded(): void {
-    this.#againMs = AGAIN_MS_MIN;
+  resetBackoff(): void {
+    this.#reconnectDelayMs = MIN_RECONNECT_DELAY_MS;
   }
 
   write(text: string): void {
@@ -88,18 +88,18 @@ export class Link {
     setTimeout(() => socket.destroy(), PAUSE_MS);
   }
 
-  end(): void {
-    this.#isEnded = true;
+  stop(): void {
+    this.#isStopped = true;
     clearTimeout(this.#timer);
     this.#socket?.destroy();
   }
 
-  #again(): void {
-    if (this.#isEnded) return;
-    this.#options.closed(this.#reason);
+  #scheduleReconnect(): void {
+    if (this.#isStopped) return;
+    this.#options.onClose(this.#reason);
     // Add jitter, so that sites that lost the same supervisor do not all reconnect at once.
-    const pauseMs = this.#againMs * (0.5 + Math.random() / 2);
-    this.#timer = setTimeout(() => this.open(), pauseMs);
-    this.#againMs = Math.min(this.#options.againMsMax, 2 * this.#againMs);
+    const delayMs = this.#reconnectDelayMs * (0.5 + Math.random() / 2);
+    this.#timer = setTimeout(() => this.open(), delayMs);
+    this.#reconnectDelayMs = Math.min(this.#options.maxReconnectDelayMs, 2 * this.#reconnectDelayMs);
   }
 }

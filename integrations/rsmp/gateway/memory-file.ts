@@ -5,56 +5,56 @@
 import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
-import { causeOf, writeFailure } from '../../../runtime/files/system-errors.ts';
+import { describeCause, formatWriteError } from '../../../runtime/files/system-errors.ts';
 import type { Site } from '../session/site.ts';
-import { type SiteMemory, siteMemorySchema } from '../session/site-memory.ts';
+import { type PersistedSiteState, persistedSiteStateSchema } from '../session/site-memory.ts';
 
 /** Minimum interval between two writes of the state file. */
-const SAVE_MS = 5_000;
+const SAVE_INTERVAL_MS = 5_000;
 
-const check = schemaCheck(siteMemorySchema);
+const check = schemaCheck(persistedSiteStateSchema);
 
-export class MemoryFile {
+export class SiteStateFile {
   readonly #file: string;
-  readonly #complain: (message: string) => void;
+  readonly #onError: (message: string) => void;
   #savedChanges = 0;
   #savedMs = 0;
-  #trouble = '';
+  #lastError = '';
 
   /** `onError` is called with a message if the file cannot be read or written. */
-  constructor(folder: string, site: string, complain: (message: string) => void) {
+  constructor(folder: string, site: string, onError: (message: string) => void) {
     this.#file = join(folder, `${encodeURIComponent(site)}.json`);
-    this.#complain = complain;
+    this.#onError = onError;
   }
 
-  read(): SiteMemory | undefined {
+  read(): PersistedSiteState | undefined {
     try {
       const value: unknown = JSON.parse(readFileSync(this.#file, 'utf8'));
       if (check.isValid(value)) return value;
-      this.#complain(`${this.#file} is corrupt; the stored alarms and buffered messages are lost`);
+      this.#onError(`${this.#file} is corrupt; the stored alarms and buffered messages are lost`);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT') return undefined;
-      this.#complain(
-        `${this.#file} cannot be read, so its alarms and buffered messages are lost: ${causeOf(error)}`,
+      this.#onError(
+        `${this.#file} cannot be read, so its alarms and buffered messages are lost: ${describeCause(error)}`,
       );
     }
     return undefined;
   }
 
   /** Writes the site's state if it has changed. Writes are throttled unless `isFinal` is set. */
-  save(site: Site, nowMs: number, isEnd = false): void {
-    if (site.changes === this.#savedChanges || (!isEnd && nowMs < this.#savedMs + SAVE_MS)) return;
+  save(site: Site, nowMs: number, isFinal = false): void {
+    if (site.changes === this.#savedChanges || (!isFinal && nowMs < this.#savedMs + SAVE_INTERVAL_MS)) return;
     this.#savedMs = nowMs;
     const { changes } = site;
     try {
-      this.#write(JSON.stringify(site.memory()));
+      this.#write(JSON.stringify(site.toPersistedState()));
       this.#savedChanges = changes;
-      this.#trouble = '';
+      this.#lastError = '';
     } catch (error) {
-      const trouble = writeFailure(this.#file, error);
-      if (trouble !== this.#trouble) this.#complain(trouble);
-      this.#trouble = trouble;
+      const errorMessage = formatWriteError(this.#file, error);
+      if (errorMessage !== this.#lastError) this.#onError(errorMessage);
+      this.#lastError = errorMessage;
     }
   }
 
@@ -63,14 +63,14 @@ export class MemoryFile {
    * contents.
    */
   #write(text: string): void {
-    const draft = `${this.#file}.new`;
-    const fd = openSync(draft, 'w', 0o600);
+    const tempFile = `${this.#file}.new`;
+    const fd = openSync(tempFile, 'w', 0o600);
     try {
       writeFileSync(fd, text);
       fsyncSync(fd);
     } finally {
       closeSync(fd);
     }
-    renameSync(draft, this.#file);
+    renameSync(tempFile, this.#file);
   }
 }

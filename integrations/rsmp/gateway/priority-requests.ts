@@ -11,13 +11,13 @@ const REQUESTS_MAX = 50;
  * Minimum duration of each request state, and retention of a finished request, so that every state
  * is reported.
  */
-const STATE_MS_MIN = 500;
-const OVER_MS = 5_000;
+const MIN_STATE_DURATION_MS = 500;
+const FINISHED_RETENTION_MS = 5_000;
 /**
  * How long after its estimated arrival a vehicle may wait for green before its request becomes
  * stale.
  */
-const WAIT_MS = 120_000;
+const STALE_AFTER_MS = 120_000;
 
 interface Request extends PriorityRequest {
   readonly group: string;
@@ -25,55 +25,55 @@ interface Request extends PriorityRequest {
   readonly isAgreed: boolean;
 }
 
-const isOver = ({ state }: Request): boolean => state !== 'received' && state !== 'activated';
+const isFinished = ({ state }: Request): boolean => state !== 'received' && state !== 'activated';
 
 export class PriorityRequests {
-  #all: readonly Request[] = [];
+  #requests: readonly Request[] = [];
 
   get all(): readonly PriorityRequest[] {
-    return this.#all.map(({ id, changedMs, state }) => ({ id, changedMs, state }));
+    return this.#requests.map(({ id, changedMs, state }) => ({ id, changedMs, state }));
   }
 
   find(id: string): Request | undefined {
-    return this.#all.find((one) => one.id === id && !isOver(one));
+    return this.#requests.find((one) => one.id === id && !isFinished(one));
   }
 
   get isFull(): boolean {
-    return this.#all.length >= REQUESTS_MAX;
+    return this.#requests.length >= REQUESTS_MAX;
   }
 
   add(id: string, group: string, { nowMs, etaS }: { nowMs: number; etaS: number }): void {
     const arrivesMs = nowMs + etaS * 1000;
     const request = { id, group, arrivesMs, isAgreed: false, changedMs: nowMs } as const;
-    this.#all = [...this.#all.filter((one) => one.id !== id), { ...request, state: 'received' }];
+    this.#requests = [...this.#requests.filter((one) => one.id !== id), { ...request, state: 'received' }];
   }
 
-  agreed(id: string): void {
-    this.#all = this.#all.map((one) => (one.id === id ? { ...one, isAgreed: true } : one));
+  markCommitted(id: string): void {
+    this.#requests = this.#requests.map((one) => (one.id === id ? { ...one, isAgreed: true } : one));
   }
 
   end(id: string, state: 'completed' | 'rejected', nowMs: number): void {
     const ended = { state, changedMs: nowMs };
-    this.#all = this.#all.map((one) => (one.id === id ? { ...one, ...ended } : one));
+    this.#requests = this.#requests.map((one) => (one.id === id ? { ...one, ...ended } : one));
   }
 
   /**
    * Advances the request states based on the current lamp states. Call this several times a second.
    */
-  look(nowMs: number, isGreen: (group: string) => boolean): void {
-    const next = (one: Request): Request => {
-      const ageMs = nowMs - one.changedMs;
-      if (ageMs < STATE_MS_MIN || isOver(one)) return one;
-      if (one.state === 'received') {
-        return one.isAgreed ? { ...one, state: 'activated', changedMs: nowMs } : one;
+  poll(nowMs: number, isGreen: (group: string) => boolean): void {
+    const next = (request: Request): Request => {
+      const ageMs = nowMs - request.changedMs;
+      if (ageMs < MIN_STATE_DURATION_MS || isFinished(request)) return request;
+      if (request.state === 'received') {
+        return request.isAgreed ? { ...request, state: 'activated', changedMs: nowMs } : request;
       }
-      if (nowMs >= one.arrivesMs && isGreen(one.group)) {
-        return { ...one, state: 'completed', changedMs: nowMs };
+      if (nowMs >= request.arrivesMs && isGreen(request.group)) {
+        return { ...request, state: 'completed', changedMs: nowMs };
       }
-      return nowMs > one.arrivesMs + WAIT_MS ? { ...one, state: 'stale', changedMs: nowMs } : one;
+      return nowMs > request.arrivesMs + STALE_AFTER_MS ? { ...request, state: 'stale', changedMs: nowMs } : request;
     };
-    this.#all = this.#all
+    this.#requests = this.#requests
       .map(next)
-      .filter((one) => !isOver(one) || nowMs - one.changedMs < OVER_MS);
+      .filter((request) => !isFinished(request) || nowMs - request.changedMs < FINISHED_RETENTION_MS);
   }
 }

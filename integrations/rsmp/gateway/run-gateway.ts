@@ -3,24 +3,24 @@
  */
 
 import { realClock } from '../../../actors/bus/clock.ts';
-import { alarmsAfter, type DistrictAlarm } from '../../../protocol/alarms.ts';
-import type { Heard } from '../../../protocol/cluster/event.ts';
+import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
+import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
-import { type Joining, type Observer, withObserver } from '../../../runtime/operator/observer.ts';
+import { type JoinOptions, type Observer, withObserver } from '../../../runtime/operator/observer.ts';
 import { SiteRunner, type SiteSettings } from './site-runner.ts';
 
 /** Interval at which sites poll for changes. */
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /**
  * Duration of the subscription to the nodes' signal state reports, and the interval at which it is
  * renewed.
  */
-const FOLLOW_MS = 60_000;
-const ASK_MS = 10_000;
+const SURVEY_DURATION_MS = 60_000;
+const SURVEY_RENEWAL_MS = 10_000;
 
-export interface RsmpGatewayOptions extends Omit<Joining, 'onEvent' | 'onlyWatches'> {
+export interface RsmpGatewayOptions extends Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
   readonly intersections: readonly Intersection[];
   readonly settings: SiteSettings;
   /** The sites disconnect when this promise resolves. */
@@ -40,34 +40,34 @@ export const runRsmpGateway = async (
     now: realClock.now,
     wall: Date.now,
     write: (line) => {
-      if (line.kind === 'alarm') alarms = alarmsAfter(alarms, line, line.t);
+      if (line.kind === 'alarm') alarms = applyAlarmChange(alarms, line, line.t);
     },
   });
-  const follow: typeof journal.record = (event) => {
+  const handleEvent: typeof journal.record = (event) => {
     journal.record(event);
-    const told = event as Heard;
-    if (told.type !== 'phases.tell' && told.type !== 'node.forecast') return;
-    const at = runners.find(({ view }) => view.intersection.id === told.intersection);
-    if (told.type === 'phases.tell') at?.view.follow(told);
-    else at?.view.foresee(told.groups);
+    const received = event as InboundMessage;
+    if (received.type !== 'phases.tell' && received.type !== 'node.forecast') return;
+    const siteRunner = runners.find(({ view }) => view.intersection.id === received.intersection);
+    if (received.type === 'phases.tell') siteRunner?.view.updateMode(received);
+    else siteRunner?.view.updateForecasts(received.groups);
   };
-  const joining = {
+  const observerOptions = {
     ...options,
-    onEvent: follow,
+    onEvent: handleEvent,
     onlyWatches: settings.onlyReads !== undefined || settings.allowed.size === 0,
   };
-  const connected = withObserver(district, joining, async (observer: Observer) => {
+  const connected = withObserver(district, observerOptions, async (observer: Observer) => {
     runners = intersections.map((one) => new SiteRunner(one, observer, settings, () => alarms));
-    const ask = () => observer.node.survey(FOLLOW_MS, { alarms: true, forecasts: true });
-    ask();
-    const asking = setInterval(ask, ASK_MS);
-    const looking = setInterval(() => {
-      for (const runner of runners) runner.look();
-    }, LOOK_MS);
+    const renewSurvey = () => observer.node.survey(SURVEY_DURATION_MS, { alarms: true, forecasts: true });
+    renewSurvey();
+    const surveyTimer = setInterval(renewSurvey, SURVEY_RENEWAL_MS);
+    const pollTimer = setInterval(() => {
+      for (const runner of runners) runner.poll();
+    }, POLL_INTERVAL_MS);
     for (const runner of runners) runner.open();
     await stopped;
-    clearInterval(asking);
-    clearInterval(looking);
+    clearInterval(surveyTimer);
+    clearInterval(pollTimer);
     for (const runner of runners) runner.close();
   });
   // Do not delay shutdown if the district has not been discovered yet.

@@ -8,14 +8,14 @@ import { closeSync, fstatSync, openSync, readFileSync, renameSync, writeFileSync
 import { Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { causeOf } from '../../../runtime/files/system-errors.ts';
+import { describeCause } from '../../../runtime/files/system-errors.ts';
 
-export const INCORRECT = 'Incorrect security code';
+export const INCORRECT_CODE_MESSAGE = 'Incorrect security code';
 /** Number of consecutive incorrect codes that triggers a temporary lockout. */
-const WRONG_MAX = 5;
-const WAIT_MS = 60_000;
+const MAX_FAILED_ATTEMPTS = 5;
+const LOCKOUT_MS = 60_000;
 const FILE_BYTES_MAX = 4_096;
-const OTHERS = 0o077;
+const GROUP_AND_OTHER_PERMISSIONS = 0o077;
 
 const code = Type.String({ minLength: 1, maxLength: 200 });
 const isCodes = schemaCheck(
@@ -25,14 +25,14 @@ const isCodes = schemaCheck(
 type Level = 1 | 2;
 type Codes = Record<Level, string>;
 
-const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
+const sha256 = (text: string): Buffer => createHash('sha256').update(text).digest();
 
 export class SecurityCodes {
   readonly #file: string;
   readonly #now: () => number;
   #codes: Codes;
-  #wrong = 0;
-  #waitUntilMs = 0;
+  #failedAttempts = 0;
+  #lockedUntilMs = 0;
 
   /** Throws an `OperatorError` if the file is invalid or accessible to other users. */
   constructor(file: string, now: () => number = () => performance.now()) {
@@ -44,35 +44,35 @@ export class SecurityCodes {
   /**
    * Verifies a security code. Returns the reason for rejecting it, or undefined if it is accepted.
    */
-  refusal(level: Level, given: string): string | undefined {
-    if (this.#now() < this.#waitUntilMs)
-      return `${INCORRECT}: too many failed attempts, try again in one minute`;
-    const isRight = timingSafeEqual(digestOf(given), digestOf(this.#codes[level]));
-    this.#wrong = isRight ? 0 : this.#wrong + 1;
-    if (this.#wrong >= WRONG_MAX) {
-      this.#wrong = 0;
-      this.#waitUntilMs = this.#now() + WAIT_MS;
+  verify(level: Level, candidate: string): string | undefined {
+    if (this.#now() < this.#lockedUntilMs)
+      return `${INCORRECT_CODE_MESSAGE}: too many failed attempts, try again in one minute`;
+    const isCorrect = timingSafeEqual(sha256(candidate), sha256(this.#codes[level]));
+    this.#failedAttempts = isCorrect ? 0 : this.#failedAttempts + 1;
+    if (this.#failedAttempts >= MAX_FAILED_ATTEMPTS) {
+      this.#failedAttempts = 0;
+      this.#lockedUntilMs = this.#now() + LOCKOUT_MS;
     }
-    return isRight ? undefined : INCORRECT;
+    return isCorrect ? undefined : INCORRECT_CODE_MESSAGE;
   }
 
   /** Changes a security code and writes it to the file. */
   change(level: Level, next: string): void {
     const codes = { ...this.#codes, [level]: next };
     if (!isCodes(codes)) throw new OperatorError('a security code must have 1 to 200 characters');
-    const draft = `${this.#file}.new`;
+    const tempFile = `${this.#file}.new`;
     try {
-      writeFileSync(draft, `${JSON.stringify(codes)}\n`, { mode: 0o600 });
-      renameSync(draft, this.#file);
+      writeFileSync(tempFile, `${JSON.stringify(codes)}\n`, { mode: 0o600 });
+      renameSync(tempFile, this.#file);
     } catch (error) {
-      throw new OperatorError(`the security code cannot be stored: ${causeOf(error)}`);
+      throw new OperatorError(`the security code cannot be stored: ${describeCause(error)}`);
     }
     this.#codes = codes;
   }
 }
 
 const readCodes = (file: string): Codes => {
-  const text = textOf(file);
+  const text = readPrivateFile(file);
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -85,19 +85,19 @@ const readCodes = (file: string): Codes => {
   );
 };
 
-const textOf = (file: string): string => {
+const readPrivateFile = (file: string): string => {
   let fd: number;
   try {
     fd = openSync(file, 'r');
   } catch (error) {
-    throw new OperatorError(`${file} cannot be read: ${causeOf(error)}`);
+    throw new OperatorError(`${file} cannot be read: ${describeCause(error)}`);
   }
   try {
     const stat = fstatSync(fd);
     if (!stat.isFile() || stat.size > FILE_BYTES_MAX) {
       throw new OperatorError(`${file} is not a security code file`);
     }
-    if ((stat.mode & OTHERS) !== 0 && process.platform !== 'win32') {
+    if ((stat.mode & GROUP_AND_OTHER_PERMISSIONS) !== 0 && process.platform !== 'win32') {
       throw new OperatorError(`${file} is accessible to other users; run chmod 600 ${file}`);
     }
     return readFileSync(fd, 'utf8');

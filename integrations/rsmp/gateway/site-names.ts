@@ -7,12 +7,12 @@ import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Component, SiteNames } from '../session/equipment.ts';
 
-const LETTERS = { controller: 'TC', group: 'SG', detector: 'DL' } as const;
-const PARTS = /^(.*)(TC|SG|DL)(\d{3})$/s;
+const TYPE_CODES = { controller: 'TC', group: 'SG', detector: 'DL' } as const;
+const COMPONENT_ID = /^(.*)(TC|SG|DL)(\d{3})$/s;
 
 export const SITE_PATTERN = '{district}+{intersection}=001';
 
-interface Named {
+interface PatternValues {
   readonly district: string;
   readonly intersection: string;
   /** The intersection's number. */
@@ -20,47 +20,47 @@ interface Named {
 }
 
 /** Substitutes the placeholders in a site id pattern. */
-const prefixOf = (pattern: string, { district, intersection, number }: Named): string =>
+const expandPattern = (pattern: string, { district, intersection, number }: PatternValues): string =>
   pattern
     .replaceAll('{district}', district)
     .replaceAll('{intersection}', intersection)
     .replaceAll('{number}', `${number}`.padStart(4, '0'));
 
-interface Parts {
+interface ComponentNumbers {
   readonly groups: ReadonlySet<number>;
   readonly detectors: ReadonlySet<number>;
 }
 
-export const siteNames = (
+export const createSiteNames = (
   pattern: string,
-  named: Named,
-  { groups, detectors }: Parts,
+  values: PatternValues,
+  { groups, detectors }: ComponentNumbers,
 ): SiteNames => {
-  const prefix = prefixOf(pattern, named);
-  const known = { controller: new Set([0]), group: groups, detector: detectors };
+  const prefix = expandPattern(pattern, values);
+  const numbersByKind = { controller: new Set([0]), group: groups, detector: detectors };
   const idOf = ({ kind, number }: Component) =>
-    `${prefix}${LETTERS[kind]}${`${number}`.padStart(3, '0')}`;
+    `${prefix}${TYPE_CODES[kind]}${`${number}`.padStart(3, '0')}`;
   return {
     site: idOf({ kind: 'controller', number: 0 }),
     idOf,
     componentOf: (id) => {
-      const [, start, letters, digits] = PARTS.exec(id) ?? [];
-      const kinds = Object.keys(LETTERS) as Component['kind'][];
-      const kind = kinds.find((one) => LETTERS[one] === letters);
-      if (start !== prefix || !kind || !known[kind].has(Number(digits))) return undefined;
+      const [, start, typeCode, digits] = COMPONENT_ID.exec(id) ?? [];
+      const kinds = Object.keys(TYPE_CODES) as Component['kind'][];
+      const kind = kinds.find((one) => TYPE_CODES[one] === typeCode);
+      if (start !== prefix || !kind || !numbersByKind[kind].has(Number(digits))) return undefined;
       return { kind, number: Number(digits) };
     },
   };
 };
 
 /** Throws an `OperatorError` if the pattern gives two intersections the same site id. */
-export const assertDistinct = (
+export const assertUniqueSiteIds = (
   pattern: string,
   district: string,
   { intersections }: DistrictNumbers,
 ): void => {
   const prefixes = [...intersections].map(([intersection, { device }]) =>
-    prefixOf(pattern, { district, intersection, number: device }),
+    expandPattern(pattern, { district, intersection, number: device }),
   );
   if (new Set(prefixes).size === prefixes.length) return;
   throw new OperatorError(

@@ -9,48 +9,48 @@ import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
-import { commands, type ServedCommand } from '../exchange-list/commands.ts';
+import { commands, type SupportedCommand } from '../exchange-list/commands.ts';
 import type { Controller } from '../exchange-list/controller.ts';
-import type { CoreVersion, ListVersion } from '../exchange-list/versions.ts';
+import type { CoreVersion, SxlVersion } from '../exchange-list/versions.ts';
 import type { Command, Equipment } from '../session/equipment.ts';
 import type { SessionTiming } from '../session/session.ts';
 import { Site } from '../session/site.ts';
-import { watchCabinet } from './cabinet-watch.ts';
-import { carriers, type Place } from './commands.ts';
-import { raisedAlarms } from './district-alarms.ts';
+import { monitorCabinet } from './cabinet-watch.ts';
+import { commandHandlers, type CommandContext } from './commands.ts';
+import { toSxlAlarms } from './district-alarms.ts';
 import { IntersectionView } from './intersection-view.ts';
 import { Link } from './link.ts';
-import { MemoryFile } from './memory-file.ts';
-import { leadersChoice } from './plan-orders.ts';
+import { SiteStateFile } from './memory-file.ts';
+import { buildReleasePlanCommand } from './plan-orders.ts';
 import { PriorityRequests } from './priority-requests.ts';
 import type { SecurityCodes } from './security-codes.ts';
-import { siteNames } from './site-names.ts';
+import { createSiteNames } from './site-names.ts';
 
 /** How long a controller snapshot is cached. */
-const FRESH_MS = 50;
+const SNAPSHOT_TTL_MS = 50;
 const MINUTE_MS = 60_000;
 
 export interface SiteSettings {
   readonly district: District;
   readonly siteId: string;
-  readonly list: ListVersion;
-  readonly cores: readonly CoreVersion[];
+  readonly sxlVersion: SxlVersion;
+  readonly coreVersions: readonly CoreVersion[];
   readonly host: string;
   readonly port: number;
   readonly tls?: ConnectionOptions;
   readonly timing: SessionTiming;
-  readonly againMsMax: number;
+  readonly maxReconnectDelayMs: number;
   /** Codes of the commands that the supervisor may send. */
   readonly allowed: ReadonlySet<string>;
   /** If set, all commands are rejected with this reason. */
   readonly onlyReads?: string;
   readonly codes: SecurityCodes | undefined;
   readonly forcedMs: number;
-  readonly kept: ReadonlySet<string>;
+  readonly bufferedStatuses: ReadonlySet<string>;
   /** Directory for state that must survive a restart. */
   readonly state?: string;
   /** Called with each site event that is logged for operators. */
-  readonly tell: (intersection: string, event: SiteEvent) => void;
+  readonly onEvent: (intersection: string, event: SiteEvent) => void;
 }
 
 export interface SiteEvent {
@@ -65,18 +65,18 @@ export class SiteRunner {
   readonly #observer: Observer;
   readonly #site: Site;
   readonly #link: Link;
-  readonly #place: Place;
+  readonly #commandContext: CommandContext;
   readonly #alarms: () => readonly DistrictAlarm[];
-  readonly #stopWatching: () => void;
-  readonly #memory: MemoryFile | undefined;
+  readonly #stopMonitoring: () => void;
+  readonly #stateFile: SiteStateFile | undefined;
   readonly #priorities = new PriorityRequests();
-  #bandTimeoutM = 0;
+  #bandTimeoutMinutes = 0;
   /** Offset of the site's clock from the host clock. */
-  #aheadMs = 0;
-  #fresh: { readonly atMs: number; readonly controller: Controller } | undefined;
+  #clockOffsetMs = 0;
+  #cachedSnapshot: { readonly atMs: number; readonly controller: Controller } | undefined;
   #wasConnected = false;
   /** Reason for the most recent disconnection. */
-  #reason = '';
+  #lastCloseReason = '';
   #lastConnectedMs = realClock.now();
 
   constructor(
@@ -85,7 +85,7 @@ export class SiteRunner {
     settings: SiteSettings,
     alarms: () => readonly DistrictAlarm[],
   ) {
-    const { district, siteId, codes, forcedMs, host, port, tls, againMsMax } = settings;
+    const { district, siteId, codes, forcedMs, host, port, tls, maxReconnectDelayMs } = settings;
     this.#settings = settings;
     this.#observer = observer;
     this.#alarms = alarms;
@@ -94,11 +94,11 @@ export class SiteRunner {
       intersection,
       state: () => observer.state(),
       commonMs: () => observer.commonMs(),
-      nowMs: () => Date.now() + this.#aheadMs,
+      nowMs: () => Date.now() + this.#clockOffsetMs,
     });
     const { id } = intersection;
-    const { own, detectors } = this.view;
-    const names = siteNames(
+    const { ownNumbers: own, detectors } = this.view;
+    const names = createSiteNames(
       siteId,
       { district: district.name, intersection: id, number: own.device },
       {
@@ -106,7 +106,7 @@ export class SiteRunner {
         detectors: new Set(detectors.map(({ number }) => number)),
       },
     );
-    this.#place = {
+    this.#commandContext = {
       district,
       names,
       codes,
@@ -116,45 +116,45 @@ export class SiteRunner {
       state: () => observer.state(),
       commit: (command) =>
         observer.commit(command).finally(() => {
-          this.#fresh = undefined;
+          this.#cachedSnapshot = undefined;
         }),
       setClock: (ms) => {
-        this.#aheadMs = ms - Date.now();
-        this.#fresh = undefined;
+        this.#clockOffsetMs = ms - Date.now();
+        this.#cachedSnapshot = undefined;
       },
       setBandTimeout: (minutes) => {
-        this.#bandTimeoutM = minutes;
+        this.#bandTimeoutMinutes = minutes;
       },
     };
     const { state } = settings;
-    const complain = (text: string) => this.#tell('refused', text);
-    this.#memory = state === undefined ? undefined : new MemoryFile(state, names.site, complain);
+    const reportProblem = (text: string) => this.#emit('refused', text);
+    this.#stateFile = state === undefined ? undefined : new SiteStateFile(state, names.site, reportProblem);
     this.#site = new Site({
-      memory: this.#memory?.read(),
+      persistedState: this.#stateFile?.read(),
       names,
-      list: settings.list,
-      cores: settings.cores,
+      sxlVersion: settings.sxlVersion,
+      coreVersions: settings.coreVersions,
       timing: settings.timing,
       clock: realClock,
-      equipment: this.#equipment(),
-      kept: settings.kept,
+      equipment: this.#createEquipment(),
+      bufferedStatuses: settings.bufferedStatuses,
       newId: randomUUID,
       write: (text) => this.#link.write(text),
       close: (reason) => this.#link.close(reason),
-      note: complain,
+      onWarning: reportProblem,
     });
     this.#link = new Link({
       host,
       port,
-      againMsMax,
+      maxReconnectDelayMs,
       ...(tls && { tls }),
-      opened: () => this.#site.opened(),
-      closed: (reason) => this.#closed(reason),
-      heard: (text) => this.#site.receive(text),
+      onOpen: () => this.#site.handleOpen(),
+      onClose: (reason) => this.#onClose(reason),
+      onMessage: (text) => this.#site.receive(text),
     });
-    this.#stopWatching = watchCabinet(district, intersection, {
-      lamps: this.view.showLamps,
-      readings: this.view.readSensors,
+    this.#stopMonitoring = monitorCabinet(district, intersection, {
+      onLamps: this.view.updateLamps,
+      onReadings: this.view.recordReadings,
     });
   }
 
@@ -163,62 +163,62 @@ export class SiteRunner {
   }
 
   close(): void {
-    this.#stopWatching();
-    this.#link.end();
-    this.#memory?.save(this.#site, realClock.now(), true);
+    this.#stopMonitoring();
+    this.#link.stop();
+    this.#stateFile?.save(this.#site, realClock.now(), true);
   }
 
   /** Polls for changes and reports them. Call this several times a second. */
-  look(): void {
-    this.#priorities.look(this.view.nowMs(), (group) => this.view.isGreen(group));
-    this.#site.look();
-    this.#memory?.save(this.#site, realClock.now());
+  poll(): void {
+    this.#priorities.poll(this.view.nowMs(), (group) => this.view.isGreen(group));
+    this.#site.poll();
+    this.#stateFile?.save(this.#site, realClock.now());
     if (this.#site.isConnected) {
       this.#lastConnectedMs = realClock.now();
       if (!this.#wasConnected) {
         this.#wasConnected = true;
-        this.#link.succeeded();
+        this.#link.resetBackoff();
         const { host, port } = this.#settings;
-        this.#tell('connected', `${this.#place.names.site} is connected to ${host}:${port}`);
+        this.#emit('connected', `${this.#commandContext.names.site} is connected to ${host}:${port}`);
       }
-    } else this.#endBands();
+    } else this.#expireDynamicBands();
   }
 
-  #closed(reason: string): void {
-    this.#site.closed();
+  #onClose(reason: string): void {
+    this.#site.handleClose();
     // Report a reason only once, because every reconnect attempt may fail in the same way.
-    const isNews = this.#wasConnected || reason !== this.#reason;
+    const shouldReport = this.#wasConnected || reason !== this.#lastCloseReason;
     this.#wasConnected = false;
-    this.#reason = reason;
-    if (isNews) this.#tell('disconnected', reason);
+    this.#lastCloseReason = reason;
+    if (shouldReport) this.#emit('disconnected', reason);
   }
 
   /**
    * Returns plan selection to the leader once the supervisor has been disconnected for longer than
    * the dynamic band timeout (M0023).
    */
-  #endBands(): void {
-    const goneMs = realClock.now() - this.#lastConnectedMs;
-    if (this.#bandTimeoutM === 0 || goneMs < this.#bandTimeoutM * MINUTE_MS) return;
-    this.#bandTimeoutM = 0;
-    const { district, state } = this.#place;
-    const command = leadersChoice({ district, numbers: this.view.numbers, state: state() });
+  #expireDynamicBands(): void {
+    const disconnectedMs = realClock.now() - this.#lastConnectedMs;
+    if (this.#bandTimeoutMinutes === 0 || disconnectedMs < this.#bandTimeoutMinutes * MINUTE_MS) return;
+    this.#bandTimeoutMinutes = 0;
+    const { district, state } = this.#commandContext;
+    const command = buildReleasePlanCommand({ district, numbers: this.view.numbers, state: state() });
     if (command) this.#observer.commit(command).catch(() => {});
   }
 
-  #equipment(): Equipment {
+  #createEquipment(): Equipment {
     return {
       nowMs: () => this.view.nowMs(),
       controller: () => this.#controller(),
-      alarms: () => raisedAlarms(this.#alarms(), this.view),
+      alarms: () => toSxlAlarms(this.#alarms(), this.view),
       acknowledge: () => this.#acknowledge(),
-      refusal: (command) => this.#refusal(command),
-      carryOut: async (command) => {
+      authorise: (command) => this.#authorise(command),
+      execute: async (command) => {
         const { code, values, component } = command;
-        await carriers[code as ServedCommand](this.#place, values, component);
-        const { securityCode: _, oldSecurityCode: __, newSecurityCode: ___, ...told } = values;
-        const text = Object.entries(told).map(([name, value]) => ` ${name} ${value}`);
-        this.#tell('ordered', `${code}${text.join('')}`);
+        await commandHandlers[code as SupportedCommand](this.#commandContext, values, component);
+        const { securityCode: _, oldSecurityCode: __, newSecurityCode: ___, ...loggedValues } = values;
+        const text = Object.entries(loggedValues).map(([name, value]) => ` ${name} ${value}`);
+        this.#emit('ordered', `${code}${text.join('')}`);
       },
     };
   }
@@ -230,31 +230,31 @@ export class SiteRunner {
     try {
       this.#observer.acknowledge(this.view.intersection.id, 'RSMP');
     } catch (error) {
-      this.#tell('refused', (error as Error).message);
+      this.#emit('refused', (error as Error).message);
     }
   }
 
   #controller(): Controller {
     const now = realClock.now();
-    if (this.#fresh && now - this.#fresh.atMs < FRESH_MS) return this.#fresh.controller;
-    const memory = { priorities: this.#priorities.all, bandTimeoutM: this.#bandTimeoutM };
-    const controller = this.view.controller(memory);
-    this.#fresh = { atMs: now, controller };
+    if (this.#cachedSnapshot && now - this.#cachedSnapshot.atMs < SNAPSHOT_TTL_MS) return this.#cachedSnapshot.controller;
+    const siteState = { priorities: this.#priorities.all, bandTimeoutMinutes: this.#bandTimeoutMinutes };
+    const controller = this.view.controller(siteState);
+    this.#cachedSnapshot = { atMs: now, controller };
     return controller;
   }
 
-  #refusal({ code, values: { securityCode = '' } }: Command): string | undefined {
+  #authorise({ code, values: { securityCode = '' } }: Command): string | undefined {
     const { onlyReads, allowed, codes } = this.#settings;
     const row = commands[code];
     if (row?.isRefused) return `${code} is not supported. ${row.how}`;
     if (onlyReads !== undefined) return onlyReads;
     if (!allowed.has(code)) return `${code} is not allowed at this site`;
     if (row?.level === undefined) return undefined;
-    return codes ? codes.refusal(row.level, securityCode) : 'No security code file is configured';
+    return codes ? codes.verify(row.level, securityCode) : 'No security code file is configured';
   }
 
-  #tell(event: SiteEvent['event'], text: string): void {
-    const { site } = this.#place.names;
-    this.#settings.tell(this.view.intersection.id, { event, site, text });
+  #emit(event: SiteEvent['event'], text: string): void {
+    const { site } = this.#commandContext.names;
+    this.#settings.onEvent(this.view.intersection.id, { event, site, text });
   }
 }

@@ -3,13 +3,13 @@
 import type { ConnectionOptions } from 'node:tls';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
-import { contentOf } from '../../../runtime/files/file-content.ts';
+import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { folderTrouble } from '../../../runtime/files/system-errors.ts';
+import { checkWritableFolder } from '../../../runtime/files/system-errors.ts';
 import { commands } from '../exchange-list/commands.ts';
-import { CORE_VERSIONS, LIST_VERSIONS, listVersionOf } from '../exchange-list/versions.ts';
+import { CORE_VERSIONS, SXL_VERSIONS, parseSxlVersion } from '../exchange-list/versions.ts';
 import { SecurityCodes } from './security-codes.ts';
-import { assertDistinct } from './site-names.ts';
+import { assertUniqueSiteIds } from './site-names.ts';
 import type { SiteSettings } from './site-runner.ts';
 
 export interface SiteOptions {
@@ -41,7 +41,7 @@ export interface SiteOptions {
   readonly reconnect: number;
 }
 
-export const ONLY_READS = 'without TLS the supervisor has read-only access';
+export const READ_ONLY_REASON = 'without TLS the supervisor has read-only access';
 
 /**
  * Throws an `OperatorError` for an invalid option. Calls `onUnencrypted` if commands are allowed
@@ -53,10 +53,10 @@ export const resolveSiteSettings = (
   onUnencrypted: () => void,
 ): Omit<SiteSettings, 'onEvent'> => {
   const { sxl, core, siteId, supervisor, allow, codes, insecure, keep, state } = options;
-  const list = listVersionOf(sxl);
-  if (!list)
+  const sxlVersion = parseSxlVersion(sxl);
+  if (!sxlVersion)
     throw new OperatorError(
-      `unknown --sxl version ${sxl}; supported versions: ${LIST_VERSIONS.join(', ')}`,
+      `unknown --sxl version ${sxl}; supported versions: ${SXL_VERSIONS.join(', ')}`,
     );
   const newest = CORE_VERSIONS.findIndex((known) => known === (core ?? CORE_VERSIONS.at(-1)));
   if (newest < 0) {
@@ -64,42 +64,42 @@ export const resolveSiteSettings = (
       `unknown --core version ${core}; supported versions: ${CORE_VERSIONS.join(', ')}`,
     );
   }
-  assertDistinct(siteId, district.name, numbersOf(district));
-  const tls = tlsOf(options);
+  assertUniqueSiteIds(siteId, district.name, numbersOf(district));
+  const tls = buildTlsOptions(options);
   const allowed = new Set(allow.includes('all') ? Object.keys(commands) : allow);
-  const isOpen = allowed.size > 0 && !tls;
-  if (isOpen) onUnencrypted();
-  const trouble = state === undefined ? undefined : folderTrouble(state, 0o700);
-  if (trouble !== undefined) throw new OperatorError(trouble);
+  const isUnencrypted = allowed.size > 0 && !tls;
+  if (isUnencrypted) onUnencrypted();
+  const folderError = state === undefined ? undefined : checkWritableFolder(state, 0o700);
+  if (folderError !== undefined) throw new OperatorError(folderError);
   return {
     district,
     siteId,
-    list,
+    sxlVersion,
     ...supervisor,
     allowed,
-    cores: CORE_VERSIONS.slice(0, newest + 1),
+    coreVersions: CORE_VERSIONS.slice(0, newest + 1),
     ...(tls && { tls }),
-    ...(isOpen && !insecure && { onlyReads: ONLY_READS }),
+    ...(isUnencrypted && !insecure && { onlyReads: READ_ONLY_REASON }),
     timing: { acknowledgeMs: options.acknowledge * 1000, watchdogMs: options.watchdog * 1000 },
-    againMsMax: options.reconnect * 1000,
+    maxReconnectDelayMs: options.reconnect * 1000,
     codes: codes === undefined ? undefined : new SecurityCodes(codes),
     forcedMs: options.forcedFor * 60_000,
-    kept: new Set(keep),
+    bufferedStatuses: new Set(keep),
     ...(state !== undefined && { state }),
   };
 };
 
-const tlsOf = ({ ca, cert, certKey, supervisor }: SiteOptions): ConnectionOptions | undefined => {
+const buildTlsOptions = ({ ca, cert, certKey, supervisor }: SiteOptions): ConnectionOptions | undefined => {
   if (ca === undefined) {
     if (cert === undefined && certKey === undefined) return undefined;
     throw new OperatorError('--cert and --cert-key require --ca, which enables TLS');
   }
   return {
-    ca: contentOf(ca),
+    ca: readInputFile(ca),
     minVersion: 'TLSv1.2',
     servername: serverName(supervisor.host),
-    ...(cert !== undefined && { cert: contentOf(cert) }),
-    ...(certKey !== undefined && { key: contentOf(certKey) }),
+    ...(cert !== undefined && { cert: readInputFile(cert) }),
+    ...(certKey !== undefined && { key: readInputFile(certKey) }),
   };
 };
 

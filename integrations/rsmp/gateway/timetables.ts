@@ -6,59 +6,59 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import type { Switching, WeekTables } from '../exchange-list/controller.ts';
-import { sharedTables, withDayTables, withWeekTable } from '../exchange-list/time-tables.ts';
-import type { Planning } from './plan-orders.ts';
-import { weekOf } from './time-plans.ts';
+import type { TimeTableEntry, WeekTables } from '../exchange-list/controller.ts';
+import { buildWeekTables, withTimeTables, withWeekTable } from '../exchange-list/time-tables.ts';
+import type { PlanContext } from './plan-orders.ts';
+import { buildWeekSchedule } from './time-plans.ts';
 
-export const presentTables = (
+export const getCurrentTables = (
   district: Pick<District, 'plans'>,
   numbers: DistrictNumbers,
   { timetable }: Pick<State, 'timetable'>,
 ): WeekTables => {
-  if (!timetable) return sharedTables(weekOf(district, numbers));
-  const numbered = ({ minute, plan = '' }: { minute: number; plan?: string }): Switching => {
+  if (!timetable) return buildWeekTables(buildWeekSchedule(district, numbers));
+  const toNumberedEntry = ({ minute, plan = '' }: { minute: number; plan?: string }): TimeTableEntry => {
     const number = numbers.plans.get(plan);
     return { minute, ...(number !== undefined && { plan: number }) };
   };
   return {
     week: timetable.week,
     tables: timetable.tables.map(({ number, switches }) => {
-      return { number, switches: switches.map(numbered) };
+      return { number, switches: switches.map(toNumberedEntry) };
     }),
   };
 };
 
-const setTables = ({ week, tables }: WeekTables, { district, numbers }: Planning): Command => {
-  const named = ({ minute, plan: number }: Switching) => {
+const buildTimetableCommand = ({ week, tables }: WeekTables, { district, numbers }: PlanContext): Command => {
+  const toNamedEntry = ({ minute, plan: number }: TimeTableEntry) => {
     if (number === undefined) return { minute };
     const plan = district.plans.find(({ id }) => numbers.plans.get(id) === number);
     if (!plan) throw new OperatorError(`Unknown time plan ${number}`);
     return { minute, plan: plan.id };
   };
-  const all = tables.map(({ number, switches }) => ({ number, switches: switches.map(named) }));
+  const all = tables.map(({ number, switches }) => ({ number, switches: switches.map(toNamedEntry) }));
   return { kind: 'timetable.set', timetable: { week: [...week], tables: all } };
 };
 
-const present = ({ district, numbers, state }: Planning) => presentTables(district, numbers, state);
+const tablesOf = ({ district, numbers, state }: PlanContext) => getCurrentTables(district, numbers, state);
 
 /** Builds the log command that sets the week time table (M0016). */
-export const weekByOrder = (text: string, planning: Planning): Command => {
-  const tables = withWeekTable(present(planning), text);
+export const buildWeekTableCommand = (text: string, context: PlanContext): Command => {
+  const tables = withWeekTable(tablesOf(context), text);
   if (!tables)
     throw new OperatorError(
       `Invalid week time table "${text}": expected day (0 is Monday) and table, such as 0-1,6-2`,
     );
-  return setTables(tables, planning);
+  return buildTimetableCommand(tables, context);
 };
 
 /** Builds the log command that sets the daily time tables (M0017). */
-export const daysByOrder = (text: string, planning: Planning): Command => {
-  const tables = withDayTables(present(planning), text);
+export const buildTimeTablesCommand = (text: string, context: PlanContext): Command => {
+  const tables = withTimeTables(tablesOf(context), text);
   if (!tables) {
     throw new OperatorError(
       `Invalid time table "${text}": expected table, plan, hour and minute, such as 1-2-7-30`,
     );
   }
-  return setTables(tables, planning);
+  return buildTimetableCommand(tables, context);
 };

@@ -3,16 +3,16 @@
  * intervals. Data is retained for one hour.
  */
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Count, Traffic } from '../exchange-list/controller.ts';
-import { type DetectorLogic, logicOf } from './detectors.ts';
+import type { TrafficCount, TrafficData } from '../exchange-list/controller.ts';
+import { type DetectorLogic, findDetectorLogic } from './detectors.ts';
 
 /** Length of the time buckets in which counts are stored. */
-const PART_MS = 5_000;
-const KEPT_MS = 3_600_000;
+const BUCKET_MS = 5_000;
+const RETENTION_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 /** Maximum distance from the stop line at which a vehicle occupies the detector logic. */
-const AT_LINE_M = 8;
-const KMH = 3.6;
+const STOP_LINE_ZONE_M = 8;
+const KMH_PER_MPS = 3.6;
 
 interface Sums {
   vehicles: number;
@@ -26,7 +26,7 @@ interface Sums {
 export class TrafficCounts {
   readonly #logics: readonly DetectorLogic[];
   /** Sums keyed by bucket start time, then by detector logic number. */
-  readonly #parts = new Map<number, Map<number, Sums>>();
+  readonly #buckets = new Map<number, Map<number, Sums>>();
   readonly #sinceMs: number;
   /** Maps each vehicle seen in the previous step to its detector logic number. */
   #present = new Map<string, number>();
@@ -43,15 +43,15 @@ export class TrafficCounts {
   }
 
   /** Records the sensor readings of one step. */
-  read(readings: readonly Reading[], stepS: number, nowMs: number): void {
+  record(readings: readonly Reading[], stepS: number, nowMs: number): void {
     const occupied = new Set<number>();
     const present = new Map<string, number>();
-    const part = this.#partAt(nowMs);
-    for (const { number } of this.#logics) sumsOf(part, number).measuredS += stepS;
+    const bucket = this.#bucketAt(nowMs);
+    for (const { number } of this.#logics) getOrCreateSums(bucket, number).measuredS += stepS;
     for (const reading of readings) {
-      const number = logicOf(this.#logics, reading)?.number;
+      const number = findDetectorLogic(this.#logics, reading)?.number;
       if (number === undefined) continue;
-      const sums = sumsOf(part, number);
+      const sums = getOrCreateSums(bucket, number);
       if (reading.kind === 'vehicle' && reading.place === 'approach') {
         present.set(reading.vehicle, number);
         sums.speedMps += reading.speedMps;
@@ -62,9 +62,9 @@ export class TrafficCounts {
     }
     // A vehicle that is no longer detected has crossed the stop line.
     for (const [vehicle, number] of this.#present) {
-      if (!present.has(vehicle)) sumsOf(part, number).vehicles += 1;
+      if (!present.has(vehicle)) getOrCreateSums(bucket, number).vehicles += 1;
     }
-    for (const number of occupied) sumsOf(part, number).occupiedS += stepS;
+    for (const number of occupied) getOrCreateSums(bucket, number).occupiedS += stepS;
     this.#present = present;
     this.#occupied = occupied;
   }
@@ -73,36 +73,36 @@ export class TrafficCounts {
    * Returns the counts of the last complete interval or, if no interval is given, since the last
    * full minute.
    */
-  count(nowMs: number, intervalMs?: number): Count {
+  count(nowMs: number, intervalMs?: number): TrafficCount {
     const endMs = intervalMs === undefined ? nowMs : Math.floor(nowMs / intervalMs) * intervalMs;
-    const wishedMs = endMs - (intervalMs ?? nowMs % MINUTE_MS);
-    const startMs = Math.max(wishedMs, Math.min(this.#sinceMs, endMs));
+    const requestedStartMs = endMs - (intervalMs ?? nowMs % MINUTE_MS);
+    const startMs = Math.max(requestedStartMs, Math.min(this.#sinceMs, endMs));
     const total = new Map<number, Sums>();
-    for (const [partMs, byNumber] of this.#parts) {
-      if (partMs < Math.floor(startMs / PART_MS) * PART_MS || partMs >= endMs) continue;
-      for (const [number, sums] of byNumber) add(sumsOf(total, number), sums);
+    for (const [bucketMs, byNumber] of this.#buckets) {
+      if (bucketMs < Math.floor(startMs / BUCKET_MS) * BUCKET_MS || bucketMs >= endMs) continue;
+      for (const [number, sums] of byNumber) add(getOrCreateSums(total, number), sums);
     }
-    const byDetector = new Map([...total].map(([number, sums]) => [number, trafficOf(sums)]));
+    const byDetector = new Map([...total].map(([number, sums]) => [number, toTrafficData(sums)]));
     return { startMs, byDetector };
   }
 
-  #partAt(nowMs: number): Map<number, Sums> {
-    const partMs = Math.floor(nowMs / PART_MS) * PART_MS;
-    const known = this.#parts.get(partMs);
-    if (known) return known;
-    for (const oldMs of this.#parts.keys()) {
-      if (oldMs < partMs - KEPT_MS || oldMs > partMs) this.#parts.delete(oldMs);
+  #bucketAt(nowMs: number): Map<number, Sums> {
+    const bucketMs = Math.floor(nowMs / BUCKET_MS) * BUCKET_MS;
+    const existing = this.#buckets.get(bucketMs);
+    if (existing) return existing;
+    for (const oldMs of this.#buckets.keys()) {
+      if (oldMs < bucketMs - RETENTION_MS || oldMs > bucketMs) this.#buckets.delete(oldMs);
     }
-    const part = new Map<number, Sums>();
-    this.#parts.set(partMs, part);
-    return part;
+    const bucket = new Map<number, Sums>();
+    this.#buckets.set(bucketMs, bucket);
+    return bucket;
   }
 }
 
 const isOccupied = (reading: Reading): boolean => {
   switch (reading.kind) {
     case 'vehicle':
-      return reading.place === 'approach' && reading.distanceM <= AT_LINE_M;
+      return reading.place === 'approach' && reading.distanceM <= STOP_LINE_ZONE_M;
     case 'lane':
       return reading.queue > 0;
     case 'loop':
@@ -110,20 +110,20 @@ const isOccupied = (reading: Reading): boolean => {
   }
 };
 
-const sumsOf = (part: Map<number, Sums>, number: number): Sums => {
-  const known = part.get(number);
-  if (known) return known;
-  const made = { vehicles: 0, occupiedS: 0, measuredS: 0, speedMps: 0, speeds: 0 };
-  part.set(number, made);
-  return made;
+const getOrCreateSums = (bucket: Map<number, Sums>, number: number): Sums => {
+  const existing = bucket.get(number);
+  if (existing) return existing;
+  const created = { vehicles: 0, occupiedS: 0, measuredS: 0, speedMps: 0, speeds: 0 };
+  bucket.set(number, created);
+  return created;
 };
 
-const add = (total: Sums, part: Sums): void => {
-  for (const key of Object.keys(total) as (keyof Sums)[]) total[key] += part[key];
+const add = (total: Sums, bucket: Sums): void => {
+  for (const key of Object.keys(total) as (keyof Sums)[]) total[key] += bucket[key];
 };
 
-const trafficOf = ({ vehicles, occupiedS, measuredS, speedMps, speeds }: Sums): Traffic => ({
+const toTrafficData = ({ vehicles, occupiedS, measuredS, speedMps, speeds }: Sums): TrafficData => ({
   vehicles,
-  ...(speeds > 0 && { speedKmh: (speedMps / speeds) * KMH }),
+  ...(speeds > 0 && { speedKmh: (speedMps / speeds) * KMH_PER_MPS }),
   ...(measuredS > 0 && { occupancy: Math.min(100, (100 * occupiedS) / measuredS) }),
 });

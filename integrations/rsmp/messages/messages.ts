@@ -74,12 +74,12 @@ const envelope = schemaCheck(
 );
 
 /** The result of parsing a message. On failure, `id` is the message id if it could be read. */
-export type Received =
+export type ParseResult =
   | { readonly message: SupervisorMessage }
   | { readonly problem: string; readonly id?: string };
 
 /** Parses and validates a message from a supervisor. Never throws. */
-export const readMessage = (text: string): Received => {
+export const parseSupervisorMessage = (text: string): ParseResult => {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -88,13 +88,13 @@ export const readMessage = (text: string): Received => {
   }
   if (!envelope.isValid(value)) return { problem: 'Not an RSMP message' };
   const { type, mId } = value;
-  const known = mId === undefined ? {} : { id: mId };
+  const idField = mId === undefined ? {} : { id: mId };
   const check = Object.hasOwn(checks, type) ? checks[type] : undefined;
-  if (!check) return { problem: `Unknown message ${type}`, ...known };
+  if (!check) return { problem: `Unknown message ${type}`, ...idField };
   if (check.isValid(value)) return { message: value as unknown as SupervisorMessage };
   const [error] = check.errors(value, 1);
   return {
     problem: `${type}${error?.instancePath ?? ''} ${error?.message ?? 'is invalid'}`,
-    ...known,
+    ...idField,
   };
 };

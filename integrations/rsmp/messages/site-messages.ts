@@ -55,7 +55,7 @@ const checks = Object.fromEntries(
  * Parses and validates a message from a site. Returns undefined if the message is invalid. Never
  * throws.
  */
-export const readSiteMessage = (text: string): SiteMessage | undefined => {
+export const parseSiteMessage = (text: string): SiteMessage | undefined => {
   try {
     const value = JSON.parse(text) as { readonly type?: string } | null;
     const type = value?.type ?? '';

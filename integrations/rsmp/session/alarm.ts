@@ -26,8 +26,8 @@ export interface AlarmChange {
 export const alarmMachine = setup({
   types: {} as { events: AlarmEvent; emitted: AlarmChange },
   guards: {
-    isTold: not(stateIn({ suspension: 'suspended' })),
-    isNew: stateIn({ activity: 'inactive' }),
+    isNotSuspended: not(stateIn({ suspension: 'suspended' })),
+    isInactive: stateIn({ activity: 'inactive' }),
   },
   actions: {
     issue: emit({ type: 'alarm.changed', by: 'Issue' }),
@@ -44,7 +44,7 @@ export const alarmMachine = setup({
         inactive: {
           on: {
             'alarm.raise': [
-              { guard: 'isTold', target: 'active', actions: 'issue' },
+              { guard: 'isNotSuspended', target: 'active', actions: 'issue' },
               { target: 'active' },
             ],
           },
@@ -52,7 +52,7 @@ export const alarmMachine = setup({
         active: {
           on: {
             'alarm.end': [
-              { guard: 'isTold', target: 'inactive', actions: 'issue' },
+              { guard: 'isNotSuspended', target: 'inactive', actions: 'issue' },
               { target: 'inactive' },
             ],
           },
@@ -62,7 +62,7 @@ export const alarmMachine = setup({
     acknowledgement: {
       initial: 'acknowledged',
       states: {
-        acknowledged: { on: { 'alarm.raise': { guard: 'isNew', target: 'unacknowledged' } } },
+        acknowledged: { on: { 'alarm.raise': { guard: 'isInactive', target: 'unacknowledged' } } },
         unacknowledged: {
           on: { 'alarm.acknowledge': { target: 'acknowledged', actions: 'confirm' } },
         },

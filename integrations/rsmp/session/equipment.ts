@@ -41,7 +41,7 @@ export interface Equipment {
    * Authorises a command without executing it. Returns the reason for rejecting it, or undefined if
    * it is allowed.
    */
-  readonly refusal: (command: Command) => string | undefined;
+  readonly authorise: (command: Command) => string | undefined;
   /** Executes a command. Rejects with a human-readable error if the district refuses it. */
-  readonly carryOut: (command: Command) => Promise<void>;
+  readonly execute: (command: Command) => Promise<void>;
 }

@@ -15,7 +15,7 @@ export interface SessionTiming {
   readonly watchdogMs: number;
 }
 
-interface Awaited {
+interface PendingAck {
   readonly id: string;
   readonly dueMs: number;
 }
@@ -23,7 +23,7 @@ interface Awaited {
 interface Context {
   readonly timing: SessionTiming;
   /** Unacknowledged messages, oldest first. */
-  readonly awaited: readonly Awaited[];
+  readonly awaited: readonly PendingAck[];
   /** Time at which a message was last sent or acknowledged. */
   readonly atMs: number;
   readonly reason: string;
@@ -46,7 +46,7 @@ export type SessionRequest =
   | { readonly type: 'send.state' }
   | { readonly type: 'link.close'; readonly reason: string };
 
-const SILENT = 'the supervisor did not acknowledge in time';
+const ACK_TIMEOUT_REASON = 'the supervisor did not acknowledge in time';
 
 export const sessionMachine = setup({
   types: {} as {
@@ -76,26 +76,26 @@ export const sessionMachine = setup({
   },
   actions: {
     sendWatchdog: emit({ type: 'send.watchdog' }),
-    noteSent: assign(({ context, event }) => {
+    recordSent: assign(({ context, event }) => {
       assertEvent(event, 'message.sent');
       const { id, at } = event;
       const dueMs = at + context.timing.acknowledgeMs;
       return { atMs: at, awaited: [...context.awaited, { id, dueMs }] };
     }),
-    noteAcknowledged: assign(({ context, event }) => {
+    recordAcknowledged: assign(({ context, event }) => {
       assertEvent(event, 'message.acknowledged');
       return { atMs: event.at, awaited: context.awaited.filter(({ id }) => id !== event.id) };
     }),
-    forgetSent: assign({ awaited: [] }),
-    noteRejection: assign(({ event }) => {
+    clearPending: assign({ awaited: [] }),
+    recordRejection: assign(({ event }) => {
       assertEvent(event, 'supervisor.introduced');
-      return { reason: event.problem || SILENT };
+      return { reason: event.problem || ACK_TIMEOUT_REASON };
     }),
-    noteSilence: assign({ reason: SILENT }),
+    recordTimeout: assign({ reason: ACK_TIMEOUT_REASON }),
   },
 }).createMachine({
   id: 'session',
-  context: ({ input }) => ({ timing: input, awaited: [], atMs: 0, reason: SILENT }),
+  context: ({ input }) => ({ timing: input, awaited: [], atMs: 0, reason: ACK_TIMEOUT_REASON }),
   type: 'parallel',
   states: {
     link: {
@@ -106,17 +106,17 @@ export const sessionMachine = setup({
         /** Nothing else is sent until the version exchange is complete. */
         introducing: {
           entry: emit({ type: 'send.version' }),
-          after: { acknowledge: { target: 'closing', actions: 'noteSilence' } },
+          after: { acknowledge: { target: 'closing', actions: 'recordTimeout' } },
           on: {
             'supervisor.introduced': [
-              { guard: 'isRejected', target: 'closing', actions: 'noteRejection' },
+              { guard: 'isRejected', target: 'closing', actions: 'recordRejection' },
               { target: 'watching' },
             ],
           },
         },
         watching: {
           entry: 'sendWatchdog',
-          after: { acknowledge: { target: 'closing', actions: 'noteSilence' } },
+          after: { acknowledge: { target: 'closing', actions: 'recordTimeout' } },
           on: {
             'supervisor.watched': { target: 'exchanging', actions: emit({ type: 'send.state' }) },
           },
@@ -131,23 +131,23 @@ export const sessionMachine = setup({
     },
     acknowledgements: {
       initial: 'complete',
-      on: { 'link.closed': { target: '.complete', actions: 'forgetSent' } },
+      on: { 'link.closed': { target: '.complete', actions: 'clearPending' } },
       states: {
-        complete: { on: { 'message.sent': { target: 'awaited', actions: 'noteSent' } } },
+        complete: { on: { 'message.sent': { target: 'awaited', actions: 'recordSent' } } },
         awaited: {
-          after: { overdue: { target: 'missing', actions: 'noteSilence' } },
+          after: { overdue: { target: 'missing', actions: 'recordTimeout' } },
           on: {
-            'message.sent': { actions: 'noteSent' },
+            'message.sent': { actions: 'recordSent' },
             'message.acknowledged': [
-              { guard: 'isLast', target: 'complete', actions: 'noteAcknowledged' },
+              { guard: 'isLast', target: 'complete', actions: 'recordAcknowledged' },
               // Re-enter the state to restart the timeout for the next oldest message.
               {
                 guard: 'isOldest',
                 target: 'awaited',
                 reenter: true,
-                actions: 'noteAcknowledged',
+                actions: 'recordAcknowledged',
               },
-              { actions: 'noteAcknowledged' },
+              { actions: 'recordAcknowledged' },
             ],
           },
         },

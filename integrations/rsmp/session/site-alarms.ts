@@ -1,31 +1,31 @@
 /** Mirrors the district's alarms as the RSMP alarms of a site, and builds the alarm messages. */
 import { createActor } from 'xstate';
 import { alarms } from '../exchange-list/alarms.ts';
-import { timestampOf } from '../exchange-list/values.ts';
+import { formatTimestamp } from '../exchange-list/values.ts';
 import { type AlarmChange, alarmMachine } from './alarm.ts';
 import type { Component, RaisedAlarm } from './equipment.ts';
-import type { KeptAlarm } from './site-memory.ts';
+import type { PersistedAlarm } from './site-memory.ts';
 
 /**
  * How long an alarm that was restored after a restart stays active without confirmation. The
  * district does not report all alarms immediately.
  */
-const RECALLED_MS = 15_000;
+const RESTORE_GRACE_MS = 15_000;
 
-interface Known {
+interface TrackedAlarm {
   readonly component: Component;
   readonly code: string;
-  readonly actor: ReturnType<typeof start>;
+  readonly actor: ReturnType<typeof startAlarmActor>;
   details: Readonly<Record<string, string>>;
   changedMs: number;
   /** Until this time, the alarm stays active even if the district does not report it. */
-  isSureUntilMs: number;
+  holdUntilMs: number;
 }
 
-const start = (kept?: KeptAlarm) =>
-  createActor(alarmMachine, kept && { snapshot: snapshotOf(kept) }).start();
+const startAlarmActor = (persisted?: PersistedAlarm) =>
+  createActor(alarmMachine, persisted && { snapshot: toSnapshot(persisted) }).start();
 
-const snapshotOf = ({ isActive, isAcknowledged, isSuspended }: KeptAlarm) =>
+const toSnapshot = ({ isActive, isAcknowledged, isSuspended }: PersistedAlarm) =>
   alarmMachine.getPersistedSnapshot(
     alarmMachine.resolveState({
       value: {
@@ -42,37 +42,37 @@ export interface AlarmReport {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-type Named = Pick<RaisedAlarm, 'component' | 'code'>;
-const keyOf = ({ component: { kind, number }, code }: Named) => `${kind} ${number} ${code}`;
+type AlarmId = Pick<RaisedAlarm, 'component' | 'code'>;
+const keyOf = ({ component: { kind, number }, code }: AlarmId) => `${kind} ${number} ${code}`;
 
 export class SiteAlarms {
-  readonly #known = new Map<string, Known>();
+  readonly #tracked = new Map<string, TrackedAlarm>();
   readonly #nowMs: () => number;
-  readonly #tell: (report: AlarmReport) => void;
+  readonly #onChange: (report: AlarmReport) => void;
 
   /** Change counter, incremented on every alarm state change. */
   changes = 0;
 
   /** `onChange` is called with each alarm change that must be reported. */
-  constructor(nowMs: () => number, tell: (report: AlarmReport) => void) {
+  constructor(nowMs: () => number, onChange: (report: AlarmReport) => void) {
     this.#nowMs = nowMs;
-    this.#tell = tell;
+    this.#onChange = onChange;
   }
 
   /** Synchronises the site's alarms with the alarms that are currently active in the district. */
-  follow(standing: readonly RaisedAlarm[]): void {
-    const raised = new Map(standing.map((alarm) => [keyOf(alarm), alarm]));
-    for (const [key, { actor, isSureUntilMs }] of this.#known) {
-      if (raised.has(key) || !isActive(actor) || isSureUntilMs > this.#nowMs()) continue;
+  synchronise(activeAlarms: readonly RaisedAlarm[]): void {
+    const raised = new Map(activeAlarms.map((alarm) => [keyOf(alarm), alarm]));
+    for (const [key, { actor, holdUntilMs }] of this.#tracked) {
+      if (raised.has(key) || !isActive(actor) || holdUntilMs > this.#nowMs()) continue;
       actor.send({ type: 'alarm.end' });
     }
     for (const alarm of raised.values()) {
-      const known = this.#of(alarm);
-      known.details = alarm.details;
-      known.isSureUntilMs = 0;
-      if (!isActive(known.actor)) known.actor.send({ type: 'alarm.raise' });
-      if (alarm.isAcknowledged && !isAcknowledged(known.actor)) {
-        known.actor.send({ type: 'alarm.acknowledge' });
+      const tracked = this.#getOrAdd(alarm);
+      tracked.details = alarm.details;
+      tracked.holdUntilMs = 0;
+      if (!isActive(tracked.actor)) tracked.actor.send({ type: 'alarm.raise' });
+      if (alarm.isAcknowledged && !isAcknowledged(tracked.actor)) {
+        tracked.actor.send({ type: 'alarm.acknowledge' });
       }
     }
   }
@@ -81,32 +81,32 @@ export class SiteAlarms {
    * Applies a supervisor's request to acknowledge, suspend or resume an alarm. Returns true if the
    * state changed.
    */
-  ask(alarm: Named, wish: 'acknowledge' | 'suspend' | 'resume'): boolean {
-    const { actor } = this.#of(alarm);
-    const isNew = actor.getSnapshot().can({ type: `alarm.${wish}` });
-    actor.send({ type: `alarm.${wish}` });
-    return isNew;
+  applyRequest(alarm: AlarmId, action: 'acknowledge' | 'suspend' | 'resume'): boolean {
+    const { actor } = this.#getOrAdd(alarm);
+    const hasEffect = actor.getSnapshot().can({ type: `alarm.${action}` });
+    actor.send({ type: `alarm.${action}` });
+    return hasEffect;
   }
 
   /** Returns the current state of an alarm. */
-  report(alarm: Named): AlarmReport {
-    return reportOf(this.#of(alarm), 'Issue');
+  report(alarm: AlarmId): AlarmReport {
+    return buildReport(this.#getOrAdd(alarm), 'Issue');
   }
 
   /** Returns the current state of every tracked alarm, including inactive ones. */
   reports(): AlarmReport[] {
-    return [...this.#known.values()].map((known) => reportOf(known, 'Issue'));
+    return [...this.#tracked.values()].map((tracked) => buildReport(tracked, 'Issue'));
   }
 
   /** Returns the priorities of the active alarms. */
   activePriorities(): number[] {
-    const active = [...this.#known.values()].filter(({ actor }) => isActive(actor));
+    const active = [...this.#tracked.values()].filter(({ actor }) => isActive(actor));
     return active.map(({ code }) => alarms[code]?.priority ?? 3);
   }
 
   /** Returns all alarms in the form in which they are persisted across restarts. */
-  kept(): KeptAlarm[] {
-    return [...this.#known.values()].map(({ component, code, actor, details, changedMs }) => ({
+  toPersisted(): PersistedAlarm[] {
+    return [...this.#tracked.values()].map(({ component, code, actor, details, changedMs }) => ({
       component,
       code,
       details,
@@ -117,46 +117,46 @@ export class SiteAlarms {
     }));
   }
 
-  recall(alarms: readonly KeptAlarm[]): void {
+  restore(alarms: readonly PersistedAlarm[]): void {
     for (const alarm of alarms) this.#add(alarm, alarm);
   }
 
-  #of(alarm: Named): Known {
-    return this.#known.get(keyOf(alarm)) ?? this.#add(alarm);
+  #getOrAdd(alarm: AlarmId): TrackedAlarm {
+    return this.#tracked.get(keyOf(alarm)) ?? this.#add(alarm);
   }
 
-  #add(alarm: Named, kept?: KeptAlarm): Known {
+  #add(alarm: AlarmId, persisted?: PersistedAlarm): TrackedAlarm {
     const { component, code } = alarm;
     const nowMs = this.#nowMs();
-    const { details = {}, changedMs = nowMs } = kept ?? {};
-    const made: Known = {
+    const { details = {}, changedMs = nowMs } = persisted ?? {};
+    const tracked: TrackedAlarm = {
       component,
       code,
-      actor: start(kept),
+      actor: startAlarmActor(persisted),
       details,
       changedMs,
-      isSureUntilMs: kept ? nowMs + RECALLED_MS : 0,
+      holdUntilMs: persisted ? nowMs + RESTORE_GRACE_MS : 0,
     };
-    made.actor.subscribe(() => {
+    tracked.actor.subscribe(() => {
       this.changes += 1;
     });
-    made.actor.on('alarm.changed', ({ by }) => {
-      made.changedMs = this.#nowMs();
-      this.#tell(reportOf(made, by));
+    tracked.actor.on('alarm.changed', ({ by }) => {
+      tracked.changedMs = this.#nowMs();
+      this.#onChange(buildReport(tracked, by));
     });
-    this.#known.set(keyOf(alarm), made);
-    return made;
+    this.#tracked.set(keyOf(alarm), tracked);
+    return tracked;
   }
 }
 
-const isActive = (actor: Known['actor']): boolean =>
+const isActive = (actor: TrackedAlarm['actor']): boolean =>
   actor.getSnapshot().matches({ activity: 'active' });
 
-const isAcknowledged = (actor: Known['actor']): boolean =>
+const isAcknowledged = (actor: TrackedAlarm['actor']): boolean =>
   actor.getSnapshot().matches({ acknowledgement: 'acknowledged' });
 
-const reportOf = (
-  { component, code, actor, details, changedMs }: Known,
+const buildReport = (
+  { component, code, actor, details, changedMs }: TrackedAlarm,
   by: AlarmChange['by'],
 ): AlarmReport => {
   const state = actor.getSnapshot();
@@ -173,7 +173,7 @@ const reportOf = (
       // The official RSMP schemas capitalise this value differently depending on the
       // specialisation.
       sS: isSuspended ? (by === 'Suspend' ? 'Suspended' : 'suspended') : 'notSuspended',
-      aTs: timestampOf(changedMs),
+      aTs: formatTimestamp(changedMs),
       cat: 'D',
       pri: `${alarms[code]?.priority ?? 3}`,
       rvs: Object.entries(details).map(([n, v]) => ({ n, v })),

@@ -4,7 +4,7 @@
  */
 import { recordOf, type Static, Type } from '../../../protocol/schema.ts';
 
-const keptAlarmSchema = Type.Object({
+const persistedAlarmSchema = Type.Object({
   component: Type.Object({
     kind: Type.Enum(['controller', 'group', 'detector']),
     number: Type.Integer({ minimum: 0 }),
@@ -16,10 +16,10 @@ const keptAlarmSchema = Type.Object({
   details: recordOf(Type.String()),
   changedMs: Type.Number(),
 });
-export type KeptAlarm = Static<typeof keptAlarmSchema>;
+export type PersistedAlarm = Static<typeof persistedAlarmSchema>;
 
-export const siteMemorySchema = Type.Object({
-  alarms: Type.Array(keptAlarmSchema, { maxItems: 10_000 }),
+export const persistedSiteStateSchema = Type.Object({
+  alarms: Type.Array(persistedAlarmSchema, { maxItems: 10_000 }),
   missed: Type.Array(Type.Object({ type: Type.String() }), { maxItems: 20_000 }),
 });
-export type SiteMemory = Static<typeof siteMemorySchema>;
+export type PersistedSiteState = Static<typeof persistedSiteStateSchema>;

@@ -7,61 +7,61 @@
  * that a supervisor can cause the site to hold is bounded.
  */
 import { createActor } from 'xstate';
-import { alarmRow } from '../exchange-list/alarms.ts';
-import { timestampOf } from '../exchange-list/values.ts';
+import { findAlarmRow } from '../exchange-list/alarms.ts';
+import { formatTimestamp } from '../exchange-list/values.ts';
 import {
   CORE_VERSIONS,
   type CoreVersion,
-  hasUnknown,
+  supportsNullValues,
   isSameVersion,
-  type ListVersion,
-  latestCommon,
+  type SxlVersion,
+  negotiateCoreVersion,
 } from '../exchange-list/versions.ts';
-import { type MessageOf, readMessage, type SupervisorMessage } from '../messages/messages.ts';
-import { CommandDesk } from './command-desk.ts';
+import { type MessageOf, parseSupervisorMessage, type SupervisorMessage } from '../messages/messages.ts';
+import { CommandProcessor } from './command-desk.ts';
 import type { Equipment, SiteNames } from './equipment.ts';
 import { Outbox } from './outbox.ts';
 import { type SessionTiming, sessionMachine } from './session.ts';
 import { type AlarmReport, SiteAlarms } from './site-alarms.ts';
-import type { SiteMemory } from './site-memory.ts';
-import { StatusDesk } from './status-desk.ts';
+import type { PersistedSiteState } from './site-memory.ts';
+import { StatusProcessor } from './status-desk.ts';
 import type { Update } from './subscriptions.ts';
 
 export interface SiteClock {
   /** Returns monotonic time in milliseconds. */
   readonly now: () => number;
-  readonly setTimeout: (fire: () => void, ms: number) => unknown;
+  readonly setTimeout: (callback: () => void, ms: number) => unknown;
   readonly clearTimeout: (timer: never) => void;
 }
 
 export interface SiteOptions {
   readonly names: SiteNames;
-  readonly list: ListVersion;
-  readonly cores?: readonly CoreVersion[];
+  readonly sxlVersion: SxlVersion;
+  readonly coreVersions?: readonly CoreVersion[];
   readonly timing: SessionTiming;
   readonly clock: SiteClock;
   readonly equipment: Equipment;
   /** Codes of the statuses whose updates are buffered while the connection is down. */
-  readonly kept?: ReadonlySet<string>;
+  readonly bufferedStatuses?: ReadonlySet<string>;
   /** State that this site persisted before its process restarted. */
-  readonly memory?: SiteMemory | undefined;
+  readonly persistedState?: PersistedSiteState | undefined;
   /** Generates a message id (a random UUID). */
   readonly newId: () => string;
   readonly write: (text: string) => void;
   readonly close: (reason: string) => void;
   /** Called with warnings for operators. The text never contains a security code. */
-  readonly note: (text: string) => void;
+  readonly onWarning: (text: string) => void;
 }
 
 export class Site {
   readonly #options: SiteOptions;
   readonly #session;
   readonly #alarms: SiteAlarms;
-  readonly #statuses: StatusDesk;
-  readonly #commands: CommandDesk;
+  readonly #statuses: StatusProcessor;
+  readonly #commands: CommandProcessor;
   readonly #outbox = new Outbox();
   #core: CoreVersion = '3.1.2';
-  #isIntroduced = false;
+  #isVersionNegotiated = false;
   #isExchanging = false;
   /** True once a connection has been established. No messages are buffered before that. */
   #hasExchanged = false;
@@ -69,25 +69,25 @@ export class Site {
 
   constructor(options: SiteOptions) {
     this.#options = options;
-    const { timing, clock, equipment, names, list, kept, memory } = options;
+    const { timing, clock, equipment, names, sxlVersion, bufferedStatuses, persistedState } = options;
     // The cast is needed because XState's clock type uses its own timer handle type.
     this.#session = createActor(sessionMachine, { input: timing, clock: clock as never });
     this.#session.on('send.version', () => this.#sendVersion());
     this.#session.on('send.watchdog', () =>
-      this.#send({ type: 'Watchdog', wTs: timestampOf(this.#nowMs()) }),
+      this.#send({ type: 'Watchdog', wTs: formatTimestamp(this.#nowMs()) }),
     );
     this.#session.on('send.state', () => this.#sendState());
     this.#session.on('link.close', ({ reason }) => options.close(reason));
     this.#session.start();
     this.#alarms = new SiteAlarms(
       () => this.#nowMs(),
-      (report) => this.#tell({ type: 'Alarm', ...this.#alarmFields(report) }),
+      (report) => this.#sendOrBuffer({ type: 'Alarm', ...this.#alarmFields(report) }),
     );
-    this.#statuses = new StatusDesk({ equipment, names, list, kept: kept ?? new Set() });
-    this.#commands = new CommandDesk({ equipment, names, list, ...clock });
-    this.#hasExchanged = memory !== undefined;
-    this.#alarms.recall(memory?.alarms ?? []);
-    for (const message of memory?.missed ?? []) this.#outbox.keep(message);
+    this.#statuses = new StatusProcessor({ equipment, names, sxlVersion, bufferedStatuses: bufferedStatuses ?? new Set() });
+    this.#commands = new CommandProcessor({ equipment, names, sxlVersion, ...clock });
+    this.#hasExchanged = persistedState !== undefined;
+    this.#alarms.restore(persistedState?.alarms ?? []);
+    for (const message of persistedState?.missed ?? []) this.#outbox.enqueue(message);
   }
 
   /** Change counter for the state to persist. It is 0 before the first connection. */
@@ -96,20 +96,20 @@ export class Site {
   }
 
   /** Returns the state to persist and to pass to this site after a restart. */
-  memory(): SiteMemory {
-    return { alarms: this.#alarms.kept(), missed: [...this.#outbox.all] };
+  toPersistedState(): PersistedSiteState {
+    return { alarms: this.#alarms.toPersisted(), missed: [...this.#outbox.all] };
   }
 
   /** Notifies the site that the connection has been opened. */
-  opened(): void {
+  handleOpen(): void {
     this.#session.send({ type: 'link.opened' });
   }
 
   /** Notifies the site that the connection has been closed. */
-  closed(): void {
-    this.#isIntroduced = false;
+  handleClose(): void {
+    this.#isVersionNegotiated = false;
     this.#isExchanging = false;
-    this.#statuses.disconnected();
+    this.#statuses.handleDisconnect();
     this.#session.send({ type: 'link.closed' });
   }
 
@@ -119,51 +119,51 @@ export class Site {
   }
 
   /** Polls for changes and reports them to the supervisor. Call this several times a second. */
-  look(): void {
-    this.#alarms.follow(this.#options.equipment.alarms());
-    const aggregated = JSON.stringify(this.#state());
+  poll(): void {
+    this.#alarms.synchronise(this.#options.equipment.alarms());
+    const aggregated = JSON.stringify(this.#aggregatedStatusBits());
     if (aggregated !== this.#aggregated) {
       this.#aggregated = aggregated;
-      this.#tell(this.#aggregatedFields());
+      this.#sendOrBuffer(this.#aggregatedFields());
     }
     for (const message of this.#statuses.updates()) {
       if (this.#isExchanging) this.#sendUpdates(message.component, message.updates);
-      else this.#outbox.keep(this.#updateFields(message.component, message.updates, 'old'));
+      else this.#outbox.enqueue(this.#updateFields(message.component, message.updates, 'old'));
     }
-    this.#sendKept();
+    this.#sendBuffered();
   }
 
   /** Handles a message from the supervisor. */
   receive(text: string): void {
-    const received = readMessage(text);
+    const received = parseSupervisorMessage(text);
     if ('message' in received) {
-      this.#answer(received.message);
+      this.#handleMessage(received.message);
       return;
     }
     const { problem, id } = received;
-    this.#options.note(`rejected a message from the supervisor: ${problem}`);
-    if (id !== undefined && this.#isIntroduced) this.#reject(id, problem);
+    this.#options.onWarning(`rejected a message from the supervisor: ${problem}`);
+    if (id !== undefined && this.#isVersionNegotiated) this.#reject(id, problem);
   }
 
-  #answer(message: SupervisorMessage): void {
+  #handleMessage(message: SupervisorMessage): void {
     if (message.type === 'MessageAck' || message.type === 'MessageNotAck') {
       if (message.type === 'MessageNotAck') {
-        this.#options.note(
+        this.#options.onWarning(
           `the supervisor rejected a message: ${message.rea ?? 'no reason given'}`,
         );
       }
       const at = this.#options.clock.now();
       this.#session.send({ type: 'message.acknowledged', id: message.oMId, at });
-      this.#sendKept();
+      this.#sendBuffered();
       return;
     }
     if (message.type === 'Version') {
-      this.#introduce(message);
+      this.#handleVersion(message);
       return;
     }
     // Ignore messages that precede the version exchange. The missing acknowledgement makes the
     // sender start over (RSMP core, "Message acknowledgement").
-    if (!this.#isIntroduced) return;
+    if (!this.#isVersionNegotiated) return;
     switch (message.type) {
       case 'Watchdog':
         this.#acknowledge(message.mId);
@@ -174,121 +174,121 @@ export class Site {
         this.#send(this.#aggregatedFields());
         return;
       case 'StatusRequest':
-        this.#answerStatuses(message);
+        this.#handleStatusRequest(message);
         return;
       case 'StatusSubscribe':
       case 'StatusUnsubscribe':
-        this.#subscribe(message);
+        this.#handleSubscription(message);
         return;
       case 'CommandRequest':
-        void this.#carryOut(message);
+        void this.#handleCommandRequest(message);
         return;
       case 'Alarm':
-        this.#answerAlarm(message);
+        this.#handleAlarmRequest(message);
     }
   }
 
-  #introduce(message: MessageOf<'Version'>): void {
+  #handleVersion(message: MessageOf<'Version'>): void {
     const { mId } = message;
-    if (this.#isIntroduced) {
+    if (this.#isVersionNegotiated) {
       this.#reject(mId, 'The version has already been received');
       return;
     }
-    const agreed = this.#agree(message);
-    if ('problem' in agreed) {
-      this.#reject(mId, agreed.problem);
-      this.#session.send({ type: 'supervisor.introduced', problem: agreed.problem });
+    const negotiated = this.#negotiate(message);
+    if ('problem' in negotiated) {
+      this.#reject(mId, negotiated.problem);
+      this.#session.send({ type: 'supervisor.introduced', problem: negotiated.problem });
       return;
     }
-    this.#core = agreed.core;
-    this.#isIntroduced = true;
+    this.#core = negotiated.core;
+    this.#isVersionNegotiated = true;
     this.#acknowledge(mId);
     this.#session.send({ type: 'supervisor.introduced' });
   }
 
   /** Checks that both sides share a core version and use the same SXL version and site id. */
-  #agree({ RSMP, SXL, siteId }: MessageOf<'Version'>) {
-    const { list, names, cores = CORE_VERSIONS } = this.#options;
+  #negotiate({ RSMP, SXL, siteId }: MessageOf<'Version'>) {
+    const { sxlVersion, names, coreVersions = CORE_VERSIONS } = this.#options;
     const offered = RSMP.map(({ vers }) => vers);
-    const core = latestCommon(cores, offered);
-    const refusal = (what: string, asked: string, ours: string) => ({
-      problem: `${what} ${asked} requested, but only ${ours} supported`,
+    const core = negotiateCoreVersion(coreVersions, offered);
+    const mismatch = (subject: string, requested: string, supported: string) => ({
+      problem: `${subject} ${requested} requested, but only ${supported} supported`,
     });
-    if (!core) return refusal('RSMP versions', `[${offered}]`, `[${cores}]`);
-    if (!isSameVersion(SXL, list)) return refusal('SXL version', SXL, list);
+    if (!core) return mismatch('RSMP versions', `[${offered}]`, `[${coreVersions}]`);
+    if (!isSameVersion(SXL, sxlVersion)) return mismatch('SXL version', SXL, sxlVersion);
     const sites = siteId.map(({ sId }) => sId);
-    if (!sites.includes(names.site)) return refusal('Site id', `${sites}`, names.site);
+    if (!sites.includes(names.site)) return mismatch('Site id', `${sites}`, names.site);
     return { core };
   }
 
-  #answerStatuses({ mId, cId, sS }: MessageOf<'StatusRequest'>): void {
-    const answer = this.#statuses.read(cId, sS);
-    if ('problem' in answer) {
-      this.#reject(mId, answer.problem);
+  #handleStatusRequest({ mId, cId, sS }: MessageOf<'StatusRequest'>): void {
+    const result = this.#statuses.read(cId, sS);
+    if ('problem' in result) {
+      this.#reject(mId, result.problem);
       return;
     }
     this.#acknowledge(mId);
-    const sTs = timestampOf(this.#nowMs());
-    const items = answer.updates.map((one) =>
-      this.#item(one, answer.isUnknownComponent ? 'undefined' : undefined),
+    const sTs = formatTimestamp(this.#nowMs());
+    const items = result.updates.map((one) =>
+      this.#statusItem(one, result.isUnknownComponent ? 'undefined' : undefined),
     );
-    this.#send({ type: 'StatusResponse', ...this.#of(cId), sTs, sS: items });
+    this.#send({ type: 'StatusResponse', ...this.#componentFields(cId), sTs, sS: items });
   }
 
-  #subscribe(message: MessageOf<'StatusSubscribe' | 'StatusUnsubscribe'>): void {
+  #handleSubscription(message: MessageOf<'StatusSubscribe' | 'StatusUnsubscribe'>): void {
     const { mId, cId } = message;
-    const answer =
+    const result =
       message.type === 'StatusSubscribe'
         ? this.#statuses.subscribe(cId, message.sS)
         : this.#statuses.unsubscribe(cId, message.sS);
-    if ('problem' in answer) {
-      this.#reject(mId, answer.problem);
+    if ('problem' in result) {
+      this.#reject(mId, result.problem);
       return;
     }
     this.#acknowledge(mId);
-    if (answer.updates.length > 0) {
-      this.#sendUpdates(cId, answer.updates, answer.isUnknownComponent ? 'undefined' : undefined);
+    if (result.updates.length > 0) {
+      this.#sendUpdates(cId, result.updates, result.isUnknownComponent ? 'undefined' : undefined);
     }
   }
 
-  async #carryOut({ mId, cId, arg }: MessageOf<'CommandRequest'>): Promise<void> {
-    const answer = await this.#commands.carryOut(cId, arg, () => this.#acknowledge(mId));
-    if ('problem' in answer) {
-      this.#options.note(`rejected a command from the supervisor: ${answer.problem}`);
-      this.#reject(mId, answer.problem);
+  async #handleCommandRequest({ mId, cId, arg }: MessageOf<'CommandRequest'>): Promise<void> {
+    const result = await this.#commands.execute(cId, arg, () => this.#acknowledge(mId));
+    if ('problem' in result) {
+      this.#options.onWarning(`rejected a command from the supervisor: ${result.problem}`);
+      this.#reject(mId, result.problem);
       return;
     }
-    const cTS = timestampOf(this.#nowMs());
-    this.#send({ type: 'CommandResponse', ...this.#of(cId), cTS, rvs: answer.results });
-    if (!answer.isRestart) return;
-    this.#statuses.restarted();
+    const cTS = formatTimestamp(this.#nowMs());
+    this.#send({ type: 'CommandResponse', ...this.#componentFields(cId), cTS, rvs: result.results });
+    if (!result.isRestart) return;
+    this.#statuses.handleRestart();
     this.#options.close('the supervisor requested a restart');
   }
 
-  #answerAlarm({ mId, cId, aCId, aSp }: MessageOf<'Alarm'>): void {
-    const { names, list, equipment } = this.#options;
+  #handleAlarmRequest({ mId, cId, aCId, aSp }: MessageOf<'Alarm'>): void {
+    const { names, sxlVersion, equipment } = this.#options;
     const component = names.componentOf(cId);
-    const wish = aSp.toLowerCase();
-    if (!component || !alarmRow(list, component.kind, aCId) || wish === 'issue') {
+    const action = aSp.toLowerCase();
+    if (!component || !findAlarmRow(sxlVersion, component.kind, aCId) || action === 'issue') {
       this.#reject(mId, `Unknown alarm ${aCId} for component ${cId}`);
       return;
     }
     this.#acknowledge(mId);
     const alarm = { component, code: aCId };
-    if (wish === 'acknowledge') equipment.acknowledge(alarm);
+    if (action === 'acknowledge') equipment.acknowledge(alarm);
     const isAnswered =
-      wish !== 'request' && this.#alarms.ask(alarm, wish as 'acknowledge' | 'suspend' | 'resume');
+      action !== 'request' && this.#alarms.applyRequest(alarm, action as 'acknowledge' | 'suspend' | 'resume');
     if (isAnswered) return;
     this.#send({ type: 'Alarm', ...this.#alarmFields(this.#alarms.report(alarm)) });
   }
 
   #sendVersion(): void {
-    const { names, list, cores = CORE_VERSIONS } = this.#options;
+    const { names, sxlVersion, coreVersions = CORE_VERSIONS } = this.#options;
     this.#send({
       type: 'Version',
-      RSMP: cores.map((vers) => ({ vers })),
+      RSMP: coreVersions.map((vers) => ({ vers })),
       siteId: [{ sId: names.site }],
-      SXL: list,
+      SXL: sxlVersion,
     });
   }
 
@@ -296,25 +296,25 @@ export class Site {
   #sendState(): void {
     this.#isExchanging = true;
     this.#hasExchanged = true;
-    this.#aggregated = JSON.stringify(this.#state());
+    this.#aggregated = JSON.stringify(this.#aggregatedStatusBits());
     this.#send(this.#aggregatedFields());
     const reports = this.#alarms.reports().map((report) => this.#alarmFields(report));
     for (const fields of reports) this.#send({ type: 'Alarm', ...fields });
-    this.#outbox.leaveOut(reports);
-    this.#sendKept();
+    this.#outbox.removeDuplicates(reports);
+    this.#sendBuffered();
   }
 
   /** Sends buffered messages in small batches, so that they do not delay responses. */
-  #sendKept(): void {
+  #sendBuffered(): void {
     if (!this.#isExchanging) return;
-    const waiting = this.#session.getSnapshot().context.awaited.length;
-    for (const message of this.#outbox.take(waiting)) this.#send(message);
+    const unacknowledged = this.#session.getSnapshot().context.awaited.length;
+    for (const message of this.#outbox.take(unacknowledged)) this.#send(message);
   }
 
   /** Sends a message, or buffers it until the supervisor reconnects. */
-  #tell(message: Message): void {
+  #sendOrBuffer(message: Message): void {
     if (this.#isExchanging) this.#send(message);
-    else if (this.#hasExchanged) this.#outbox.keep(message);
+    else if (this.#hasExchanged) this.#outbox.enqueue(message);
   }
 
   #sendUpdates(component: string, updates: readonly Update[], quality?: Quality): void {
@@ -322,18 +322,18 @@ export class Site {
   }
 
   #updateFields(component: string, updates: readonly Update[], quality?: Quality): Message {
-    const sS = updates.map((one) => this.#item(one, quality));
-    const sTs = timestampOf(this.#nowMs());
-    return { type: 'StatusUpdate', ...this.#of(component), sTs, sS };
+    const sS = updates.map((one) => this.#statusItem(one, quality));
+    const sTs = formatTimestamp(this.#nowMs());
+    return { type: 'StatusUpdate', ...this.#componentFields(component), sTs, sS };
   }
 
-  #item({ code, name, value }: Update, quality: Quality = 'recent') {
+  #statusItem({ code, name, value }: Update, quality: Quality = 'recent') {
     if (value !== null) return { sCI: code, n: name, s: value, q: quality };
     const q = quality === 'undefined' ? quality : 'unknown';
-    return { sCI: code, n: name, s: hasUnknown(this.#core) ? null : '', q };
+    return { sCI: code, n: name, s: supportsNullValues(this.#core) ? null : '', q };
   }
 
-  #state(): boolean[] {
+  #aggregatedStatusBits(): boolean[] {
     const { position, isManual } = this.#options.equipment.controller();
     const priorities = this.#alarms.activePriorities();
     const isFailure = position === 'failure' || position === undefined;
@@ -343,23 +343,23 @@ export class Site {
   }
 
   #aggregatedFields(): Message {
-    const aSTS = timestampOf(this.#nowMs());
+    const aSTS = formatTimestamp(this.#nowMs());
     const main = this.#options.names.idOf({ kind: 'controller', number: 0 });
     return {
       type: 'AggregatedStatus',
-      ...this.#of(main),
+      ...this.#componentFields(main),
       aSTS,
       fP: null,
       fS: null,
-      se: this.#state(),
+      se: this.#aggregatedStatusBits(),
     };
   }
 
   #alarmFields({ component, fields }: AlarmReport): Readonly<Record<string, unknown>> {
-    return { ...this.#of(this.#options.names.idOf(component)), ...fields };
+    return { ...this.#componentFields(this.#options.names.idOf(component)), ...fields };
   }
 
-  #of(cId: string) {
+  #componentFields(cId: string) {
     return { ntsOId: '', xNId: '', cId };
   }
 

@@ -1,32 +1,32 @@
 /** Handles a supervisor's status requests and status subscriptions. */
-import { type Asked, readerOf, statuses } from '../exchange-list/statuses.ts';
-import { toValue, type Value } from '../exchange-list/values.ts';
-import type { ListVersion } from '../exchange-list/versions.ts';
+import { type StatusQuery, readerOf, statuses } from '../exchange-list/statuses.ts';
+import { encodeValue, type Value } from '../exchange-list/values.ts';
+import type { SxlVersion } from '../exchange-list/versions.ts';
 import type { Equipment, SiteNames } from './equipment.ts';
 import { type StatusName, SUBSCRIPTIONS_MAX, Subscriptions, type Update } from './subscriptions.ts';
 
 interface Options {
   readonly equipment: Equipment;
   readonly names: SiteNames;
-  readonly list: ListVersion;
+  readonly sxlVersion: SxlVersion;
   /** Codes of the statuses whose updates are buffered while the connection is down. */
-  readonly kept: ReadonlySet<string>;
+  readonly bufferedStatuses: ReadonlySet<string>;
 }
 
 interface Item {
   readonly sCI: string;
   readonly n: string;
 }
-interface WishedItem extends Item {
+interface SubscribeItem extends Item {
   readonly uRt: string;
   readonly sOc?: boolean | string;
 }
 
-export type StatusAnswer =
+export type StatusResult =
   | { readonly problem: string }
   | { readonly updates: readonly Update[]; readonly isUnknownComponent?: true };
 
-export class StatusDesk {
+export class StatusProcessor {
   readonly #options: Options;
   readonly #subscriptions = new Subscriptions();
 
@@ -34,40 +34,40 @@ export class StatusDesk {
     this.#options = options;
   }
 
-  read(component: string, items: readonly Item[]): StatusAnswer {
-    const problem = this.#problemOf(component, items);
+  read(component: string, items: readonly Item[]): StatusResult {
+    const problem = this.#validate(component, items);
     if (problem !== undefined) return { problem };
-    const updates = items.map((item) => this.#update(nameOf(component, item)));
-    return { updates, ...this.#known(component) };
+    const updates = items.map((item) => this.#update(toStatusName(component, item)));
+    return { updates, ...this.#unknownComponentFlag(component) };
   }
 
-  subscribe(component: string, items: readonly WishedItem[]): StatusAnswer {
-    const problem = this.#problemOf(component, items);
+  subscribe(component: string, items: readonly SubscribeItem[]): StatusResult {
+    const problem = this.#validate(component, items);
     if (problem !== undefined) return { problem };
     if (this.#subscriptions.size + items.length > SUBSCRIPTIONS_MAX) {
       return { problem: `Too many subscriptions (the limit is ${SUBSCRIPTIONS_MAX})` };
     }
-    const unknown = this.#known(component);
+    const unknown = this.#unknownComponentFlag(component);
     if (unknown.isUnknownComponent) return this.read(component, items);
     const nowMs = this.#options.equipment.nowMs();
-    const fresh = items.filter((item) => {
-      const wish = {
-        ...nameOf(component, item),
+    const newItems = items.filter((item) => {
+      const request = {
+        ...toStatusName(component, item),
         intervalMs: Number(item.uRt) * 1000,
         isOnChange: `${item.sOc}`.toLowerCase() === 'true',
         isCounted: statuses[item.sCI]?.isCounted === true,
       };
-      return this.#subscriptions.add(wish, nowMs);
+      return this.#subscriptions.add(request, nowMs);
     });
-    const updates = fresh.map((item) => this.#update(nameOf(component, item)));
-    for (const update of updates) this.#subscriptions.told(update);
+    const updates = newItems.map((item) => this.#update(toStatusName(component, item)));
+    for (const update of updates) this.#subscriptions.recordSent(update);
     return { updates };
   }
 
-  unsubscribe(component: string, items: readonly Item[]): StatusAnswer {
-    const problem = this.#problemOf(component, items);
+  unsubscribe(component: string, items: readonly Item[]): StatusResult {
+    const problem = this.#validate(component, items);
     if (problem !== undefined) return { problem };
-    for (const item of items) this.#subscriptions.remove(nameOf(component, item));
+    for (const item of items) this.#subscriptions.remove(toStatusName(component, item));
     return { updates: [] };
   }
 
@@ -75,7 +75,7 @@ export class StatusDesk {
   updates(): { readonly component: string; readonly updates: Update[] }[] {
     if (this.#subscriptions.size === 0) return [];
     const nowMs = this.#options.equipment.nowMs();
-    const due = this.#subscriptions.due(nowMs, (wish) => this.#value(wish, wish.intervalMs));
+    const due = this.#subscriptions.collectDue(nowMs, (request) => this.#value(request, request.intervalMs));
     const byComponent = new Map<string, Update[]>();
     for (const update of due) {
       const { component } = update;
@@ -87,26 +87,26 @@ export class StatusDesk {
   /**
    * Cancels all subscriptions except those whose updates are buffered while the connection is down.
    */
-  disconnected(): void {
-    this.#subscriptions.keepOnly(({ code }) => this.#options.kept.has(code));
+  handleDisconnect(): void {
+    this.#subscriptions.retain(({ code }) => this.#options.bufferedStatuses.has(code));
   }
 
-  restarted(): void {
-    this.#subscriptions.keepOnly(() => false);
+  handleRestart(): void {
+    this.#subscriptions.retain(() => false);
   }
 
-  #known(component: string): { isUnknownComponent?: true } {
+  #unknownComponentFlag(component: string): { isUnknownComponent?: true } {
     return this.#options.names.componentOf(component) ? {} : { isUnknownComponent: true };
   }
 
-  #problemOf(id: string, items: readonly Item[]): string | undefined {
-    const { names, list } = this.#options;
+  #validate(id: string, items: readonly Item[]): string | undefined {
+    const { names, sxlVersion } = this.#options;
     const component = names.componentOf(id);
     if (!component) return undefined;
-    const strange = items.find(
-      ({ sCI: code, n: name }) => !readerOf(list, { kind: component.kind, code, name }),
+    const unknownItem = items.find(
+      ({ sCI: code, n: name }) => !readerOf(sxlVersion, { kind: component.kind, code, name }),
     );
-    return strange && `Unknown status ${strange.sCI} ${strange.n}`;
+    return unknownItem && `Unknown status ${unknownItem.sCI} ${unknownItem.n}`;
   }
 
   #update(name: StatusName): Update {
@@ -114,20 +114,20 @@ export class StatusDesk {
   }
 
   #value({ component: id, code, name }: StatusName, intervalMs = 0): Value {
-    const { names, list, equipment } = this.#options;
+    const { names, sxlVersion, equipment } = this.#options;
     const component = names.componentOf(id);
-    const read = component && readerOf(list, { kind: component.kind, code, name });
+    const read = component && readerOf(sxlVersion, { kind: component.kind, code, name });
     if (!read) return null;
-    const asked: Asked = {
-      list,
+    const query: StatusQuery = {
+      sxlVersion,
       number: component.number,
       ...(intervalMs > 0 && { intervalMs }),
     };
-    return toValue(read(equipment.controller(), asked));
+    return encodeValue(read(equipment.controller(), query));
   }
 }
 
-const nameOf = (component: string, { sCI: code, n: name }: Item): StatusName => ({
+const toStatusName = (component: string, { sCI: code, n: name }: Item): StatusName => ({
   component,
   code,
   name,

@@ -7,7 +7,7 @@ import type { Value } from '../exchange-list/values.ts';
 /** Maximum number of subscriptions. Further subscriptions are rejected. */
 export const SUBSCRIPTIONS_MAX = 2_000;
 /** Default update interval for traffic counts that are subscribed to without an interval. */
-const COUNTED_MS = 60_000;
+const DEFAULT_COUNT_INTERVAL_MS = 60_000;
 
 export interface StatusName {
   readonly component: string;
@@ -15,7 +15,7 @@ export interface StatusName {
   readonly name: string;
 }
 
-export interface Wish extends StatusName {
+export interface SubscriptionRequest extends StatusName {
   /** Update interval, or 0 to send the value only on change. */
   readonly intervalMs: number;
   readonly isOnChange: boolean;
@@ -26,9 +26,9 @@ export interface Wish extends StatusName {
   readonly isCounted: boolean;
 }
 
-interface Subscription extends Wish {
+interface Subscription extends SubscriptionRequest {
   dueMs: number;
-  told: string | undefined;
+  lastSent: string | undefined;
 }
 
 export interface Update extends StatusName {
@@ -37,60 +37,60 @@ export interface Update extends StatusName {
 
 const keyOf = ({ component, code, name }: StatusName): string => `${component}\n${code}\n${name}`;
 
-const nextDue = ({ intervalMs, isCounted }: Wish, nowMs: number): number => {
+const nextDue = ({ intervalMs, isCounted }: SubscriptionRequest, nowMs: number): number => {
   if (intervalMs === 0) return Number.POSITIVE_INFINITY;
   return isCounted ? (Math.floor(nowMs / intervalMs) + 1) * intervalMs : nowMs + intervalMs;
 };
 
 export class Subscriptions {
-  readonly #all = new Map<string, Subscription>();
+  readonly #subscriptions = new Map<string, Subscription>();
 
   /**
    * Adds or updates a subscription. Returns true if an initial value must be sent now, which
    * applies to new subscriptions except traffic counts.
    */
-  add(asked: Wish, nowMs: number): boolean {
-    const known = this.#all.get(keyOf(asked));
-    const wish =
-      asked.isCounted && asked.intervalMs === 0 ? { ...asked, intervalMs: COUNTED_MS } : asked;
-    this.#all.set(keyOf(wish), { ...wish, dueMs: nextDue(wish, nowMs), told: known?.told });
-    return known === undefined && !wish.isCounted;
+  add(requested: SubscriptionRequest, nowMs: number): boolean {
+    const existing = this.#subscriptions.get(keyOf(requested));
+    const request =
+      requested.isCounted && requested.intervalMs === 0 ? { ...requested, intervalMs: DEFAULT_COUNT_INTERVAL_MS } : requested;
+    this.#subscriptions.set(keyOf(request), { ...request, dueMs: nextDue(request, nowMs), lastSent: existing?.lastSent });
+    return existing === undefined && !request.isCounted;
   }
 
   remove(name: StatusName): void {
-    this.#all.delete(keyOf(name));
+    this.#subscriptions.delete(keyOf(name));
   }
 
-  keepOnly(isKept: (name: StatusName) => boolean): void {
-    for (const [key, one] of this.#all) if (!isKept(one)) this.#all.delete(key);
+  retain(predicate: (name: StatusName) => boolean): void {
+    for (const [key, subscription] of this.#subscriptions) if (!predicate(subscription)) this.#subscriptions.delete(key);
   }
 
   get size(): number {
-    return this.#all.size;
+    return this.#subscriptions.size;
   }
 
   /** Records the initial value that was sent for a subscription. */
-  told({ value, ...name }: Update): void {
-    const known = this.#all.get(keyOf(name));
-    if (known) known.told = JSON.stringify(value);
+  recordSent({ value, ...name }: Update): void {
+    const existing = this.#subscriptions.get(keyOf(name));
+    if (existing) existing.lastSent = JSON.stringify(value);
   }
 
   /** Returns the updates that are due, and records them as sent. */
-  due(nowMs: number, read: (wish: Wish) => Value): Update[] {
+  collectDue(nowMs: number, read: (request: SubscriptionRequest) => Value): Update[] {
     const updates: Update[] = [];
-    for (const one of this.#all.values()) {
-      const isDue = nowMs >= one.dueMs;
-      const isWatched = !one.isCounted && (one.isOnChange || one.intervalMs === 0);
+    for (const subscription of this.#subscriptions.values()) {
+      const isDue = nowMs >= subscription.dueMs;
+      const sendsOnChange = !subscription.isCounted && (subscription.isOnChange || subscription.intervalMs === 0);
       // The site's clock may have been set back.
-      const isEarly = one.dueMs - nowMs > one.intervalMs && one.intervalMs > 0;
-      if (isEarly) one.dueMs = nextDue(one, nowMs);
-      if (!isDue && !isWatched) continue;
-      const value = read(one);
+      const isClockSetBack = subscription.dueMs - nowMs > subscription.intervalMs && subscription.intervalMs > 0;
+      if (isClockSetBack) subscription.dueMs = nextDue(subscription, nowMs);
+      if (!isDue && !sendsOnChange) continue;
+      const value = read(subscription);
       const text = JSON.stringify(value);
-      if (!isDue && text === one.told) continue;
-      one.told = text;
-      one.dueMs = nextDue(one, nowMs);
-      const { component, code, name } = one;
+      if (!isDue && text === subscription.lastSent) continue;
+      subscription.lastSent = text;
+      subscription.dueMs = nextDue(subscription, nowMs);
+      const { component, code, name } = subscription;
       updates.push({ component, code, name, value });
     }
     return updates;

@@ -7,15 +7,15 @@ import { commands } from '../exchange-list/commands.ts';
 import { statuses } from '../exchange-list/statuses.ts';
 import {
   CORE_VERSIONS,
-  isIn,
-  type ListVersion,
-  latestCommon,
-  listVersionOf,
+  isInVersionRange,
+  type SxlVersion,
+  negotiateCoreVersion,
+  parseSxlVersion,
 } from '../exchange-list/versions.ts';
-import { readSiteMessage, type SiteMessage } from '../messages/site-messages.ts';
+import { parseSiteMessage, type SiteMessage } from '../messages/site-messages.ts';
 
 /** A message from a site other than a version, watchdog or acknowledgement message. */
-export type Told = Exclude<
+export type SiteReport = Exclude<
   SiteMessage,
   { readonly type: 'Version' | 'Watchdog' | 'MessageAck' | 'MessageNotAck' }
 >;
@@ -26,10 +26,10 @@ export interface SupervisorOptions {
   readonly write: (text: string) => void;
   readonly close: () => void;
   /** Called when the handshake is complete and the site accepts requests. */
-  readonly ready: (site: string) => void;
-  readonly told: (message: Told) => void;
+  readonly onReady: (site: string) => void;
+  readonly onMessage: (message: SiteReport) => void;
   /** Called when the site rejects a message. */
-  readonly refused: (reason: string) => void;
+  readonly onRejected: (reason: string) => void;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -37,7 +37,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export class SupervisorSession {
   readonly #options: SupervisorOptions;
   #site = '';
-  #list: ListVersion = '1.2.1';
+  #sxlVersion: SxlVersion = '1.2.1';
   #isReady = false;
 
   constructor(options: SupervisorOptions) {
@@ -50,22 +50,22 @@ export class SupervisorSession {
   }
 
   receive(text: string): void {
-    const message = readSiteMessage(text);
+    const message = parseSiteMessage(text);
     if (!message || message.type === 'MessageAck') return;
-    const { ready, refused, told, timestamp, close } = this.#options;
+    const { onReady, onRejected, onMessage, timestamp, close } = this.#options;
     if (message.type === 'MessageNotAck') {
-      refused(message.rea ?? 'no reason given');
+      onRejected(message.rea ?? 'no reason given');
       return;
     }
     if (message.type === 'Version') {
       const offered = message.RSMP.map(({ vers }) => vers);
-      const list = listVersionOf(message.SXL);
-      if (!latestCommon(CORE_VERSIONS, offered) || !list) {
+      const sxlVersion = parseSxlVersion(message.SXL);
+      if (!negotiateCoreVersion(CORE_VERSIONS, offered) || !sxlVersion) {
         this.#write({ type: 'MessageNotAck', oMId: message.mId, rea: 'Unknown version' });
         close();
         return;
       }
-      this.#list = list;
+      this.#sxlVersion = sxlVersion;
       this.#site = message.siteId[0]?.sId ?? '';
       this.#acknowledge(message.mId);
       const RSMP = CORE_VERSIONS.map((vers) => ({ vers }));
@@ -73,15 +73,15 @@ export class SupervisorSession {
       return;
     }
     this.#acknowledge(message.mId);
-    if (message.type !== 'Watchdog') told(message);
+    if (message.type !== 'Watchdog') onMessage(message);
     else if (!this.#isReady) {
       this.#isReady = true;
       this.#send('Watchdog', { wTs: timestamp() });
-      ready(this.#site);
+      onReady(this.#site);
     }
   }
 
-  watch(): void {
+  sendWatchdog(): void {
     if (this.#isReady) this.#send('Watchdog', { wTs: this.#options.timestamp() });
   }
 
@@ -89,9 +89,9 @@ export class SupervisorSession {
    * Requests all values of a status. Returns an error message if the SXL does not define the
    * status.
    */
-  ask(code: string, component = this.#site): string | undefined {
+  requestStatus(code: string, component = this.#site): string | undefined {
     const sS = this.#valuesOf(code);
-    if (!sS) return `SXL ${this.#list} has no status ${code}`;
+    if (!sS) return `SXL ${this.#sxlVersion} has no status ${code}`;
     this.#send('StatusRequest', { cId: component, sS });
     return undefined;
   }
@@ -102,15 +102,15 @@ export class SupervisorSession {
    */
   subscribe(code: string, component = this.#site): string | undefined {
     const sS = this.#valuesOf(code)?.map((item) => ({ ...item, uRt: '0', sOc: true }));
-    if (!sS) return `SXL ${this.#list} has no status ${code}`;
+    if (!sS) return `SXL ${this.#sxlVersion} has no status ${code}`;
     this.#send('StatusSubscribe', { cId: component, sS });
     return undefined;
   }
 
-  order(code: string, values: Fields, component = this.#site): string | undefined {
+  sendCommand(code: string, values: Fields, component = this.#site): string | undefined {
     const row = Object.hasOwn(commands, code) ? commands[code] : undefined;
-    if (!row || !isIn(this.#list, row)) return `SXL ${this.#list} has no command ${code}`;
-    const arg = Object.entries(values).map(([n, v]) => ({ cCI: code, n, cO: row.call, v }));
+    if (!row || !isInVersionRange(this.#sxlVersion, row)) return `SXL ${this.#sxlVersion} has no command ${code}`;
+    const arg = Object.entries(values).map(([n, v]) => ({ cCI: code, n, cO: row.operation, v }));
     if (arg.length === 0)
       return `${code} requires the arguments ${Object.keys(row.arguments).join(', ')}`;
     this.#send('CommandRequest', { cId: component, arg });
@@ -119,9 +119,9 @@ export class SupervisorSession {
 
   #valuesOf(code: string) {
     const row = Object.hasOwn(statuses, code) ? statuses[code] : undefined;
-    if (!row || !isIn(this.#list, row)) return undefined;
+    if (!row || !isInVersionRange(this.#sxlVersion, row)) return undefined;
     return Object.entries(row.values)
-      .filter(([, value]) => typeof value === 'function' || isIn(this.#list, value))
+      .filter(([, value]) => typeof value === 'function' || isInVersionRange(this.#sxlVersion, value))
       .map(([n]) => ({ sCI: code, n }));
   }
 

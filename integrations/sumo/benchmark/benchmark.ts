@@ -5,13 +5,13 @@ import { basename } from 'node:path';
 import type { Control } from '../../../protocol/district/district.ts';
 import { toSumoTeleportS } from '../drive/drive-options.ts';
 import { asOperatorError } from '../operator-errors.ts';
-import type { OwnControl } from '../own-programs.ts';
+import type { BaselineControl } from '../own-programs.ts';
 import { readScenario } from '../scenario.ts';
-import type { AnyControl, Row } from './means.ts';
-import { runOwnPrograms } from './own-runs.ts';
+import type { AnyControl, BenchmarkRow } from './means.ts';
+import { runBaselinePrograms } from './own-runs.ts';
 
 /** The parameters that differ between the runs of a benchmark. */
-export interface Run<C extends AnyControl = Control> {
+export interface BenchmarkRun<C extends AnyControl = Control> {
   readonly file: string;
   readonly control: C;
   readonly seed: number;
@@ -27,14 +27,14 @@ export interface BenchmarkOptions {
   readonly teleportAfterS: number;
   readonly rootDirectory: string | undefined;
   /** Performs a run under Greenwave's control, with the same signal times as the baselines. */
-  readonly drive: (run: Run) => Promise<Row>;
+  readonly drive: (run: BenchmarkRun) => Promise<BenchmarkRow>;
 }
 
 /** Yields the result of each run as soon as it ends. Throws `OperatorError`. */
 export async function* runBenchmark(
   files: readonly string[],
   options: BenchmarkOptions,
-): AsyncGenerator<Row> {
+): AsyncGenerator<BenchmarkRow> {
   for (const file of files) {
     const scenario = basename(file, '.sumocfg');
     const amberS = options.amberOf(scenario);
@@ -52,11 +52,11 @@ export async function* runBenchmark(
 }
 
 const runBaseline = (
-  { file, ...run }: Run<OwnControl>,
+  { file, ...run }: BenchmarkRun<BaselineControl>,
   { redClearanceS, teleportAfterS, rootDirectory }: BenchmarkOptions,
 ) =>
   asOperatorError(async () =>
-    runOwnPrograms(await readScenario(file, { reach: rootDirectory }), {
+    runBaselinePrograms(await readScenario(file, { reach: rootDirectory }), {
       ...run,
       teleportS: toSumoTeleportS(teleportAfterS),
       redClearanceS: redClearanceS === 'network' ? 0 : redClearanceS,

@@ -7,19 +7,19 @@ import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type Random, random } from '../../../simulation/district/random.ts';
+import { type Random, createRandom } from '../../../simulation/district/random.ts';
 import { SumoError } from '../error.ts';
 import { findSumo } from '../program.ts';
 import { readScenario, type SumoScenario } from '../scenario.ts';
-import { runOwnPrograms } from './own-runs.ts';
+import { runBaselinePrograms } from './own-runs.ts';
 
 /** Length of the departure period. The time left until `END_S` lets running vehicles arrive. */
-const TRAFFIC_S = 1200;
+const DEPARTURE_PERIOD_S = 1200;
 const END_S = 1800;
 /** Range of the target mean delay. Demand grows until the fixed-time programs reach the target. */
-const CONGESTED_S = { least: 90, most: 240 };
-const GROWTH = 1.3;
-const GROWTHS_MAX = 20;
+const TARGET_DELAY_S = { least: 90, most: 240 };
+const GROWTH_FACTOR = 1.3;
+const GROWTH_STEPS_MAX = 20;
 /**
  * Maximum number of teleports. More indicate gridlock, in which signal control has little effect.
  */
@@ -27,51 +27,51 @@ const TELEPORTS_MAX = 2;
 /** Minimum number of traffic lights in a generated network. */
 const LIGHTS_MIN = 4;
 /** Weight of fringe edges as trip origins and destinations, relative to inner edges. */
-const THROUGH = 10;
-const WAYS = 40;
+const FRINGE_FACTOR = 10;
+const OD_PAIR_COUNT = 40;
 /** Maximum number of attempts to generate a network, and to sample each origin-destination pair. */
-const TRIES_MAX = 100;
+const ATTEMPTS_MAX = 100;
 
 /** Generates the scenario `name` in a directory and returns its path. Rejects with `SumoError`. */
-export const makeTown = async (folder: string, seed: string, name: string): Promise<string> => {
-  const draw = random(0, `${seed} ${name}`);
-  const path = (ending: string) => join(folder, `${name}.${ending}`);
+export const generateScenario = async (folder: string, seed: string, name: string): Promise<string> => {
+  const rng = createRandom(0, `${seed} ${name}`);
+  const path = (extension: string) => join(folder, `${name}.${extension}`);
   await mkdir(folder, { recursive: true });
   await writeFile(path('rou.xml'), '<routes/>\n');
-  await writeFile(path('sumocfg'), configuration(name));
-  const { scenario, lights, ways } = await streetsWithLights(path, draw);
-  const enoughS = draw.between(CONGESTED_S.least, CONGESTED_S.most);
-  const startsAt = Array.from({ length: 10_000 }, () => draw.next());
+  await writeFile(path('sumocfg'), formatConfiguration(name));
+  const { scenario, lights, ways } = await generateSignalisedNetwork(path, rng);
+  const targetDelayS = rng.between(TARGET_DELAY_S.least, TARGET_DELAY_S.most);
+  const departureFractions = Array.from({ length: 10_000 }, () => rng.next());
   let vehicles = Math.round(100 * Math.sqrt(lights));
-  let before = '';
-  for (let growth = 0; growth < GROWTHS_MAX; growth += 1) {
-    const traffic = trips(ways, startsAt.slice(0, vehicles));
+  let previousTraffic = '';
+  for (let growth = 0; growth < GROWTH_STEPS_MAX; growth += 1) {
+    const traffic = formatTrips(ways, departureFractions.slice(0, vehicles));
     await writeFile(path('rou.xml'), traffic);
-    const own = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
-    const { meanDelayS, teleports } = await runOwnPrograms(scenario, own);
-    if (teleports > TELEPORTS_MAX && before !== '') await writeFile(path('rou.xml'), before);
-    if (teleports > TELEPORTS_MAX || meanDelayS >= enoughS) break;
-    before = traffic;
-    vehicles = Math.round(vehicles * GROWTH);
+    const baseline = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
+    const { meanDelayS, teleports } = await runBaselinePrograms(scenario, baseline);
+    if (teleports > TELEPORTS_MAX && previousTraffic !== '') await writeFile(path('rou.xml'), previousTraffic);
+    if (teleports > TELEPORTS_MAX || meanDelayS >= targetDelayS) break;
+    previousTraffic = traffic;
+    vehicles = Math.round(vehicles * GROWTH_FACTOR);
   }
   return path('sumocfg');
 };
 
-const streetsWithLights = async (path: (ending: string) => string, draw: Random) => {
-  for (let k = 0; k < TRIES_MAX; k += 1) {
-    await makeStreets(path('net.xml'), draw);
+const generateSignalisedNetwork = async (path: (extension: string) => string, rng: Random) => {
+  for (let k = 0; k < ATTEMPTS_MAX; k += 1) {
+    await runNetgenerate(path('net.xml'), rng);
     const scenario = await readScenario(path('sumocfg'));
     const lights = new Set(scenario.roads.programs.map(({ light }) => light)).size;
-    const ways = lights < LIGHTS_MIN ? [] : waysOf(scenario, draw);
-    if (ways.length === WAYS) return { scenario, lights, ways };
+    const ways = lights < LIGHTS_MIN ? [] : sampleOdPairs(scenario, rng);
+    if (ways.length === OD_PAIR_COUNT) return { scenario, lights, ways };
   }
   throw new SumoError(
     `netgenerate produced no usable network with at least ${LIGHTS_MIN} traffic lights ` +
-      `in ${TRIES_MAX} attempts`,
+      `in ${ATTEMPTS_MAX} attempts`,
   );
 };
 
-const configuration = (name: string): string => `<configuration>
+const formatConfiguration = (name: string): string => `<configuration>
   <net-file value="${name}.net.xml"/>
   <route-files value="${name}.rou.xml"/>
   <begin value="0"/>
@@ -79,9 +79,9 @@ const configuration = (name: string): string => `<configuration>
 </configuration>
 `;
 
-const makeStreets = async (file: string, draw: Random): Promise<void> => {
-  const lengthM = Math.round(draw.between(120, 300));
-  const shape = draw.chance(0.5)
+const runNetgenerate = async (file: string, rng: Random): Promise<void> => {
+  const lengthM = Math.round(rng.between(120, 300));
+  const shape = rng.chance(0.5)
     ? [
         '--grid',
         '--grid.length',
@@ -89,16 +89,16 @@ const makeStreets = async (file: string, draw: Random): Promise<void> => {
         '--grid.attach-length',
         '250',
         '--grid.x-number',
-        `${2 + draw.below(3)}`,
+        `${2 + rng.below(3)}`,
         '--grid.y-number',
-        `${2 + draw.below(2)}`,
+        `${2 + rng.below(2)}`,
         '--default-junction-type',
         'traffic_light',
       ]
     : [
         '--rand',
         '--rand.iterations',
-        `${12 + draw.below(15)}`,
+        `${12 + rng.below(15)}`,
         '--rand.min-angle',
         '50',
         '--rand.min-distance',
@@ -111,19 +111,19 @@ const makeStreets = async (file: string, draw: Random): Promise<void> => {
       ];
   const options = [
     '--default.lanenumber',
-    `${1 + draw.below(3)}`,
+    `${1 + rng.below(3)}`,
     '--default.speed',
     '13.9',
-    ...(draw.chance(0.4) ? ['--random-lanenumber'] : []),
-    ...(draw.chance(0.5) ? ['--turn-lanes', '1', '--turn-lanes.length', '50'] : []),
-    ...(draw.chance(0.3) ? ['--sidewalks.guess', '--crossings.guess'] : []),
+    ...(rng.chance(0.4) ? ['--random-lanenumber'] : []),
+    ...(rng.chance(0.5) ? ['--turn-lanes', '1', '--turn-lanes.length', '50'] : []),
+    ...(rng.chance(0.3) ? ['--sidewalks.guess', '--crossings.guess'] : []),
     '--tls.layout',
-    draw.pick(['opposites', 'incoming']),
+    rng.pick(['opposites', 'incoming']),
     '--tls.cycle.time',
-    `${draw.pick([60, 90, 120])}`,
+    `${rng.pick([60, 90, 120])}`,
     '--no-turnarounds',
     '--seed',
-    `${draw.below(1e6)}`,
+    `${rng.below(1e6)}`,
     '--xml-validation',
     'never',
   ];
@@ -135,13 +135,13 @@ const makeStreets = async (file: string, draw: Random): Promise<void> => {
   }
 };
 
-interface Way {
+interface OdPair {
   readonly from: string;
   readonly to: string;
 }
 
 /** Samples origin-destination pairs, with a higher weight for fringe edges. */
-const waysOf = ({ roads }: SumoScenario, draw: Random): readonly Way[] => {
+const sampleOdPairs = ({ roads }: SumoScenario, rng: Random): readonly OdPair[] => {
   const next = new Map<string, Set<string>>();
   const entered = new Set<string>();
   const streets = [...roads.edges.values()].filter(
@@ -153,22 +153,22 @@ const waysOf = ({ roads }: SumoScenario, draw: Random): readonly Way[] => {
     next.set(from, (next.get(from) ?? new Set()).add(to));
     entered.add(to);
   }
-  const often = (is: (id: string) => boolean) =>
-    streets.flatMap(({ id }) => Array<string>(is(id) ? THROUGH : 1).fill(id));
-  const begins = often((id) => !entered.has(id));
-  const ends = often((id) => !next.has(id));
-  const ways: Way[] = [];
-  for (let k = 0; k < WAYS * TRIES_MAX && ways.length < WAYS; k += 1) {
-    const way = { from: draw.pick(begins), to: draw.pick(ends) };
-    if (way.from !== way.to && isWay(next, way)) ways.push(way);
+  const weightEdges = (isFringe: (id: string) => boolean) =>
+    streets.flatMap(({ id }) => Array<string>(isFringe(id) ? FRINGE_FACTOR : 1).fill(id));
+  const origins = weightEdges((id) => !entered.has(id));
+  const destinations = weightEdges((id) => !next.has(id));
+  const pairs: OdPair[] = [];
+  for (let k = 0; k < OD_PAIR_COUNT * ATTEMPTS_MAX && pairs.length < OD_PAIR_COUNT; k += 1) {
+    const pair = { from: rng.pick(origins), to: rng.pick(destinations) };
+    if (pair.from !== pair.to && isRoutable(next, pair)) pairs.push(pair);
   }
-  return ways;
+  return pairs;
 };
 
 /**
  * True if the destination edge is reachable from the origin edge but is not its direct successor.
  */
-const isWay = (next: ReadonlyMap<string, ReadonlySet<string>>, { from, to }: Way): boolean => {
+const isRoutable = (next: ReadonlyMap<string, ReadonlySet<string>>, { from, to }: OdPair): boolean => {
   const seen = new Set([from]);
   for (const street of seen) for (const one of next.get(street) ?? []) seen.add(one);
   return seen.has(to) && !next.get(from)?.has(to);
@@ -178,13 +178,13 @@ const isWay = (next: ReadonlyMap<string, ReadonlySet<string>>, { from, to }: Way
  * Formats a route file with one trip per departure time. Times are fractions of the departure
  * period.
  */
-const trips = (ways: readonly Way[], moments: readonly number[]): string => {
-  const starts = moments.map((part, k) => ({ atS: part * TRAFFIC_S, way: ways[k % ways.length] }));
+const formatTrips = (pairs: readonly OdPair[], departureFractions: readonly number[]): string => {
+  const starts = departureFractions.map((fraction, k) => ({ atS: fraction * DEPARTURE_PERIOD_S, way: pairs[k % pairs.length] }));
   const lines = starts
     .sort((a, b) => a.atS - b.atS)
-    .map(({ atS, way }, k) => {
-      const where = `from="${way?.from}" to="${way?.to}" departLane="best" departSpeed="max"`;
-      return `  <trip id="v${k}" depart="${atS.toFixed(1)}" ${where}/>\n`;
+    .map(({ atS, way: pair }, k) => {
+      const attributes = `from="${pair?.from}" to="${pair?.to}" departLane="best" departSpeed="max"`;
+      return `  <trip id="v${k}" depart="${atS.toFixed(1)}" ${attributes}/>\n`;
     });
   return `<routes>\n${lines.join('')}</routes>\n`;
 };

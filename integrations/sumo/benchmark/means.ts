@@ -2,12 +2,12 @@
  * The results of the runs of a traffic benchmark, and their means per scenario and control mode.
  */
 import type { Control } from '../../../protocol/district/district.ts';
-import type { OwnControl } from '../own-programs.ts';
+import type { BaselineControl } from '../own-programs.ts';
 
-export type AnyControl = Control | OwnControl;
+export type AnyControl = Control | BaselineControl;
 
 /** The result of one run. Runs with SUMO's own programs are not checked for safety violations. */
-export interface Row {
+export interface BenchmarkRow {
   readonly scenario: string;
   readonly control: AnyControl;
   readonly seed: number;
@@ -20,7 +20,7 @@ export interface Row {
   readonly unsafe?: number;
 }
 
-export interface Mean {
+export interface BenchmarkMean {
   readonly scenario: string;
   readonly control: AnyControl;
   readonly n: number;
@@ -34,18 +34,18 @@ export interface Mean {
   readonly unsafe: number;
 }
 
-export const meansOf = (rows: readonly Row[]): Mean[] => {
-  const lists = new Map<string, Row[]>();
+export const computeMeans = (rows: readonly BenchmarkRow[]): BenchmarkMean[] => {
+  const rowsByKey = new Map<string, BenchmarkRow[]>();
   for (const row of rows) {
     const key = `${row.scenario} ${row.control}`;
-    lists.set(key, [...(lists.get(key) ?? []), row]);
+    rowsByKey.set(key, [...(rowsByKey.get(key) ?? []), row]);
   }
-  return [...lists.values()].map((list) => {
+  return [...rowsByKey.values()].map((list) => {
     const delays = list.map(({ meanDelayS }) => meanDelayS);
     const mean = (values: readonly number[]) =>
       values.reduce((sum, one) => sum + one, 0) / values.length;
-    const most = (of: (row: Row) => number) => Math.max(...list.map(of));
-    const { scenario, control } = list[0] as Row;
+    const max = (select: (row: BenchmarkRow) => number) => Math.max(...list.map(select));
+    const { scenario, control } = list[0] as BenchmarkRow;
     return {
       scenario,
       control,
@@ -54,10 +54,10 @@ export const meansOf = (rows: readonly Row[]): Mean[] => {
       leastS: Math.min(...delays),
       mostS: Math.max(...delays),
       co2Kg: mean(list.map(({ co2Kg }) => co2Kg)),
-      teleports: most(({ teleports }) => teleports),
-      emergencyStops: most(({ emergencyStops }) => emergencyStops),
-      longestRedS: most(({ longestRedS = 0 }) => longestRedS),
-      unsafe: most(({ unsafe = 0 }) => unsafe),
+      teleports: max(({ teleports }) => teleports),
+      emergencyStops: max(({ emergencyStops }) => emergencyStops),
+      longestRedS: max(({ longestRedS = 0 }) => longestRedS),
+      unsafe: max(({ unsafe = 0 }) => unsafe),
     };
   });
 };

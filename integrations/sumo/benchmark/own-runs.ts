@@ -7,24 +7,24 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SumoError } from '../error.ts';
-import { type OwnTimes, ownProgramsFile } from '../own-programs.ts';
+import { type BaselineTiming, formatBaselinePrograms } from '../own-programs.ts';
 import { findSumo } from '../program.ts';
 import { Results } from '../results.ts';
 import type { SumoScenario } from '../scenario.ts';
 
-export interface OwnOptions extends OwnTimes {
+export interface BaselineOptions extends BaselineTiming {
   readonly seed: number;
   readonly teleportS: number;
 }
 
 /** Runs a baseline and removes its temporary files. Rejects with `SumoError` if SUMO fails. */
-export const runOwnPrograms = async (scenario: SumoScenario, options: OwnOptions) => {
+export const runBaselinePrograms = async (scenario: SumoScenario, options: BaselineOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-own-'));
   const programs = join(folder, 'programs.add.xml');
   const { beginS, endS, file, additional } = scenario;
   try {
     const results = await Results.in(folder, scenario);
-    await writeFile(programs, ownProgramsFile(scenario.roads, options));
+    await writeFile(programs, formatBaselinePrograms(scenario.roads, options));
     await promisify(execFile)(findSumo('sumo', process.env), [
       '-c',
       file,

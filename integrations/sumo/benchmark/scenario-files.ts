@@ -2,9 +2,9 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { readFailure } from '../../../runtime/files/system-errors.ts';
+import { formatReadError } from '../../../runtime/files/system-errors.ts';
 import { asOperatorError } from '../operator-errors.ts';
-import { makeTown } from './fresh-towns.ts';
+import { generateScenario } from './fresh-towns.ts';
 
 export interface GenerateOptions {
   readonly seed: string;
@@ -17,13 +17,13 @@ export const generateScenarios = async (
   folder: string,
   { seed, count, onGenerated }: GenerateOptions,
 ): Promise<string[]> => {
-  const present = await readdir(folder).catch((error) => {
+  const entries = await readdir(folder).catch((error) => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
     throw new OperatorError(
       `${folder} cannot be used as a directory for generated scenarios; specify a new directory`,
     );
   });
-  if (present.length > 0) {
+  if (entries.length > 0) {
     throw new OperatorError(
       `${folder} is not empty; specify a new directory, or omit --held-out to use its scenarios`,
     );
@@ -31,7 +31,7 @@ export const generateScenarios = async (
   const files: string[] = [];
   for (let k = 1; k <= count; k += 1) {
     const name = `town-${`${k}`.padStart(2, '0')}`;
-    files.push(await asOperatorError(() => makeTown(folder, seed, name)));
+    files.push(await asOperatorError(() => generateScenario(folder, seed, name)));
     onGenerated(name);
   }
   return files;
@@ -43,18 +43,18 @@ export const findScenarios = async (folder: string): Promise<string[]> => {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOTDIR') throw new OperatorError(`${folder} is a file, not a directory`);
     if (code === 'ENOENT') throw new OperatorError(`directory ${folder} does not exist`);
-    throw new OperatorError(readFailure(folder, error));
+    throw new OperatorError(formatReadError(folder, error));
   });
-  const within = await Promise.all(
+  const paths = await Promise.all(
     names.map(async (name) => {
       const path = join(folder, name);
       // Symbolic links to directories count as directories; broken links are skipped.
-      const about = await stat(path).catch(() => undefined);
-      if (!about?.isDirectory()) return about ? [path] : [];
+      const stats = await stat(path).catch(() => undefined);
+      if (!stats?.isDirectory()) return stats ? [path] : [];
       return (await readdir(path)).map((file) => join(path, file));
     }),
   );
-  const files = within
+  const files = paths
     .flat()
     .filter((file) => file.endsWith('.sumocfg'))
     .sort();

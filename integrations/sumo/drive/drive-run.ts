@@ -9,13 +9,13 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isLit, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { createJudge } from '../../../protocol/cabinet/lamp-safety-judge.ts';
-import { SENSED_M_MAX, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { SENSOR_RANGE_M, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
-import { type Approaching, LongestRed } from '../../../simulation/traffic/longest-red.ts';
-import { PeopleWaits } from '../../../simulation/traffic/people-waits.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { type RoadUser, RedWaitTracker } from '../../../simulation/traffic/longest-red.ts';
+import { PedestrianWaits } from '../../../simulation/traffic/people-waits.ts';
 import { findSumo } from '../program.ts';
 import { Results } from '../results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
@@ -24,10 +24,10 @@ import type { SumoWarning } from '../warnings.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
-import { type CityOutcome, FaultEffects } from './fault-effects.ts';
+import { type FaultOutcome, FaultEffects } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
-import { PlannerTimer, type Planning } from './planner-timing.ts';
-import { percentOf, Recording } from './recording.ts';
+import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
+import { computePercentOnGreen, Recording } from './recording.ts';
 
 export interface DriveSetup {
   readonly scenario: SumoScenario;
@@ -44,14 +44,14 @@ export interface DriveSetup {
   /** The faults to inject. Only supported with a single district. */
   readonly faults?: readonly Fault[];
   /** The period in which vehicle positions are recorded for a time-space diagram. */
-  readonly trajectorySpan?: Span | undefined;
+  readonly trajectorySpan?: TimeRange | undefined;
   /** The directory for the event logs of the intersections. */
   readonly eventLog?: string | undefined;
   /** Called after each simulation step. */
   readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
 }
 
-export interface DriveOutcome extends CityOutcome {
+export interface DriveOutcome extends FaultOutcome {
   readonly meanDelayS: number;
   readonly vehicles: number;
   readonly arrived: number;
@@ -97,7 +97,7 @@ export interface DriveOutcome extends CityOutcome {
   /** Peak resident memory of this process, excluding SUMO. */
   readonly memoryMB: number;
   /** Timing statistics of the planning steps. */
-  readonly planning: Planning;
+  readonly planning: PlanningStatistics;
 }
 
 /**
@@ -110,8 +110,8 @@ const WARM_UP_MS_MIN = 30_000;
  * The nodes' virtual time when SUMO starts. Program offsets are shifted by it to stay aligned with
  * SUMO time.
  */
-export const CITY_AHEAD_S: number = WARM_UP_MS_MIN / 1000;
-const LOOK_MS = 1000;
+export const WARM_UP_OFFSET_S: number = WARM_UP_MS_MIN / 1000;
+const WARM_UP_POLL_MS = 1000;
 const FINDINGS_MAX = 10;
 
 /** Runs the scenario to its end and removes all temporary files. Rejects with `SumoError`. */
@@ -120,37 +120,37 @@ export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
   findSumo(options.gui ? 'sumo-gui' : 'sumo', process.env);
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-drive-'));
   try {
-    return await driveIn(folder, options);
+    return await driveInDirectory(folder, options);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 };
 
-const driveIn = async (folder: string, options: DriveSetup): Promise<DriveOutcome> => {
+const driveInDirectory = async (folder: string, options: DriveSetup): Promise<DriveOutcome> => {
   const { scenario, district, sensing, seed, teleportS, journal, gui, trajectorySpan } = options;
   const results = await Results.in(folder, scenario);
-  const judge = createJudge(district.intersections);
+  const safetyChecker = createSafetyChecker(district.intersections);
   const lamps = new Map<string, Lamps>();
-  const watch = new FaultEffects();
+  const faultEffects = new FaultEffects();
   const planning = new PlannerTimer(() => performance.now());
   const log = options.eventLog === undefined ? undefined : new DriveLog(options.eventLog, district);
-  const hear = (line: JournalLine) => {
+  const onJournalLine = (line: JournalLine) => {
     journal?.(line);
-    log?.hear(line);
+    log?.addJournalLine(line);
   };
-  const city = new Districts(options.parts ?? [district], {
+  const districts = new Districts(options.parts ?? [district], {
     seed,
-    ...((journal || log) && { journal: hear }),
+    ...((journal || log) && { journal: onJournalLine }),
     stopwatch: planning,
-    shown: (seen) => {
-      lamps.set(seen.intersection, seen.lamps);
-      watch.show(seen.intersection, seen.lamps);
-      judge.see(seen);
+    shown: (observation) => {
+      lamps.set(observation.intersection, observation.lamps);
+      faultEffects.show(observation.intersection, observation.lamps);
+      safetyChecker.see(observation);
     },
   });
-  await warmUp(city, lamps, district.intersections.length);
+  await warmUp(districts, lamps, district.intersections.length);
   const startedMs = performance.now();
-  const street = await startScenario({
+  const traffic = await startScenario({
     scenario,
     intersections: district.intersections,
     sensing,
@@ -159,115 +159,115 @@ const driveIn = async (folder: string, options: DriveSetup): Promise<DriveOutcom
     ...(gui && { program: 'sumo-gui' as const }),
     args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
   });
-  const reds = new LongestRed();
-  const record = new Recording(district, scenario.roads, trajectorySpan);
-  const walks = new PeopleWaits();
-  log?.begin(city.now(), scenario.beginS);
-  const parts: Parts = { city, street, lamps, reds, walks, watch, record, log };
-  const ride = await runStreet(options, parts).catch(async (error) => {
-    await street.close();
+  const redWaits = new RedWaitTracker();
+  const recording = new Recording(district, scenario.roads, trajectorySpan);
+  const pedestrianWaits = new PedestrianWaits();
+  log?.begin(districts.now(), scenario.beginS);
+  const components: RunComponents = { districts, traffic, lamps, redWaits, pedestrianWaits, faultEffects, recording, log };
+  const timing = await runSteps(options, components).catch(async (error) => {
+    await traffic.close();
     throw error;
   });
   log?.end();
-  const { warnings } = await street.close();
-  const { unsafe, unlisted } = judge.verdict();
+  const { warnings } = await traffic.close();
+  const { unsafe, unlisted } = safetyChecker.verdict();
   const wallMs = performance.now() - startedMs;
   const trips = await results.read();
-  const violations = city.violations.map(({ node, message }) => `${node}: ${message}`);
+  const violations = districts.violations.map(({ node, message }) => `${node}: ${message}`);
   return {
     ...trips,
-    meanPeopleWaitingS: trips.people > 0 ? walks.totalS / trips.people : 0,
-    longestPeopleWaitingS: walks.longestS,
-    ...watch.end(),
-    arrivalsOnGreenPercent: percentOf(record.total(district)),
-    recording: record,
-    longestRedS: reds.longestS,
-    longestRedAt: reds.place,
-    waitedInLine: reds.inLine,
-    longestInLineS: reds.longestInLineS,
-    longestInLineAt: reds.inLinePlace,
+    meanPeopleWaitingS: trips.people > 0 ? pedestrianWaits.totalS / trips.people : 0,
+    longestPeopleWaitingS: pedestrianWaits.longestS,
+    ...faultEffects.end(),
+    arrivalsOnGreenPercent: computePercentOnGreen(recording.total(district)),
+    recording,
+    longestRedS: redWaits.longestS,
+    longestRedAt: redWaits.place,
+    waitedInLine: redWaits.inLine,
+    longestInLineS: redWaits.longestInLineS,
+    longestInLineAt: redWaits.inLinePlace,
     unsafe: unsafe.length + unlisted + (unsafe.length === 0 ? violations.length : 0),
     findings: [
       ...unsafe.map(({ t, intersection, message }) => `${intersection} at ${t} ms: ${message}`),
       ...violations,
     ].slice(0, FINDINGS_MAX),
     warnings,
-    sumo: street.sumo.version.software,
+    sumo: traffic.sumo.version.software,
     wallS: wallMs / 1000,
-    sumoS: ride.sumoMs / 1000,
+    sumoS: timing.sumoMs / 1000,
     memoryMB: process.resourceUsage().maxRSS / 1000,
     planning: planning.outcome(wallMs),
   };
 };
 
 const warmUp = async (
-  city: Districts,
+  districts: Districts,
   lamps: ReadonlyMap<string, Lamps>,
   intersections: number,
 ): Promise<void> => {
-  city.start();
+  districts.start();
   const lit = new Set<string>();
-  while (city.now() < WARM_UP_MS_MAX && city.violations.length === 0) {
-    await city.run(city.now() + LOOK_MS);
+  while (districts.now() < WARM_UP_MS_MAX && districts.violations.length === 0) {
+    await districts.run(districts.now() + WARM_UP_POLL_MS);
     for (const [id, shown] of lamps) if (Object.values(shown).some(isLit)) lit.add(id);
-    if (lit.size === intersections && city.now() >= WARM_UP_MS_MIN) return;
+    if (lit.size === intersections && districts.now() >= WARM_UP_MS_MIN) return;
   }
 };
 
-interface Parts {
-  readonly city: Districts;
-  readonly street: RunningScenario;
+interface RunComponents {
+  readonly districts: Districts;
+  readonly traffic: RunningScenario;
   readonly lamps: ReadonlyMap<string, Lamps>;
-  readonly reds: LongestRed;
-  readonly walks: PeopleWaits;
-  readonly watch: FaultEffects;
-  readonly record: Recording;
+  readonly redWaits: RedWaitTracker;
+  readonly pedestrianWaits: PedestrianWaits;
+  readonly faultEffects: FaultEffects;
+  readonly recording: Recording;
   readonly log: DriveLog | undefined;
 }
 
-const runStreet = async (
+const runSteps = async (
   { scenario: { beginS }, endS, faults = [], onProgress }: DriveSetup,
-  { city, street, lamps, reds, walks, watch, record, log }: Parts,
+  { districts, traffic, lamps, redWaits, pedestrianWaits, faultEffects, recording, log }: RunComponents,
 ): Promise<{ sumoMs: number }> => {
-  const { stepS } = street;
-  const originMs = city.now();
+  const { stepS } = traffic;
+  const originMs = districts.now();
   for (const { atS, act } of faults) {
-    const [only] = city.all;
-    if (only) only.at(originMs + atS * 1000, () => act(only, watch.noteFault));
+    const [simulation] = districts.all;
+    if (simulation) simulation.at(originMs + atS * 1000, () => act(simulation, faultEffects.recordFault));
   }
-  watch.begin(city.all, lamps);
+  faultEffects.begin(districts.all, lamps);
   let sumoMs = 0;
   const shown = new Map<string, Lamps>();
   const showChanged = () => {
-    for (const [id, now] of lamps) {
-      if (shown.get(id) === now) continue;
-      street.show(id, now);
-      shown.set(id, now);
-      record.show(id, now, city.now() - originMs);
+    for (const [id, current] of lamps) {
+      if (shown.get(id) === current) continue;
+      traffic.show(id, current);
+      shown.set(id, current);
+      recording.show(id, current, districts.now() - originMs);
     }
   };
-  for (let k = 0; endS === undefined || street.timeS < endS - stepS / 2; k += 1) {
+  for (let k = 0; endS === undefined || traffic.timeS < endS - stepS / 2; k += 1) {
     // Lamps are sampled in the middle of the step, so the timing error is at most half a step.
-    await city.run(originMs + (k + 0.5) * stepS * 1000);
-    if (city.violations.length > 0) break;
+    await districts.run(originMs + (k + 0.5) * stepS * 1000);
+    if (districts.violations.length > 0) break;
     showChanged();
-    watch.noteLeader(stepS);
+    faultEffects.recordLeaders(stepS);
     const endMs = originMs + (k + 1) * stepS * 1000;
     // The nodes run concurrently with SUMO's step until they need its readings. They do not advance
     // during the final step, so a run ends with the lamp states that SUMO last received.
-    const goesOn = endS !== undefined && street.timeS + stepS < endS - stepS / 2;
+    const hasNextStep = endS !== undefined && traffic.timeS + stepS < endS - stepS / 2;
     const [step, idleMs] = await Promise.all([
-      street.step(),
-      goesOn ? city.run(endMs - 1).then(() => performance.now()) : performance.now(),
+      traffic.step(),
+      hasNextStep ? districts.run(endMs - 1).then(() => performance.now()) : performance.now(),
     ]);
     sumoMs += performance.now() - idleMs;
-    record.observe((k + 1) * stepS * 1000, step.sightings);
-    reds.observe(nearSignals(step), (id) => shown.get(id) ?? {}, stepS);
-    walks.observe(step.people, stepS);
-    if (log) for (const [id, read] of step.reads) log.sense(id, read, endMs);
-    city.sense(step.reads, endMs);
+    recording.observe((k + 1) * stepS * 1000, step.sightings);
+    redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
+    pedestrianWaits.observe(step.people, stepS);
+    if (log) for (const [id, frame] of step.reads) log.sense(id, frame, endMs);
+    districts.sense(step.reads, endMs);
     onProgress?.({
-      simulatedS: street.timeS - beginS,
+      simulatedS: traffic.timeS - beginS,
       totalS: endS === undefined ? undefined : endS - beginS,
     });
     if (endS === undefined && step.expected === 0) break;
@@ -276,18 +276,18 @@ const runStreet = async (
 };
 
 /** Speed below which a vehicle counts as stopped. */
-const STANDING_MPS = 0.5;
+const STOPPED_MPS = 0.5;
 
 /**
  * Returns the waiting pedestrians and the vehicles within sensor range of their next signal,
  * regardless of the sensing level.
  */
-const nearSignals = ({ sightings, people }: ScenarioStep): Approaching[] => [
+const findApproaching = ({ sightings, people }: ScenarioStep): RoadUser[] => [
   ...sightings
-    .filter(({ distanceM }) => distanceM <= SENSED_M_MAX)
+    .filter(({ distanceM }) => distanceM <= SENSOR_RANGE_M)
     .map(({ vehicle, speedMps, intersection, group }) => {
-      return { who: vehicle, intersection, group, stands: speedMps < STANDING_MPS };
+      return { id: vehicle, intersection, group, isStopped: speedMps < STOPPED_MPS };
     }),
   // The suffix is needed because a vehicle and a person may have the same id in SUMO.
-  ...people.map(({ person, ...place }) => ({ who: `${person} on foot`, ...place, stands: true })),
+  ...people.map(({ person, ...signal }) => ({ id: `${person} on foot`, ...signal, isStopped: true })),
 ];

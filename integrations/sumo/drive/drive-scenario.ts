@@ -1,6 +1,6 @@
 /** The public function for SUMO runs. Its result is a stable subset of the internal outcome. */
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { placeFailure } from '../../../runtime/files/system-errors.ts';
+import { formatSystemError } from '../../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../../runtime/import/import-result.ts';
 import { asOperatorError } from '../operator-errors.ts';
 import type { DriveOptions } from './drive-options.ts';
@@ -104,7 +104,7 @@ export const driveScenario = async (
     );
     return toDriveResult(outcome, importWarnings);
   } catch (error) {
-    const message = placeFailure(error);
+    const message = formatSystemError(error);
     throw message === undefined ? error : new OperatorError(message);
   }
 };

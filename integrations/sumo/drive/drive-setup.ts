@@ -13,8 +13,8 @@ import {
   validateDriveOptions,
 } from './drive-options.ts';
 import type { DriveSetup } from './drive-run.ts';
-import { filedDistrict, soundDistrict } from './driven-district.ts';
-import { readFaults } from './fault-script.ts';
+import { importScenarioDistrict, validateScenarioDistrict } from './driven-district.ts';
+import { parseFaults } from './fault-script.ts';
 
 /**
  * Reads the scenario, imports its network and parses the faults. `onImport` receives the import
@@ -40,18 +40,18 @@ export const prepareDrive = async (
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
   };
-  const imported = filedDistrict(scenario, settings, (warnings) =>
+  const imported = importScenarioDistrict(scenario, settings, (warnings) =>
     onImport(warnings.map(toImportWarning)),
   );
-  const district = soundDistrict(imported, scenario);
-  const faults = readFaults({ kill: killNodes, cut: cutLinks }, district);
+  const district = validateScenarioDistrict(imported, scenario);
+  const faults = parseFaults({ kill: killNodes, cut: cutLinks }, district);
   if (maxDistrictSize !== undefined && faults.length > 0) {
     throw new OperatorError('--kill and --cut require a single district; omit --most');
   }
   const parts =
     maxDistrictSize === undefined
       ? [district]
-      : splitCity(imported, maxDistrictSize).districts.map((part) => soundDistrict(part, scenario));
+      : splitCity(imported, maxDistrictSize).districts.map((part) => validateScenarioDistrict(part, scenario));
   return {
     scenario,
     district,

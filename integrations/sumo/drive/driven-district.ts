@@ -6,11 +6,11 @@ import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { importNetwork } from '../import/import-network.ts';
-import type { TimesWanted } from '../import/signal-times.ts';
+import type { TimingOverrides } from '../import/signal-times.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
 import { DRIVE_DEFAULTS } from './drive-options.ts';
-import { CITY_AHEAD_S } from './drive-run.ts';
+import { WARM_UP_OFFSET_S } from './drive-run.ts';
 
 /** The control strategy and the signal times of a run. Times are in seconds. */
 export interface SignalSettings {
@@ -24,18 +24,18 @@ export interface SignalSettings {
 /**
  * Imports and validates the district of a scenario, with the given control mode and signal times.
  */
-export const districtOf = (
+export const buildScenarioDistrict = (
   scenario: SumoScenario,
   settings: SignalSettings,
-  tell?: Parameters<typeof filedDistrict>[2],
-): District => soundDistrict(filedDistrict(scenario, settings, tell), scenario);
+  onWarnings?: Parameters<typeof importScenarioDistrict>[2],
+): District => validateScenarioDistrict(importScenarioDistrict(scenario, settings, onWarnings), scenario);
 
-export const filedDistrict = (
+export const importScenarioDistrict = (
   { roads, network, beginS }: SumoScenario,
   { control, amber, redClearance: clearance, minGreen, forecasts }: SignalSettings,
-  tell?: (warnings: readonly Warning[]) => void,
+  onWarnings?: (warnings: readonly Warning[]) => void,
 ): DistrictFile => {
-  const times: TimesWanted = {
+  const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
     // Fixed-time control keeps the program's own clearance times, as SUMO does.
     ...((control === 'fixed' || clearance === 'network') && { asFiled: true }),
@@ -43,29 +43,29 @@ export const filedDistrict = (
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
     ...((control !== 'fixed' || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
   };
-  const { district: made, warnings } = importRoads(network, roads, times);
-  tell?.(warnings);
-  const intersections = made.intersections.map((one) => ({
-    ...one,
-    programs: (one.programs ?? []).map((program) => ({
+  const { district: imported, warnings } = importNetworkFile(network, roads, times);
+  onWarnings?.(warnings);
+  const intersections = imported.intersections.map((intersection) => ({
+    ...intersection,
+    programs: (intersection.programs ?? []).map((program) => ({
       ...program,
-      offsetS: program.offsetS + CITY_AHEAD_S - beginS,
+      offsetS: program.offsetS + WARM_UP_OFFSET_S - beginS,
     })),
     control,
     ...(!forecasts && { forecasts }),
   }));
-  return { ...made, intersections };
+  return { ...imported, intersections };
 };
 
-export const soundDistrict = (filed: DistrictFile, { file }: SumoScenario): District => {
-  const result = checkDistrict(filed);
+export const validateScenarioDistrict = (districtFile: DistrictFile, { file }: SumoScenario): District => {
+  const result = checkDistrict(districtFile);
   if ('district' in result) return result.district;
   const problems = result.problems.map(({ path, message }) => `  ${path.join('.')}: ${message}`);
   throw new OperatorError(`${file} does not produce a valid district:\n${problems.join('\n')}`);
 };
 
 /** Imports a network, and prefixes any `NetworkError` message with the network's file name. */
-const importRoads = (file: string, roads: SumoNetwork, times: TimesWanted) => {
+const importNetworkFile = (file: string, roads: SumoNetwork, times: TimingOverrides) => {
   try {
     return importNetwork(roads, { name: 'driven', isNumbered: true, ...times });
   } catch (error) {

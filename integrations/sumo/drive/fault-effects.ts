@@ -3,7 +3,7 @@
  * periods. They are reported together with the traffic statistics.
  */
 import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { City } from '../../../simulation/district/city.ts';
+import type { Simulation } from '../../../simulation/district/city.ts';
 
 export interface Leader {
   readonly leader: string;
@@ -13,7 +13,7 @@ export interface Leader {
 }
 
 /** The effects of the faults. Times are in seconds since the start of the scenario. */
-export interface CityOutcome {
+export interface FaultOutcome {
   /** Descriptions of the injected faults and their repairs. */
   readonly deeds: readonly { readonly atS: number; readonly what: string }[];
   /**
@@ -35,87 +35,87 @@ export interface CityOutcome {
  * Returns the current leader. If several nodes are in the leader state, the one with the highest
  * term is chosen, because the others have not yet learned of that term.
  */
-export const leaderOf = (city: City): Leader | undefined =>
-  city
+export const findLeader = (simulation: Simulation): Leader | undefined =>
+  simulation
     .running()
     .flatMap((id): Leader[] => {
-      const state = city.place(id).stateOf('election');
+      const state = simulation.place(id).stateOf('election');
       if (state?.value !== 'leader') return [];
       return [{ leader: id, term: (state.context as { term: number }).term }];
     })
     .sort((a, b) => b.term - a.term)[0];
 
 export class FaultEffects {
-  readonly #deeds: { atS: number; what: string }[] = [];
+  readonly #faults: { atS: number; what: string }[] = [];
   readonly #leaders: ({ atS: number } & Leader)[] = [];
   readonly #flashes: { intersection: string; atS: number; forS: number }[] = [];
   readonly #flashingSince = new Map<string, number>();
   /** The simulations of the observed districts. Set when the scenario starts. */
-  #cities: readonly City[] = [];
+  #simulations: readonly Simulation[] = [];
   #originMs = 0;
   #leaderlessS = 0;
 
   /** Starts recording at the start of the scenario, with the initial lamp states. */
-  begin(cities: readonly City[], lamps: ReadonlyMap<string, Lamps>): void {
-    this.#cities = cities;
-    this.#originMs = cities[0]?.now() ?? 0;
+  begin(simulations: readonly Simulation[], lamps: ReadonlyMap<string, Lamps>): void {
+    this.#simulations = simulations;
+    this.#originMs = simulations[0]?.now() ?? 0;
     for (const [intersection, shown] of lamps) this.show(intersection, shown);
-    this.noteLeader(0);
+    this.recordLeaders(0);
   }
 
   /** Records an injected fault. */
-  noteFault = (what: string): void => {
-    this.#deeds.push({ atS: this.#nowS(), what });
+  recordFault = (description: string): void => {
+    this.#faults.push({ atS: this.#nowS(), what: description });
   };
 
   /** Records a lamp change at an intersection. */
   show(intersection: string, lamps: Lamps): void {
-    const [city] = this.#cities;
-    if (!city) return;
+    const [simulation] = this.#simulations;
+    if (!simulation) return;
     const since = this.#flashingSince.get(intersection);
-    const flashes = Object.values(lamps).some(isFlashing);
-    if (flashes && since === undefined) {
-      this.#flashingSince.set(intersection, city.now());
-    } else if (!flashes && since !== undefined) {
-      this.#flashed(intersection, since);
+    const isFlashingNow = Object.values(lamps).some(isFlashing);
+    if (isFlashingNow && since === undefined) {
+      this.#flashingSince.set(intersection, simulation.now());
+    } else if (!isFlashingNow && since !== undefined) {
+      this.#endFlashing(intersection, since);
     }
   }
 
   /** Records the current leaders. Call this after each simulation step, with the step length. */
-  noteLeader(stepS: number): void {
-    for (const city of this.#cities) {
-      const now = leaderOf(city);
-      const { name: district } = city.district;
-      const isOnly = this.#cities.length === 1;
-      const last = this.#leaders.findLast((one) => isOnly || one.district === district);
-      if (!now) this.#leaderlessS += stepS;
-      else if (now.leader !== last?.leader || now.term !== last.term) {
-        this.#leaders.push({ atS: this.#nowS(), ...now, ...(!isOnly && { district }) });
+  recordLeaders(stepS: number): void {
+    for (const simulation of this.#simulations) {
+      const current = findLeader(simulation);
+      const { name: district } = simulation.district;
+      const isSingleDistrict = this.#simulations.length === 1;
+      const last = this.#leaders.findLast((one) => isSingleDistrict || one.district === district);
+      if (!current) this.#leaderlessS += stepS;
+      else if (current.leader !== last?.leader || current.term !== last.term) {
+        this.#leaders.push({ atS: this.#nowS(), ...current, ...(!isSingleDistrict && { district }) });
       }
     }
   }
 
   /** Ends the recording and returns the recorded effects. */
-  end(): CityOutcome {
-    for (const [intersection, since] of this.#flashingSince) this.#flashed(intersection, since);
+  end(): FaultOutcome {
+    for (const [intersection, since] of this.#flashingSince) this.#endFlashing(intersection, since);
     return {
-      deeds: this.#deeds,
+      deeds: this.#faults,
       leaders: this.#leaders,
       leaderlessS: this.#leaderlessS,
       flashing: this.#flashes.sort((a, b) => a.atS - b.atS),
     };
   }
 
-  #flashed(intersection: string, sinceMs: number): void {
+  #endFlashing(intersection: string, sinceMs: number): void {
     this.#flashingSince.delete(intersection);
     const atS = this.#secondsTo(sinceMs);
-    const forS = tenths(this.#nowS() - atS);
+    const forS = roundToTenths(this.#nowS() - atS);
     if (forS > 0) this.#flashes.push({ intersection, atS, forS });
   }
 
-  #nowS = (): number => this.#secondsTo(this.#cities[0]?.now() ?? this.#originMs);
+  #nowS = (): number => this.#secondsTo(this.#simulations[0]?.now() ?? this.#originMs);
 
-  #secondsTo = (ms: number): number => tenths((ms - this.#originMs) / 1000);
+  #secondsTo = (ms: number): number => roundToTenths((ms - this.#originMs) / 1000);
 }
 
-const tenths = (value: number): number => Math.round(value * 10) / 10;
+const roundToTenths = (value: number): number => Math.round(value * 10) / 10;

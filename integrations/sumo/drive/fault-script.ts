@@ -7,16 +7,16 @@ import { votersOf } from '../../../machines/consensus/replica-state.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import type { City } from '../../../simulation/district/city.ts';
-import { leaderOf } from './fault-effects.ts';
+import type { Simulation } from '../../../simulation/district/city.ts';
+import { findLeader } from './fault-effects.ts';
 
 /** Delay before a killed node restarts, unless `--kill` specifies an end time. */
-const RESTART_S = 10;
+const RESTART_DELAY_S = 10;
 
 export interface Fault {
   readonly atS: number;
   /** Injects the fault and reports a description of it. */
-  readonly act: (city: City, tell: (what: string) => void) => void;
+  readonly act: (simulation: Simulation, report: (what: string) => void) => void;
 }
 
 /**
@@ -40,28 +40,28 @@ export interface FaultOptions {
  * Parses all fault arguments, in order. Throws one `OperatorError` that lists every invalid
  * argument.
  */
-export const readFaults = ({ kill, cut }: FaultOptions, district: District): Fault[] => {
+export const parseFaults = ({ kill, cut }: FaultOptions, district: District): Fault[] => {
   const nodes = [...new Set(district.intersections.flatMap(nodesOf))].sort();
   const problems: string[] = [];
-  const each = (option: string, texts: readonly string[], read: FaultReader): Fault[] =>
+  const parseAll = (option: string, texts: readonly string[], parse: FaultParser): Fault[] =>
     texts.flatMap((text) => {
-      const complain = (why: string) => void problems.push(`${option} ${text}: ${why}`);
-      const word = parseTarget(text, complain);
-      return word ? (read(word, nodes, complain) ?? []) : [];
+      const reportProblem = (reason: string) => void problems.push(`${option} ${text}: ${reason}`);
+      const target = parseTarget(text, reportProblem);
+      return target ? (parse(target, nodes, reportProblem) ?? []) : [];
     });
-  const faults = [...each('--kill', kill, readKill), ...each('--cut', cut, readCut)];
+  const faults = [...parseAll('--kill', kill, parseKill), ...parseAll('--cut', cut, parseCut)];
   if (problems.length > 0) throw new OperatorError(problems.join('\n'));
   return faults;
 };
 
-type Complain = (why: string) => void;
-type FaultReader = (
-  word: TimedTarget,
+type ProblemReporter = (reason: string) => void;
+type FaultParser = (
+  target: TimedTarget,
   nodes: readonly string[],
-  complain: Complain,
+  reportProblem: ProblemReporter,
 ) => Fault | undefined;
 
-const parseTarget = (text: string, complain: Complain): TimedTarget | undefined => {
+const parseTarget = (text: string, reportProblem: ProblemReporter): TimedTarget | undefined => {
   const at = text.lastIndexOf('@');
   const [, from = '', dots, to = ''] =
     /^([\d.]*?)(?:(\.\.)([\d.]*))?$/.exec(text.slice(at + 1)) ?? [];
@@ -69,14 +69,14 @@ const parseTarget = (text: string, complain: Complain): TimedTarget | undefined 
   const untilS = dots === undefined ? undefined : to === '' ? Number.POSITIVE_INFINITY : Number(to);
   const isInOrder = untilS === undefined || untilS > atS;
   if (at > 0 && atS >= 0 && isInOrder) return { text, what: text.slice(0, at), atS, untilS };
-  complain('expected a time in seconds after @, as in n3@600, or a range, as in n3@600..900');
+  reportProblem('expected a time in seconds after @, as in n3@600, or a range, as in n3@600..900');
   return undefined;
 };
 
 /** Parses a `--kill` argument. `leader` and `majority` are resolved to nodes at injection time. */
-const readKill: FaultReader = ({ what, atS, untilS = atS + RESTART_S }, nodes, complain) => {
+const parseKill: FaultParser = ({ what, atS, untilS = atS + RESTART_DELAY_S }, nodes, reportProblem) => {
   if (![...nodes, 'leader', 'majority'].includes(what)) {
-    complain(
+    reportProblem(
       `unknown node ${what}; use a node id, leader (the current leader) ` +
         'or majority (the leader and enough voters to form a majority)',
     );
@@ -84,29 +84,29 @@ const readKill: FaultReader = ({ what, atS, untilS = atS + RESTART_S }, nodes, c
   }
   return {
     atS,
-    act: (city, tell) => {
-      const victims = victimsOf(what, city);
-      for (const victim of victims) city.kill(victim);
-      tell(
+    act: (simulation, report) => {
+      const victims = selectVictims(what, simulation);
+      for (const victim of victims) simulation.kill(victim);
+      report(
         victims.length > 0 ? `kill ${victims.join(', ')}` : `no running node to kill for ${what}`,
       );
       if (untilS === Number.POSITIVE_INFINITY) return;
-      city.at(city.now() + (untilS - atS) * 1000, () => {
-        for (const victim of victims) city.restart(victim);
-        tell(`start ${victims.join(', ')}`);
+      simulation.at(simulation.now() + (untilS - atS) * 1000, () => {
+        for (const victim of victims) simulation.restart(victim);
+        report(`start ${victims.join(', ')}`);
       });
     },
   };
 };
 
-const victimsOf = (what: string, city: City): string[] => {
+const selectVictims = (what: string, simulation: Simulation): string[] => {
   if (what !== 'leader' && what !== 'majority') {
-    return city.place(what).standing === 'down' ? [] : [what];
+    return simulation.place(what).standing === 'down' ? [] : [what];
   }
-  const leader = leaderOf(city)?.leader;
+  const leader = findLeader(simulation)?.leader;
   if (leader === undefined) return [];
   if (what === 'leader') return [leader];
-  const replica = city.place(leader).stateOf('replica')?.context as Replica | undefined;
+  const replica = simulation.place(leader).stateOf('replica')?.context as Replica | undefined;
   const voters = replica ? votersOf(replica).voters.map(({ node }) => node) : [];
   const others = voters.filter((node) => node !== leader).sort();
   return [leader, ...others].slice(0, Math.floor(voters.length / 2) + 1);
@@ -115,16 +115,16 @@ const victimsOf = (what: string, city: City): string[] => {
 type Pair = readonly [string, string];
 
 /** The fraction of all links that each `--cut` keyword selects. */
-const PARTS: ReadonlyMap<string, number> = new Map([
+const LINK_FRACTIONS: ReadonlyMap<string, number> = new Map([
   ['third', 1 / 3],
   ['all', 1],
 ]);
 
-const readCut: FaultReader = ({ text, what, atS, untilS }, nodes, complain) => {
-  const pair = pairIn(what, nodes);
-  const part = PARTS.get(what);
-  if (part === undefined && !pair) {
-    complain(
+const parseCut: FaultParser = ({ text, what, atS, untilS }, nodes, reportProblem) => {
+  const pair = findPair(what, nodes);
+  const fraction = LINK_FRACTIONS.get(what);
+  if (fraction === undefined && !pair) {
+    reportProblem(
       'unknown link; use a pair of nodes such as n1-n2, third (a third of the links) ' +
         `or all (every link); the nodes are ${nodes.join(', ')}`,
     );
@@ -132,24 +132,24 @@ const readCut: FaultReader = ({ text, what, atS, untilS }, nodes, complain) => {
   }
   return {
     atS,
-    act: (city, tell) => {
-      const all = pairsOf(city.ids);
-      const drawn = city.random(`cut ${text}`).shuffle(all);
-      const cut = pair ? [pair] : drawn.slice(0, Math.round(all.length * (part ?? 0)));
+    act: (simulation, report) => {
+      const all = listPairs(simulation.ids);
+      const shuffled = simulation.random(`cut ${text}`).shuffle(all);
+      const cut = pair ? [pair] : shuffled.slice(0, Math.round(all.length * (fraction ?? 0)));
       const names = cut.map((ends) => ends.join('-')).join(', ');
-      const which = cut.length < all.length ? `: ${names}` : '';
-      const each = (act: (from: string, to: string) => void) => {
+      const details = cut.length < all.length ? `: ${names}` : '';
+      const forEachDirection = (act: (from: string, to: string) => void) => {
         for (const [a, b] of cut) {
           act(a, b);
           act(b, a);
         }
       };
-      each((from, to) => city.cut(from, to));
-      tell(`cut ${cut.length} of ${all.length} links${which}`);
+      forEachDirection((from, to) => simulation.cut(from, to));
+      report(`cut ${cut.length} of ${all.length} links${details}`);
       if (untilS === undefined || untilS === Number.POSITIVE_INFINITY) return;
-      city.at(city.now() + (untilS - atS) * 1000, () => {
-        each((from, to) => city.mend(from, to));
-        tell(`restore ${cut.length} links`);
+      simulation.at(simulation.now() + (untilS - atS) * 1000, () => {
+        forEachDirection((from, to) => simulation.mend(from, to));
+        report(`restore ${cut.length} links`);
       });
     },
   };
@@ -158,8 +158,8 @@ const readCut: FaultReader = ({ text, what, atS, untilS }, nodes, complain) => {
 /**
  * Finds the node pair for a link name. Node ids may contain hyphens, so the name cannot be split.
  */
-const pairIn = (what: string, nodes: readonly string[]): Pair | undefined =>
-  pairsOf(nodes).find(([a, b]) => what === `${a}-${b}` || what === `${b}-${a}`);
+const findPair = (what: string, nodes: readonly string[]): Pair | undefined =>
+  listPairs(nodes).find(([a, b]) => what === `${a}-${b}` || what === `${b}-${a}`);
 
-const pairsOf = (nodes: readonly string[]): Pair[] =>
+const listPairs = (nodes: readonly string[]): Pair[] =>
   nodes.flatMap((a, k) => nodes.slice(k + 1).map((b): Pair => [a, b]));

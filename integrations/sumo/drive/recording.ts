@@ -5,42 +5,42 @@
 
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
-import { Arrivals } from '../../../simulation/traffic/arrivals-on-green.ts';
+import { ArrivalRecorder } from '../../../simulation/traffic/arrivals-on-green.ts';
 import {
-  type Change,
-  greensOf,
-  type Span,
-  shownStrip,
+  type LampChange,
+  findGreenPeriods,
+  type TimeRange,
+  buildShownStrip,
 } from '../../../simulation/traffic/lamp-strip.ts';
-import type { Sighting } from '../../../simulation/traffic/sighting.ts';
+import type { VehicleObservation } from '../../../simulation/traffic/sighting.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 
 /** The positions of all vehicles at one point in time. */
-export interface Moment {
+export interface VehicleSnapshot {
   readonly ms: number;
-  readonly sightings: readonly Sighting[];
+  readonly sightings: readonly VehicleObservation[];
 }
 
 /** The number of arrivals, and the number of those that arrived on green. */
-export interface OnGreen {
+export interface ArrivalCounts {
   readonly arrivals: number;
   readonly onGreen: number;
 }
 
 /** Default urban speed limit, used for signal groups without a known lane. */
-const TOWN_MPS = 13.9;
+const DEFAULT_SPEED_MPS = 13.9;
 
 export class Recording {
-  readonly moments: Moment[] = [];
-  readonly #arrivals: Arrivals;
-  readonly #changes = new Map<string, Change[]>();
-  readonly #span: Span | undefined;
+  readonly moments: VehicleSnapshot[] = [];
+  readonly #arrivals: ArrivalRecorder;
+  readonly #changes = new Map<string, LampChange[]>();
+  readonly #span: TimeRange | undefined;
   #nowMs = 0;
 
   /** @param span - The period in which vehicle positions are recorded. */
-  constructor(district: District, roads: Pick<SumoNetwork, 'edges'>, span?: Span) {
+  constructor(district: District, roads: Pick<SumoNetwork, 'edges'>, span?: TimeRange) {
     this.#span = span;
-    this.#arrivals = new Arrivals(speedsOf(district, roads));
+    this.#arrivals = new ArrivalRecorder(createSpeedLookup(district, roads));
   }
 
   show(intersection: string, lamps: Lamps, atMs: number): void {
@@ -49,7 +49,7 @@ export class Recording {
     else this.#changes.set(intersection, [{ atMs, lamps }]);
   }
 
-  observe(ms: number, sightings: readonly Sighting[]): void {
+  observe(ms: number, sightings: readonly VehicleObservation[]): void {
     this.#nowMs = ms;
     this.#arrivals.observe(ms / 1000, sightings);
     if (this.#span && ms >= this.#span.fromMs && ms <= this.#span.toMs) {
@@ -58,11 +58,11 @@ export class Recording {
   }
 
   /** The period from the start of the scenario to the latest recorded step. */
-  get whole(): Span {
+  get whole(): TimeRange {
     return { fromMs: 0, toMs: this.#nowMs };
   }
 
-  changesOf(intersection: string): readonly Change[] {
+  changesOf(intersection: string): readonly LampChange[] {
     return this.#changes.get(intersection) ?? [];
   }
 
@@ -75,19 +75,19 @@ export class Recording {
       .sort((a, b) => a - b);
   }
 
-  onGreen(intersection: string, groups: readonly string[]): OnGreen {
-    const greens = greensOf(shownStrip(this.changesOf(intersection), groups, this.whole));
+  onGreen(intersection: string, groups: readonly string[]): ArrivalCounts {
+    const greens = findGreenPeriods(buildShownStrip(this.changesOf(intersection), groups, this.whole));
     const arrivals = this.arrivalsAt(intersection, groups);
-    let place = 0;
+    let index = 0;
     const onGreen = arrivals.filter((ms) => {
-      while ((greens[place]?.toMs ?? Number.POSITIVE_INFINITY) <= ms) place += 1;
-      return (greens[place]?.fromMs ?? Number.POSITIVE_INFINITY) <= ms;
+      while ((greens[index]?.toMs ?? Number.POSITIVE_INFINITY) <= ms) index += 1;
+      return (greens[index]?.fromMs ?? Number.POSITIVE_INFINITY) <= ms;
     });
     return { arrivals: arrivals.length, onGreen: onGreen.length };
   }
 
   /** Sums the arrivals, and the arrivals on green, over all signal groups. */
-  total({ intersections }: District): OnGreen {
+  total({ intersections }: District): ArrivalCounts {
     let [arrivals, onGreen] = [0, 0];
     for (const { id, groups } of intersections) {
       for (const group of groups) {
@@ -100,13 +100,13 @@ export class Recording {
   }
 }
 
-export const percentOf = ({ arrivals, onGreen }: OnGreen): number =>
+export const computePercentOnGreen = ({ arrivals, onGreen }: ArrivalCounts): number =>
   arrivals > 0 ? (100 * onGreen) / arrivals : 0;
 
 /**
  * Returns a look-up for each signal group's approach speed: the highest speed limit of its lanes.
  */
-const speedsOf = ({ intersections }: District, { edges }: Pick<SumoNetwork, 'edges'>) => {
+const createSpeedLookup = ({ intersections }: District, { edges }: Pick<SumoNetwork, 'edges'>) => {
   const lanes = new Map(
     [...edges.values()].flatMap((edge) => edge.lanes.map(({ id, speedMps }) => [id, speedMps])),
   );
@@ -114,10 +114,10 @@ const speedsOf = ({ intersections }: District, { edges }: Pick<SumoNetwork, 'edg
     intersections.flatMap(({ id, groups }) =>
       groups.map(({ id: group, movements = [] }) => {
         const limits = movements.flatMap(({ from }) => lanes.get(from) ?? []);
-        return [`${id} ${group}`, limits.length > 0 ? Math.max(...limits) : TOWN_MPS] as const;
+        return [`${id} ${group}`, limits.length > 0 ? Math.max(...limits) : DEFAULT_SPEED_MPS] as const;
       }),
     ),
   );
   return (intersection: string, group: string) =>
-    speeds.get(`${intersection} ${group}`) ?? TOWN_MPS;
+    speeds.get(`${intersection} ${group}`) ?? DEFAULT_SPEED_MPS;
 };

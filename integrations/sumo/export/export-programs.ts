@@ -5,16 +5,16 @@
 import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { ActuatedController } from '../../synchro/actuation.ts';
-import { stateOf } from '../signal-heads.ts';
+import { toStateString } from '../signal-heads.ts';
 import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import { type FittedLight, fitDistrict } from './fit-district.ts';
-import { lampSpans } from './lamp-spans.ts';
-import { nemaProgram } from './nema-program.ts';
-import { withRightOfWay } from './right-of-way.ts';
-import { timetableOfSteps } from './steps-timetable.ts';
+import { computeLampSpans } from './lamp-spans.ts';
+import { buildNemaProgram } from './nema-program.ts';
+import { resolveRightOfWay } from './right-of-way.ts';
+import { buildTimetableFromSteps } from './steps-timetable.ts';
 
-export interface Exported {
+export interface ExportedPrograms {
   readonly programs: readonly SumoProgram[];
   readonly warnings: readonly Warning[];
 }
@@ -23,7 +23,7 @@ export interface Exported {
  * Id of the exported programs. SUMO rejects duplicate program ids, so it differs from the network's
  * ids and from the id in `baseline-programs.ts`.
  */
-const PROGRAM = 'greenwave-export';
+const PROGRAM_ID = 'greenwave-export';
 
 /**
  * Exports the first program of each intersection, which is the program that `fixed` control runs.
@@ -34,22 +34,22 @@ export const exportPrograms = (
   intersections: readonly Intersection[],
   network: SumoNetwork,
   controllers?: ReadonlyMap<string, ActuatedController>,
-): Exported => {
-  const { lights, warnings: misfits } = fitDistrict(intersections, network);
-  const warnings = [...misfits];
+): ExportedPrograms => {
+  const { lights, warnings: mismatches } = fitDistrict(intersections, network);
+  const warnings = [...mismatches];
   const programs = lights.flatMap((fitted): SumoProgram[] => {
     const { intersection, light } = fitted;
     if (controllers) {
       const controller = controllers.get(intersection.id);
-      const made = controller
-        ? nemaProgram(fitted, controller, network)
+      const result = controller
+        ? buildNemaProgram(fitted, controller, network)
         : { reason: 'the UTDF file has no controller for this traffic light' };
-      const isFitting = 'program' in made;
-      const told = isFitting
-        ? made.remarks
-        : [`${made.reason}; a fixed-time program is exported instead`];
-      warnings.push(...told.map((message) => ({ place: light.id, message })));
-      if (isFitting) return [{ id: PROGRAM, ...made.program }];
+      const isSupported = 'program' in result;
+      const messages = isSupported
+        ? result.remarks
+        : [`${result.reason}; a fixed-time program is exported instead`];
+      warnings.push(...messages.map((message) => ({ place: light.id, message })));
+      if (isSupported) return [{ id: PROGRAM_ID, ...result.program }];
     }
     const [program] = intersection.programs ?? [];
     if (!program) {
@@ -59,8 +59,8 @@ export const exportPrograms = (
       });
       return [];
     }
-    const timetable = program.timetable ?? timetableOfSteps(intersection, program);
-    const { phases, parted } = phasesOf(fitted, timetable);
+    const timetable = program.timetable ?? buildTimetableFromSteps(intersection, program);
+    const { phases, parted } = buildPhases(fitted, timetable);
     for (const link of parted) {
       const [{ from = '?', to = '?' } = {}] =
         light.signals.find((signal) => signal.link === link)?.movements ?? [];
@@ -70,29 +70,29 @@ export const exportPrograms = (
       warnings.push({ place: light.id, message });
     }
     const { offsetS } = program;
-    return [{ light: light.id, id: PROGRAM, type: 'static', offsetS, phases }];
+    return [{ light: light.id, id: PROGRAM_ID, type: 'static', offsetS, phases }];
   });
   return { programs, warnings };
 };
 
-const phasesOf = ({ intersection, light, heads }: FittedLight, timetable: Timetable) => {
+const buildPhases = ({ intersection, light, heads }: FittedLight, timetable: Timetable) => {
   const links = Math.max(...light.signals.map(({ link }) => link)) + 1;
   // A program's state string may contain unused link indices.
-  const letters = Math.max(links, light.programs.at(-1)?.phases[0]?.state.length ?? 0);
-  const row = Array.from({ length: letters }, (_, link) => heads.get(link));
+  const stateLength = Math.max(links, light.programs.at(-1)?.phases[0]?.state.length ?? 0);
+  const headsByLink = Array.from({ length: stateLength }, (_, link) => heads.get(link));
   const phases: SumoPhase[] = [];
   const parted = new Set<number>();
-  for (const { durationS, lamps } of lampSpans(intersection.groups, timetable)) {
-    const shown = [...stateOf(row, lamps)].map((letter, link) =>
-      heads.has(link) && !heads.get(link) ? 'g' : letter,
+  for (const { durationS, lamps } of computeLampSpans(intersection.groups, timetable)) {
+    const shown = [...toStateString(headsByLink, lamps)].map((linkState, link) =>
+      heads.has(link) && !heads.get(link) ? 'g' : linkState,
     );
-    const judged = withRightOfWay(light, shown);
-    for (const link of judged.parted) parted.add(link);
+    const resolved = resolveRightOfWay(light, shown);
+    for (const link of resolved.parted) parted.add(link);
     const last = phases.at(-1);
-    if (last?.state === judged.state) {
-      const together = Math.round((last.durationS + durationS) * 1000) / 1000;
-      phases[phases.length - 1] = { ...last, durationS: together };
-    } else phases.push({ durationS, state: judged.state });
+    if (last?.state === resolved.state) {
+      const totalS = Math.round((last.durationS + durationS) * 1000) / 1000;
+      phases[phases.length - 1] = { ...last, durationS: totalS };
+    } else phases.push({ durationS, state: resolved.state });
   }
   return { phases, parted };
 };

@@ -2,21 +2,21 @@
  * Implements `greenwave export --sumo`: exports a district's signal programs for a SUMO network.
  */
 import type { District } from '../../../protocol/district/whole-district.ts';
-import { unreadable } from '../../../runtime/files/district-file.ts';
+import { unreadableFileError } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { TextFileError } from '../../../runtime/files/text-stream.ts';
-import { actuatedControllers } from '../../synchro/actuation.ts';
+import { readActuatedControllers } from '../../synchro/actuation.ts';
 import { SynchroError } from '../../synchro/tables.ts';
-import { utdfText } from '../../synchro/utdf-text.ts';
+import { readUtdfText } from '../../synchro/utdf-text.ts';
 import { SumoError } from '../error.ts';
-import { networkText } from '../files.ts';
-import { degreesWarnings } from '../import/network-in-degrees.ts';
-import { programFile } from '../program-file.ts';
+import { streamNetworkText } from '../files.ts';
+import { checkCoordinateUnits } from '../import/network-in-degrees.ts';
+import { formatProgramFile } from '../program-file.ts';
 import { NetworkError, readSumoNetwork } from '../sumo-network.ts';
 import { exportPrograms } from './export-programs.ts';
 
 /** The Synchro UTDF file and the timing plan from which actuated programs are generated. */
-export interface SensorTiming {
+export interface ActuatedTiming {
   readonly file: string;
   readonly plan: string | undefined;
 }
@@ -25,16 +25,16 @@ export interface SensorTiming {
  * Returns the additional file and warnings. Throws `OperatorError` if a file cannot be read, or if
  * the network has none of the district's traffic lights.
  */
-export const sumoExport = async (
+export const exportSumo = async (
   { intersections }: District,
   file: string,
-  timing?: SensorTiming,
+  timing?: ActuatedTiming,
 ) => {
-  const network = await reading(file, () => readSumoNetwork(networkText(file)));
+  const network = await withReadErrors(file, () => readSumoNetwork(streamNetworkText(file)));
   const controllers =
     timing &&
-    (await reading(timing.file, async () =>
-      actuatedControllers(await utdfText(timing.file), timing.plan),
+    (await withReadErrors(timing.file, async () =>
+      readActuatedControllers(await readUtdfText(timing.file), timing.plan),
     ));
   const { programs, warnings } = exportPrograms(intersections, network, controllers);
   if (programs.length === 0) {
@@ -45,14 +45,14 @@ export const sumoExport = async (
     );
   }
   return {
-    text: programFile(programs),
+    text: formatProgramFile(programs),
     count: programs.length,
     noun: 'program',
-    warnings: [...degreesWarnings(network), ...warnings],
+    warnings: [...checkCoordinateUnits(network), ...warnings],
   };
 };
 
-const reading = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
+const withReadErrors = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
   try {
     return await read();
   } catch (error) {
@@ -61,6 +61,6 @@ const reading = async <T>(file: string, read: () => Promise<T>): Promise<T> => {
     ) {
       throw new OperatorError(`${file}: ${(error as Error).message}; nothing was exported`);
     }
-    throw (error as NodeJS.ErrnoException).code === undefined ? error : unreadable(file, error);
+    throw (error as NodeJS.ErrnoException).code === undefined ? error : unreadableFileError(file, error);
   }
 };

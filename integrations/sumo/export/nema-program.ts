@@ -3,12 +3,12 @@
  * (https://sumo.dlr.de/docs/Simulation/NEMA.html), whose greens gap out like the controller's.
  */
 import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
-import { lampsOf } from '../../synchro/signal-groups.ts';
+import { buildSignalGroups } from '../../synchro/signal-groups.ts';
 import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import type { FittedLight } from './fit-district.ts';
-import { IN_SIDE_MAX, type Misfit, type Side, sidesOf } from './nema-rings.ts';
-import { phaseStates } from './phase-states.ts';
+import { RING_PHASES_MAX, type UnsupportedController, type BarrierGroup, buildBarrierGroups } from './nema-rings.ts';
+import { computePhaseStates } from './phase-states.ts';
 
 /** Values of the UTDF `Recall` field; 0 means no recall. */
 const RECALL = { minimum: 1, pedestrian: 2, maximum: 3 };
@@ -22,36 +22,36 @@ export interface NemaProgram {
 /**
  * Returns the NEMA program for a traffic light, or the reason why SUMO cannot run its controller.
  */
-export const nemaProgram = (
+export const buildNemaProgram = (
   fitted: FittedLight,
   controller: ActuatedController,
   network: Pick<SumoNetwork, 'edges'>,
-): NemaProgram | Misfit => {
+): NemaProgram | UnsupportedController => {
   const { isPretimed, isCoordinated, phases, nodes } = controller;
   if (isPretimed) return { reason: 'the controller is pretimed' };
   if (nodes.length > 1) return { reason: 'the controller also operates another traffic light' };
-  const sides = sidesOf(controller);
+  const sides = buildBarrierGroups(controller);
   if ('reason' in sides) return sides;
-  const lamps = lampsOf(controller);
+  const lamps = buildSignalGroups(controller);
   const isKnown = (id: string) => lamps.some(({ group }) => group.id === id);
-  const stranger = [...fitted.heads.values()].find((head) => head && !isKnown(head.group));
-  if (stranger) return { reason: `the UTDF file has no signal group ${stranger.group}` };
-  const redS = redsOf(sides);
+  const unknownHead = [...fitted.heads.values()].find((head) => head && !isKnown(head.group));
+  if (unknownHead) return { reason: `the UTDF file has no signal group ${unknownHead.group}` };
+  const redS = computeRedClearances(sides);
   const greenS = (phase: ActuatedPhase) =>
-    rounded(phase.splitS - phase.amberS - (redS.get(phase.number) ?? 0));
-  const endless = phases.find(({ gapS }) => gapS === undefined);
-  if (endless) return { reason: `phase ${endless.number} has no VehExt in the UTDF file` };
-  const short = phases.find((phase) => greenS(phase) < phase.minGreenS);
-  if (short) return { reason: `the minimum green of phase ${short.number} exceeds its split` };
-  const { states, unseen } = phaseStates(fitted, phases, lamps);
+    roundToMs(phase.splitS - phase.amberS - (redS.get(phase.number) ?? 0));
+  const phaseWithoutGap = phases.find(({ gapS }) => gapS === undefined);
+  if (phaseWithoutGap) return { reason: `phase ${phaseWithoutGap.number} has no VehExt in the UTDF file` };
+  const shortPhase = phases.find((phase) => greenS(phase) < phase.minGreenS);
+  if (shortPhase) return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
+  const { states, unseen } = computePhaseStates(fitted, phases, lamps);
   const program = {
     light: fitted.light.id,
     type: 'NEMA',
-    offsetS: isCoordinated ? offsetOf(sides[0], controller) : 0,
+    offsetS: isCoordinated ? computeOffset(sides[0], controller) : 0,
     params: new Map([
-      ...ringSettings(sides, controller),
-      ...recallSettings(controller, unseen),
-      ...sensorSettings(fitted, controller, network),
+      ...buildRingParams(sides, controller),
+      ...buildRecallParams(controller, unseen),
+      ...buildDetectorParams(fitted, controller, network),
     ]),
     phases: phases.map((phase): SumoPhase => {
       const { number, gapS = 0, amberS: yellowS, minGreenS } = phase;
@@ -66,21 +66,21 @@ export const nemaProgram = (
       };
     }),
   };
-  return { program, remarks: remarksOn(phases, redS) };
+  return { program, remarks: describeDifferences(phases, redS) };
 };
 
-const remarksOn = (
+const describeDifferences = (
   phases: readonly ActuatedPhase[],
   redS: ReadonlyMap<number, number>,
 ): string[] => {
   const longer = phases.flatMap(({ number, redClearanceS }) => {
-    const moreS = rounded((redS.get(number) ?? 0) - redClearanceS);
-    if (moreS <= 0) return [];
-    return `phase ${number} turns red ${moreS} s earlier, to cross the barrier together with the other ring`;
+    const extraRedS = roundToMs((redS.get(number) ?? 0) - redClearanceS);
+    if (extraRedS <= 0) return [];
+    return `phase ${number} turns red ${extraRedS} s earlier, to cross the barrier together with the other ring`;
   });
-  const shrinking = phases.filter((phase) => phase.isGapReduced).map(({ number }) => number);
-  const gaps = `gap reduction is not exported for phases ${shrinking.join(', ')}`;
-  return [...longer, ...(shrinking.length > 0 ? [gaps] : [])];
+  const gapReducedPhases = phases.filter((phase) => phase.isGapReduced).map(({ number }) => number);
+  const gaps = `gap reduction is not exported for phases ${gapReducedPhases.join(', ')}`;
+  return [...longer, ...(gapReducedPhases.length > 0 ? [gaps] : [])];
 };
 
 /**
@@ -88,26 +88,26 @@ const remarksOn = (
  * intervals, because SUMO 1.15 otherwise never crosses the barrier
  * (https://github.com/eclipse-sumo/sumo/issues/12989).
  */
-const redsOf = (sides: readonly Side[]): Map<number, number> => {
+const computeRedClearances = (sides: readonly BarrierGroup[]): Map<number, number> => {
   const reds = new Map(
     sides.flat(2).map(({ number, redClearanceS }) => [number, redClearanceS] as const),
   );
   for (const side of sides) {
     const ending = side.flatMap((ring) => ring.at(-1) ?? []);
     const changeS = Math.max(...ending.map((one) => one.amberS + one.redClearanceS));
-    for (const { number, amberS } of ending) reds.set(number, rounded(changeS - amberS));
+    for (const { number, amberS } of ending) reds.set(number, roundToMs(changeS - amberS));
   }
   return reds;
 };
 
-type Settings = readonly (readonly [key: string, value: string])[];
+type Params = readonly (readonly [key: string, value: string])[];
 
-const ringSettings = (
-  [first, second]: readonly [Side, Side],
+const buildRingParams = (
+  [first, second]: readonly [BarrierGroup, BarrierGroup],
   { isCoordinated, cycleS }: ActuatedController,
-): Settings => {
-  const ring = (place: 0 | 1) => listed([...padded(first[place]), ...padded(second[place])]);
-  const ending = (side: Side) => listed(side.flatMap((phases) => phases.at(-1)?.number ?? []));
+): Params => {
+  const ring = (ringIndex: 0 | 1) => formatList([...padRing(first[ringIndex]), ...padRing(second[ringIndex])]);
+  const ending = (side: BarrierGroup) => formatList(side.flatMap((phases) => phases.at(-1)?.number ?? []));
   return [
     ['ring1', ring(0)],
     ['ring2', ring(1)],
@@ -120,26 +120,26 @@ const ringSettings = (
 };
 
 /** Pads a ring's phase list with 0, because SUMO locates the barrier by position in the ring. */
-const padded = (ring: Side[0]): number[] => {
+const padRing = (ring: BarrierGroup[0]): number[] => {
   const numbers = ring.map(({ number }) => number);
-  return numbers.length < IN_SIDE_MAX ? [0, ...numbers] : numbers;
+  return numbers.length < RING_PHASES_MAX ? [0, ...numbers] : numbers;
 };
 
 /**
  * Returns the recall parameters. Phases with an undetected lane (`unseen`) get minimum recall, so
  * that they are served in every cycle.
  */
-const recallSettings = (
+const buildRecallParams = (
   { phases, referencePhases }: ActuatedController,
   unseen: readonly number[],
-): Settings => {
-  const having = (...recalls: readonly number[]) =>
+): Params => {
+  const phasesWithRecall = (...recalls: readonly number[]) =>
     phases.filter(({ recall }) => recalls.includes(recall)).map(({ number }) => number);
-  const least = new Set([...having(RECALL.minimum, RECALL.pedestrian), ...unseen]);
+  const minRecall = new Set([...phasesWithRecall(RECALL.minimum, RECALL.pedestrian), ...unseen]);
   const others = phases.filter(({ number }) => !referencePhases.includes(number));
   return [
-    ['minRecall', listed([...least].sort((a, b) => a - b))],
-    ['maxRecall', listed(having(RECALL.maximum))],
+    ['minRecall', formatList([...minRecall].sort((a, b) => a - b))],
+    ['maxRecall', formatList(phasesWithRecall(RECALL.maximum))],
     // SUMO has a single force-off setting for all phases.
     ['fixForceOff', `${others.every((phase) => phase.isForcedOffByClock)}`],
   ];
@@ -149,34 +149,34 @@ const recallSettings = (
  * Returns the detector lengths, limited to the shortest lane. SUMO exits with an error if a
  * detector is longer than its lane.
  */
-const sensorSettings = (
+const buildDetectorParams = (
   { light }: FittedLight,
   { sensorsM }: ActuatedController,
   { edges }: Pick<SumoNetwork, 'edges'>,
-): Settings => {
+): Params => {
   const lengthsM = light.signals.flatMap(({ movements }) =>
     movements.flatMap(({ from, fromLane }) => edges.get(from)?.lanes[fromLane]?.lengthM ?? []),
   );
-  const reach = (wantedM: number) => `${Math.min(wantedM, Math.floor(Math.min(...lengthsM)))}`;
+  const formatLength = (requestedM: number) => `${Math.min(requestedM, Math.floor(Math.min(...lengthsM)))}`;
   return [
-    ['detector-length', reach(sensorsM.other)],
-    ['detector-length-leftTurnLane', reach(sensorsM.left)],
+    ['detector-length', formatLength(sensorsM.other)],
+    ['detector-length-leftTurnLane', formatLength(sensorsM.left)],
   ];
 };
 
 /**
  * Computes the program offset. SUMO's cycle starts at the beginning of the first coordinated phase.
  */
-const offsetOf = (side: Side, { offsetS, cycleS }: ActuatedController): number => {
+const computeOffset = (side: BarrierGroup, { offsetS, cycleS }: ActuatedController): number => {
   const begins = side.flatMap((ring) => {
     const phase = ring.at(-1);
     const afterS = ring.slice(0, -1).reduce((sum, { splitS }) => sum + splitS, 0);
     return phase ? [{ afterS, startS: phase.startS }] : [];
   });
   const first = begins.reduce((a, b) => (b.afterS < a.afterS ? b : a));
-  return rounded((first.startS + offsetS) % cycleS);
+  return roundToMs((first.startS + offsetS) % cycleS);
 };
 
-const listed = (numbers: readonly number[]): string => numbers.join(',');
+const formatList = (numbers: readonly number[]): string => numbers.join(',');
 
-const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;

@@ -7,42 +7,42 @@ import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.
 
 type Ring = readonly ActuatedPhase[];
 /** The phases of both rings between two barriers. An empty ring repeats the other ring's phases. */
-export type Side = readonly [Ring, Ring];
+export type BarrierGroup = readonly [Ring, Ring];
 
 /** The reason why SUMO cannot run a controller. */
-export interface Misfit {
+export interface UnsupportedController {
   readonly reason: string;
 }
 
-const NUMBER_MAX = 9;
-export const IN_SIDE_MAX = 2;
+const PHASE_NUMBER_MAX = 9;
+export const RING_PHASES_MAX = 2;
 
 /** Returns the two barrier groups, starting with the one that contains the coordinated phases. */
-export const sidesOf = (controller: ActuatedController): readonly [Side, Side] | Misfit => {
+export const buildBarrierGroups = (controller: ActuatedController): readonly [BarrierGroup, BarrierGroup] | UnsupportedController => {
   const { phases, isCoordinated, referencePhases } = controller;
   const isReference = ({ number }: ActuatedPhase) => referencePhases.includes(number);
   const rings = distinct(phases.map(({ ring }) => ring));
-  const filed = distinct(phases.map(({ barrier }) => barrier)).map((barrier) =>
+  const phasesByBarrier = distinct(phases.map(({ barrier }) => barrier)).map((barrier) =>
     rings.map((ring) =>
       phases
         .filter((phase) => phase.barrier === barrier && phase.ring === ring)
         .sort((a, b) => a.position - b.position),
     ),
   );
-  const sides = rings.length === 1 ? parted(filed.flat(2), isReference) : filed.map(withBothRings);
-  const [one, other] = sides;
-  const high = phases.find(({ number }) => number > NUMBER_MAX);
-  if (high)
+  const barrierGroups = rings.length === 1 ? splitSingleRing(phasesByBarrier.flat(2), isReference) : phasesByBarrier.map(fillEmptyRing);
+  const [one, other] = barrierGroups;
+  const highPhase = phases.find(({ number }) => number > PHASE_NUMBER_MAX);
+  if (highPhase)
     return {
-      reason: `SUMO supports only single-digit phase numbers, but the controller has phase ${high.number}`,
+      reason: `SUMO supports only single-digit phase numbers, but the controller has phase ${highPhase.number}`,
     };
   if (rings.length > 2)
     return { reason: `SUMO supports two rings, but the controller has ${rings.length}` };
-  if (sides.length > 2)
-    return { reason: `SUMO supports two barriers, but the controller has ${sides.length}` };
+  if (barrierGroups.length > 2)
+    return { reason: `SUMO supports two barriers, but the controller has ${barrierGroups.length}` };
   if (!one || !other)
     return { reason: 'the controller has phases on only one side of the barrier' };
-  if ([one, other].flat().some(({ length }) => length > IN_SIDE_MAX)) {
+  if ([one, other].flat().some(({ length }) => length > RING_PHASES_MAX)) {
     return {
       reason: 'SUMO supports two phases per ring between barriers, but the controller has more',
     };
@@ -50,8 +50,8 @@ export const sidesOf = (controller: ActuatedController): readonly [Side, Side] |
   if (!isCoordinated) return [one, other];
   const [first, second] = other.flat().some(isReference) ? [other, one] : [one, other];
   const [follower] = first.flatMap((ring) => {
-    const place = ring.findIndex(isReference);
-    return place < 0 ? [] : ring.slice(place + 1);
+    const index = ring.findIndex(isReference);
+    return index < 0 ? [] : ring.slice(index + 1);
   });
   return follower
     ? {
@@ -65,7 +65,7 @@ export const sidesOf = (controller: ActuatedController): readonly [Side, Side] |
 /**
  * Splits a single ring into two barrier groups. It has no concurrent phases, so any split is valid.
  */
-const parted = (ring: Ring, isReference: (phase: ActuatedPhase) => boolean): Side[] => {
+const splitSingleRing = (ring: Ring, isReference: (phase: ActuatedPhase) => boolean): BarrierGroup[] => {
   const from = Math.max(0, ring.findIndex(isReference));
   const [first, ...others] = [...ring.slice(from), ...ring.slice(0, from)];
   if (!first || others.length === 0) return [];
@@ -75,7 +75,7 @@ const parted = (ring: Ring, isReference: (phase: ActuatedPhase) => boolean): Sid
   ];
 };
 
-const withBothRings = ([one = [], other = []]: readonly Ring[]): Side => [
+const fillEmptyRing = ([one = [], other = []]: readonly Ring[]): BarrierGroup => [
   one.length > 0 ? one : other,
   other.length > 0 ? other : one,
 ];

@@ -3,9 +3,9 @@
  * so a link that must yield in any pair of concurrent phases is permissive in both.
  */
 import type { ActuatedPhase } from '../../synchro/actuation.ts';
-import { type Lamps, runTogether } from '../../synchro/signal-groups.ts';
+import { type PhasedGroup, areConcurrent } from '../../synchro/signal-groups.ts';
 import type { FittedLight } from './fit-district.ts';
-import { withRightOfWay } from './right-of-way.ts';
+import { resolveRightOfWay } from './right-of-way.ts';
 
 export interface PhaseStates {
   /** State strings by phase number. */
@@ -17,17 +17,17 @@ export interface PhaseStates {
   readonly unseen: readonly number[];
 }
 
-export const phaseStates = (
+export const computePhaseStates = (
   { light, heads }: FittedLight,
   phases: readonly ActuatedPhase[],
-  lamps: readonly Lamps[],
+  lamps: readonly PhasedGroup[],
 ): PhaseStates => {
   const groups = new Map(lamps.map((one) => [one.group.id, one]));
-  const letters = Math.max(
+  const stateLength = Math.max(
     ...light.signals.map(({ link }) => link + 1),
     light.programs.at(-1)?.phases[0]?.state.length ?? 0,
   );
-  const letterOf = (link: number, phase: number): string => {
+  const linkStateOf = (link: number, phase: number): string => {
     if (!heads.has(link)) return 'r';
     const head = heads.get(link);
     // Turns without a signal group always yield.
@@ -39,33 +39,33 @@ export const phaseStates = (
   const states = new Map(
     phases.map(({ number }) => [
       number,
-      Array.from({ length: letters }, (_, link) => letterOf(link, number)),
+      Array.from({ length: stateLength }, (_, link) => linkStateOf(link, number)),
     ]),
   );
-  const filed = new Map([...states].map(([number, state]) => [number, [...state]]));
+  const initialStates = new Map([...states].map(([number, state]) => [number, [...state]]));
   const pairs = phases.flatMap((one) =>
     phases
-      .filter((other) => runTogether(one, other))
+      .filter((other) => areConcurrent(one, other))
       .map((other) => [one, other].map(({ number }) => states.get(number) ?? [])),
   );
   // Repeat until no state changes, because making a link permissive in one pair of phases can
   // affect another pair.
-  while (pairs.map((pair) => settle(light, pair)).includes(true));
+  while (pairs.map((pair) => resolveConcurrentPhases(light, pair)).includes(true));
   const lanesOf = (link: number) =>
     light.signals
       .filter((signal) => signal.link === link)
       .flatMap(({ movements }) => movements.map(({ from, fromLane }) => `${from}_${fromLane}`));
-  const seen = new Set(
+  const detectedLanes = new Set(
     [...states.values()].flatMap((state) =>
-      state.flatMap((letter, link) => (letter === 'G' ? lanesOf(link) : [])),
+      state.flatMap((linkState, link) => (linkState === 'G' ? lanesOf(link) : [])),
     ),
   );
   const unseen = phases
     .map(({ number }) => number)
     .filter((number) =>
-      filed
+      initialStates
         .get(number)
-        ?.some((letter, link) => letter === 'G' && lanesOf(link).some((lane) => !seen.has(lane))),
+        ?.some((linkState, link) => linkState === 'G' && lanesOf(link).some((lane) => !detectedLanes.has(lane))),
     );
   return { states: new Map([...states].map(([n, state]) => [n, state.join('')])), unseen };
 };
@@ -74,16 +74,16 @@ export const phaseStates = (
  * Resolves the right of way between two concurrent phases, in place. Returns true if a state
  * changed.
  */
-const settle = (light: FittedLight['light'], pair: readonly string[][]): boolean => {
-  const together = (pair[0] ?? []).map((letter, link) => {
-    const shown = [letter, pair[1]?.[link] ?? 'r'];
+const resolveConcurrentPhases = (light: FittedLight['light'], pair: readonly string[][]): boolean => {
+  const combined = (pair[0] ?? []).map((linkState, link) => {
+    const shown = [linkState, pair[1]?.[link] ?? 'r'];
     return shown.find((one) => one === 'G') ?? shown.find((one) => one === 'g') ?? 'r';
   });
-  const changes = [...withRightOfWay(light, together).state].flatMap((letter, link) =>
-    letter === together[link] ? [] : [{ letter, link }],
+  const changes = [...resolveRightOfWay(light, combined).state].flatMap((linkState, link) =>
+    linkState === combined[link] ? [] : [{ letter: linkState, link }],
   );
-  for (const { letter, link } of changes) {
-    for (const state of pair) if (state[link] !== 'r') state[link] = letter;
+  for (const { letter: linkState, link } of changes) {
+    for (const state of pair) if (state[link] !== 'r') state[link] = linkState;
   }
   return changes.length > 0;
 };

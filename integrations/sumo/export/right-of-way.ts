@@ -9,44 +9,44 @@ import type { Light } from '../import/lights.ts';
  * SUMO directions in the order in which they yield if both links could: U-turn, left, right,
  * straight.
  */
-const YIELDING = 'tlLrRs';
+const YIELD_ORDER = 'tlLrRs';
 
-export interface Judged {
+export interface ResolvedState {
   readonly state: string;
   /** Link indices that were set to red because their right of way cannot be resolved. */
   readonly parted: readonly number[];
 }
 
-export const withRightOfWay = (light: Light, letters: readonly string[]): Judged => {
-  const shown = [...letters];
-  const parted: number[] = [];
-  const isLit = (link: number) => /g/i.test(shown[link] ?? 'r');
-  const eagerness = new Map(
+export const resolveRightOfWay = (light: Light, linkStates: readonly string[]): ResolvedState => {
+  const resolved = [...linkStates];
+  const forcedRed: number[] = [];
+  const isGreen = (link: number) => /g/i.test(resolved[link] ?? 'r');
+  const yieldRanks = new Map(
     light.signals.map(({ link, movements: [first] }) => [
       link,
-      YIELDING.indexOf(first?.direction ?? 's'),
+      YIELD_ORDER.indexOf(first?.direction ?? 's'),
     ]),
   );
   const mustYield = (one: number, other: number) => light.relation(one, other).mustYield;
-  const inOrder = (some: readonly number[]) =>
-    some.toSorted((one, other) => (eagerness.get(one) ?? 0) - (eagerness.get(other) ?? 0));
-  const links = light.signals.map(({ link }) => link).filter(isLit);
+  const sortByYieldRank = (indices: readonly number[]) =>
+    indices.toSorted((one, other) => (yieldRanks.get(one) ?? 0) - (yieldRanks.get(other) ?? 0));
+  const links = light.signals.map(({ link }) => link).filter(isGreen);
   const foes = links.flatMap((a, k) =>
     links.slice(k + 1).flatMap((b) => (light.relation(a, b).isFoe ? [[a, b] as const] : [])),
   );
   for (const [a, b] of foes) {
-    const able = inOrder([...(mustYield(a, b) ? [a] : []), ...(mustYield(b, a) ? [b] : [])]);
-    const [first] = able;
-    if (first !== undefined && able.every((link) => shown[link] === 'G')) shown[first] = 'g';
+    const candidates = sortByYieldRank([...(mustYield(a, b) ? [a] : []), ...(mustYield(b, a) ? [b] : [])]);
+    const [first] = candidates;
+    if (first !== undefined && candidates.every((link) => resolved[link] === 'G')) resolved[first] = 'g';
   }
   for (const [a, b] of foes) {
-    const [first = a] = inOrder([a, b]);
-    const yielding = [mustYield(a, b) && shown[a] === 'g', mustYield(b, a) && shown[b] === 'g'];
+    const [first = a] = sortByYieldRank([a, b]);
+    const yielding = [mustYield(a, b) && resolved[a] === 'g', mustYield(b, a) && resolved[b] === 'g'];
     // Either neither link yields, or each yields to the other, which SUMO rejects.
-    if (isLit(a) && isLit(b) && yielding[0] === yielding[1]) {
-      shown[first] = 'r';
-      parted.push(first);
+    if (isGreen(a) && isGreen(b) && yielding[0] === yielding[1]) {
+      resolved[first] = 'r';
+      forcedRed.push(first);
     }
   }
-  return { state: shown.join(''), parted };
+  return { state: resolved.join(''), parted: forcedRed };
 };

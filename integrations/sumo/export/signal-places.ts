@@ -16,12 +16,12 @@ type Signal = NonNullable<SumoConnection['signal']>;
  * Matches the node ids in the name of an intersection leg, as `import-synchro.ts` writes it:
  * `12.N-15`.
  */
-const ARM = /^(.+)\.[NESW]{1,2}-(.+)$/;
+const LEG_PATTERN = /^(.+)\.[NESW]{1,2}-(.+)$/;
 /** Maximum number of junctions between two Synchro nodes. */
-const BETWEEN_MAX = 16;
+const INTERMEDIATE_JUNCTIONS_MAX = 16;
 
 /** Returns a function that finds the signalised links of a movement, one per lane. */
-export const signalPlaces = (network: SumoNetwork): ((movement: Movement) => Signal[]) => {
+export const createSignalFinder = (network: SumoNetwork): ((movement: Movement) => Signal[]) => {
   const byLanes = new Map<string, Signal[]>();
   const byJunction = new Map<string, SumoConnection[]>();
   for (const connection of network.connections) {
@@ -30,18 +30,18 @@ export const signalPlaces = (network: SumoNetwork): ((movement: Movement) => Sig
     append(byLanes, `${from}_${fromLane} ${to}_${toLane}`, signal);
     append(byJunction, network.edges.get(from)?.end ?? '', connection);
   }
-  const { before, after, isEnd } = neighboursIn(network);
+  const { before, after, isEnd } = createJunctionTracers(network);
   return ({ from, to, direction }) => {
     const exact = byLanes.get(`${from} ${to}`);
     if (exact) return exact;
-    const [, node = '', source = ''] = ARM.exec(from) ?? [];
-    const [, , target = ''] = ARM.exec(to) ?? [];
-    const ways = (byJunction.get(node) ?? []).filter((one) => before(one.from).includes(source));
-    const exits = ways.filter((one) => after(one.to).includes(target));
+    const [, node = '', source = ''] = LEG_PATTERN.exec(from) ?? [];
+    const [, , target = ''] = LEG_PATTERN.exec(to) ?? [];
+    const candidates = (byJunction.get(node) ?? []).filter((one) => before(one.from).includes(source));
+    const exits = candidates.filter((one) => after(one.to).includes(target));
     // In a network that was cropped from a larger one, an edge may end before the next Synchro
     // node.
-    const cut = ways.filter((one) => isEnd(one.to) && one.direction.toLowerCase() === direction);
-    return (exits.length > 0 ? exits : cut).flatMap(({ signal }) => signal ?? []);
+    const deadEnds = candidates.filter((one) => isEnd(one.to) && one.direction.toLowerCase() === direction);
+    return (exits.length > 0 ? exits : deadEnds).flatMap(({ signal }) => signal ?? []);
   };
 };
 
@@ -49,26 +49,26 @@ export const signalPlaces = (network: SumoNetwork): ((movement: Movement) => Sig
  * Returns functions that list the junctions upstream and downstream of an edge, nearest first, as
  * far as the path does not branch.
  */
-const neighboursIn = ({ edges, connections }: SumoNetwork) => {
-  const into = new Map<string, string[]>();
-  const onward = new Map<string, string[]>();
+const createJunctionTracers = ({ edges, connections }: SumoNetwork) => {
+  const predecessors = new Map<string, string[]>();
+  const successors = new Map<string, string[]>();
   for (const { from, to, direction } of connections) {
     if (direction === 't' || [from, to].some((id) => edges.get(id)?.use !== 'normal')) continue;
-    if (!into.get(to)?.includes(from)) append(into, to, from);
-    if (!onward.get(from)?.includes(to)) append(onward, from, to);
+    if (!predecessors.get(to)?.includes(from)) append(predecessors, to, from);
+    if (!successors.get(from)?.includes(to)) append(successors, from, to);
   }
-  const along = (ways: ReadonlyMap<string, string[]>, side: 'start' | 'end') => (edge: string) => {
-    const passed: string[] = [];
+  const createTracer = (adjacency: ReadonlyMap<string, string[]>, side: 'start' | 'end') => (edge: string) => {
+    const junctions: string[] = [];
     let next: string | undefined = edge;
-    while (next !== undefined && passed.length < BETWEEN_MAX) {
-      passed.push(edges.get(next)?.[side] ?? '');
-      const further: string[] = ways.get(next) ?? [];
+    while (next !== undefined && junctions.length < INTERMEDIATE_JUNCTIONS_MAX) {
+      junctions.push(edges.get(next)?.[side] ?? '');
+      const further: string[] = adjacency.get(next) ?? [];
       next = further.length === 1 ? further[0] : undefined;
     }
-    return passed;
+    return junctions;
   };
-  const isEnd = (edge: string) => !onward.has(edge);
-  return { before: along(into, 'start'), after: along(onward, 'end'), isEnd };
+  const isEnd = (edge: string) => !successors.has(edge);
+  return { before: createTracer(predecessors, 'start'), after: createTracer(successors, 'end'), isEnd };
 };
 
 const append = <T>(lists: Map<string, T[]>, key: string, item: T) => {

@@ -8,12 +8,12 @@ type Greens = Timetable['greens'];
  * transition. A stage without a split ends after the longest amber plus red clearance of the groups
  * whose green ends.
  */
-export const timetableOfSteps = (
+export const buildTimetableFromSteps = (
   { groups, stages }: Pick<Intersection, 'groups' | 'stages'>,
   { steps }: Program,
 ): Timetable => {
-  const lit = steps.map(({ stage: wanted }) => {
-    const stage = stages.find(({ id }) => id === wanted);
+  const greensByStep = steps.map(({ stage: stageId }) => {
+    const stage = stages.find(({ id }) => id === stageId);
     return new Map([
       ...(stage?.green ?? []).map((id) => [id, false] as const),
       ...(stage?.permissive ?? []).map((id) => [id, true] as const),
@@ -22,12 +22,12 @@ export const timetableOfSteps = (
   const greens: Greens = {};
   let atS = 0;
   steps.forEach(({ greenS, splitS }, k) => {
-    const own = lit[k] ?? new Map<string, boolean>();
-    const next = lit[(k + 1) % steps.length];
-    const ending = groups.filter(({ id }) => own.has(id) && !next?.has(id));
+    const current = greensByStep[k] ?? new Map<string, boolean>();
+    const next = greensByStep[(k + 1) % steps.length];
+    const ending = groups.filter(({ id }) => current.has(id) && !next?.has(id));
     const changeS = Math.max(0, ...ending.map((one) => one.amberS + one.redClearanceS));
     const untilS = atS + (splitS ?? greenS + changeS);
-    for (const [id, permissive] of own) {
+    for (const [id, permissive] of current) {
       const end = next?.has(id) ? untilS : atS + greenS;
       const green = { fromS: atS, untilS: end, ...(permissive && { permissive }) };
       greens[id] = [...(greens[id] ?? []), green];

@@ -14,66 +14,66 @@
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { STAGES_MAX, type Stage } from '../../../protocol/district/district.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
-import { approachOf } from './approach-names.ts';
+import { computeApproach } from './approach-names.ts';
 import type { SignalGroup } from './signal-groups.ts';
-import { type GroupedLight, isDark, isShared } from './stages.ts';
+import { type GroupedLight, isAlwaysRed, hasInternalConflict } from './stages.ts';
 
 /** The green signal groups of a stage; `true` means permissive. */
-type Lit = Map<string, boolean>;
+type GreenGroups = Map<string, boolean>;
 
 /**
  * Two approaches belong to the same street if their bearings are equal or opposite within this
  * angle.
  */
-const ONE_STREET_DEGREES = 45;
+const SAME_STREET_DEGREES = 45;
 
 /**
  * Extends every stage with all compatible signal groups, and adds stages until each non-conflicting
  * pair of groups on the same street shares a protected green. Duplicates of existing stages are
  * omitted.
  */
-export const adaptiveStages = (
+export const generateAdaptiveStages = (
   { light, groups, pairs }: GroupedLight,
   stages: readonly Stage[],
   edges: SumoNetwork['edges'],
 ): Stage[] => {
   const table = conflictsOf(pairs);
-  const driven = groups
-    .filter((group) => group.kind !== 'pedestrian' && !isDark(light, group))
+  const vehicleGroups = groups
+    .filter((group) => group.kind !== 'pedestrian' && !isAlwaysRed(light, group))
     .map(({ id }) => id);
-  const yielding = new Set(groups.filter((group) => isShared(light, group)).map(({ id }) => id));
-  const clear = driven.filter((id) => !yielding.has(id));
-  const fill = (lit: Lit): Lit => {
+  const permissiveOnly = new Set(groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id));
+  const protectable = vehicleGroups.filter((id) => !permissiveOnly.has(id));
+  const fill = (greens: GreenGroups): GreenGroups => {
     for (const permissive of [false, true]) {
-      for (const id of permissive ? driven : clear) {
-        const fits = [...lit].every(([other, is]) => table.allows(id, permissive, other, is));
-        if (!lit.has(id) && fits) lit.set(id, permissive);
+      for (const id of permissive ? vehicleGroups : protectable) {
+        const fits = [...greens].every(([other, isPermissive]) => table.allows(id, permissive, other, isPermissive));
+        if (!greens.has(id) && fits) greens.set(id, permissive);
       }
     }
-    return lit;
+    return greens;
   };
-  const made = stages.map((stage) => fill(litIn(stage)));
-  const bearings = new Map(groups.map((group) => [group.id, bearingsOf(group, light, edges)]));
-  for (const [a, b] of compatiblePairs(clear, table)) {
-    if (!isOneStreet(bearings.get(a) ?? [], bearings.get(b) ?? [])) continue;
-    const isServed = made.some((lit) => lit.get(a) === false && lit.get(b) === false);
-    if (!isServed) made.push(fill(litIn({ green: [...new Set([a, b])] })));
+  const candidates = stages.map((stage) => fill(toGreenGroups(stage)));
+  const bearings = new Map(groups.map((group) => [group.id, computeBearings(group, light, edges)]));
+  for (const [a, b] of findCompatiblePairs(protectable, table)) {
+    if (!isSameStreet(bearings.get(a) ?? [], bearings.get(b) ?? [])) continue;
+    const isServed = candidates.some((greens) => greens.get(a) === false && greens.get(b) === false);
+    if (!isServed) candidates.push(fill(toGreenGroups({ green: [...new Set([a, b])] })));
   }
-  const known = new Set(stages.map((stage) => content(litIn(stage))));
-  const fresh = made.filter((lit) => {
-    const isNew = !known.has(content(lit));
-    known.add(content(lit));
+  const seenKeys = new Set(stages.map((stage) => stageKey(toGreenGroups(stage))));
+  const unique = candidates.filter((greens) => {
+    const isNew = !seenKeys.has(stageKey(greens));
+    seenKeys.add(stageKey(greens));
     return isNew;
   });
-  return fresh.slice(0, STAGES_MAX).map((lit, k) => {
-    const permissive = idsOf(lit, true);
+  return unique.slice(0, STAGES_MAX).map((greens, k) => {
+    const permissive = idsOf(greens, true);
     const id = `a${k + 1}`;
-    return { id, green: idsOf(lit, false), ...(permissive.length > 0 && { permissive }) };
+    return { id, green: idsOf(greens, false), ...(permissive.length > 0 && { permissive }) };
   });
 };
 
 /** Returns the bearings from which a signal group's traffic approaches. */
-const bearingsOf = (
+const computeBearings = (
   { signals }: SignalGroup,
   { position }: GroupedLight['light'],
   edges: SumoNetwork['edges'],
@@ -82,30 +82,30 @@ const bearingsOf = (
     .flatMap(({ movements }) => movements)
     .flatMap(({ from }) => {
       const edge = edges.get(from);
-      return edge ? [approachOf(edge, position).bearing] : [];
+      return edge ? [computeApproach(edge, position).bearing] : [];
     });
 
-const isOneStreet = (some: readonly number[], others: readonly number[]): boolean =>
+const isSameStreet = (some: readonly number[], others: readonly number[]): boolean =>
   some.some((a) =>
     others.some((b) => {
       const difference = Math.abs(a - b) % 180;
-      return Math.min(difference, 180 - difference) < ONE_STREET_DEGREES;
+      return Math.min(difference, 180 - difference) < SAME_STREET_DEGREES;
     }),
   );
 
-const litIn = ({ green, permissive = [] }: Omit<Stage, 'id'>): Lit =>
+const toGreenGroups = ({ green, permissive = [] }: Omit<Stage, 'id'>): GreenGroups =>
   new Map([
     ...green.map((id) => [id, false] as const),
     ...permissive.map((id) => [id, true] as const),
   ]);
 
-const idsOf = (lit: Lit, wanted: boolean): string[] =>
-  [...lit].filter(([, permissive]) => permissive === wanted).map(([id]) => id);
+const idsOf = (greens: GreenGroups, isPermissive: boolean): string[] =>
+  [...greens].filter(([, permissive]) => permissive === isPermissive).map(([id]) => id);
 
-const content = (lit: Lit): string =>
-  JSON.stringify([idsOf(lit, false).sort(), idsOf(lit, true).sort()]);
+const stageKey = (greens: GreenGroups): string =>
+  JSON.stringify([idsOf(greens, false).sort(), idsOf(greens, true).sort()]);
 
-const compatiblePairs = (ids: readonly string[], table: ReturnType<typeof conflictsOf>) =>
+const findCompatiblePairs = (ids: readonly string[], table: ReturnType<typeof conflictsOf>) =>
   ids.flatMap((a, k) =>
     ids
       .slice(k)

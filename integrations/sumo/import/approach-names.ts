@@ -4,7 +4,7 @@
  * engineer can then find signal `N-l` without a drawing, which is not possible with the edge ids of
  * an imported network.
  */
-import { COMPASS, numbered } from '../../../runtime/import/group-names.ts';
+import { COMPASS, numberDuplicates } from '../../../runtime/import/group-names.ts';
 import type { Point, SumoEdge } from '../sumo-network.ts';
 
 export interface Approach {
@@ -16,31 +16,31 @@ export interface Approach {
 /**
  * The bearing is measured from this distance upstream, so that a final bend does not distort it.
  */
-const LOOK_BACK_M = 25;
+const BEARING_DISTANCE_M = 25;
 
 /**
  * Computes the approach bearing of an edge from its stop line, or from `centre` if it has no shape.
  */
-export const approachOf = (edge: SumoEdge, centre: Point): Approach => {
+export const computeApproach = (edge: SumoEdge, centre: Point): Approach => {
   const shape = edge.lanes[0]?.shape ?? [];
   const stop = shape.at(-1) ?? centre;
-  const far =
-    shape.findLast((corner) => distance(corner, stop) >= LOOK_BACK_M) ?? shape[0] ?? centre;
-  return { edge: edge.id, bearing: bearing(stop, far) };
+  const upstream =
+    shape.findLast((vertex) => distance(vertex, stop) >= BEARING_DISTANCE_M) ?? shape[0] ?? centre;
+  return { edge: edge.id, bearing: bearing(stop, upstream) };
 };
 
 /** Returns the compass point of `to` as seen from `from`. */
-export const compassPoint = (from: Point, to: Point): string => point(bearing(from, to), 8);
+export const compassPoint = (from: Point, to: Point): string => toCompassPoint(bearing(from, to), 8);
 
 /** Returns a unique name for each approach, keyed by edge id. */
-export const approachNames = (approaches: readonly Approach[]): Map<string, string> => {
+export const nameApproaches = (approaches: readonly Approach[]): Map<string, string> => {
   const sorted = [...approaches].sort(
     (a, b) => a.bearing - b.bearing || (a.edge < b.edge ? -1 : Number(a.edge > b.edge)),
   );
-  const by = (points: 4 | 8) => sorted.map((approach) => point(approach.bearing, points));
-  const four = by(4);
-  const names = new Set(four).size === four.length ? four : by(8);
-  return new Map(sorted.map(({ edge }, k) => [edge, numbered(names)[k] ?? edge]));
+  const nameWithPoints = (points: 4 | 8) => sorted.map((approach) => toCompassPoint(approach.bearing, points));
+  const four = nameWithPoints(4);
+  const names = new Set(four).size === four.length ? four : nameWithPoints(8);
+  return new Map(sorted.map(({ edge }, k) => [edge, numberDuplicates(names)[k] ?? edge]));
 };
 
 const distance = (a: Point, b: Point): number => Math.hypot(a[0] - b[0], a[1] - b[1]);
@@ -50,7 +50,7 @@ const bearing = (from: Point, to: Point): number => {
   return (Math.round(degrees * 10) / 10 + 360) % 360;
 };
 
-const point = (degrees: number, points: 4 | 8): string => {
+const toCompassPoint = (degrees: number, points: 4 | 8): string => {
   const sector = 360 / points;
   const step = COMPASS.length / points;
   return COMPASS[(Math.round(degrees / sector) % points) * step] ?? 'N';

@@ -14,24 +14,24 @@ import {
 import type { Lane } from '../../../protocol/district/lane.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import {
-  type Import,
-  importedDistrict,
-  type Named,
+  type ImportedDistrict,
+  buildImportedDistrict,
+  type DistrictNameOptions,
   type Warning,
 } from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoLane, type SumoNetwork } from '../sumo-network.ts';
-import { adaptiveStages } from './adaptive-stages.ts';
-import { type Light, lightsOf } from './lights.ts';
-import { degreesWarnings } from './network-in-degrees.ts';
-import { phasesInForce, stagePhases } from './phases.ts';
-import { groupSignals, pairGroups, type SignalGroup } from './signal-groups.ts';
-import { signalNumbers } from './signal-numbers.ts';
-import { type TimesWanted, timesOf } from './signal-times.ts';
-import { stagesOf } from './stages.ts';
-import { type Served, streetsBetween } from './streets.ts';
-import { courseOf, filedTimesOf, withTimetable } from './timetable.ts';
+import { generateAdaptiveStages } from './adaptive-stages.ts';
+import { type Light, extractLights } from './lights.ts';
+import { checkCoordinateUnits } from './network-in-degrees.ts';
+import { selectSafePhases, filterStagePhases } from './phases.ts';
+import { groupSignals, computeGroupRelations, type SignalGroup } from './signal-groups.ts';
+import { assignSignalNumbers } from './signal-numbers.ts';
+import { type TimingOverrides, computeGroupTimes } from './signal-times.ts';
+import { buildStages } from './stages.ts';
+import { type ImportedLight, findIntersectionLinks } from './streets.ts';
+import { extractGreens, findChangeTimes, withTimetable } from './timetable.ts';
 
-export interface ImportOptions extends TimesWanted, Named {
+export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   /**
    * Whether signal groups are numbered as in the network: by NEMA phase, or else by link index
    * starting at 1. The numbers are used in files, not by nodes.
@@ -47,55 +47,55 @@ const ID_CHARACTERS_MAX = 200;
  * Converts a network to a district. Throws `NetworkError` if it has no usable traffic light, or too
  * many.
  */
-export const importNetwork = (network: SumoNetwork, options: ImportOptions): Import => {
-  const { lights, warnings } = lightsOf(network);
-  if (lights.length === 0) throw new NetworkError(noLight(warnings));
-  warnings.unshift(...degreesWarnings(network));
+export const importNetwork = (network: SumoNetwork, options: ImportOptions): ImportedDistrict => {
+  const { lights, warnings } = extractLights(network);
+  if (lights.length === 0) throw new NetworkError(formatNoLightError(warnings));
+  warnings.unshift(...checkCoordinateUnits(network));
   const { lightsMax = INTERSECTIONS_MAX } = options;
   if (lights.length > lightsMax) {
-    const whole = lightsMax === INTERSECTIONS_MAX ? 'district' : 'city';
+    const unit = lightsMax === INTERSECTIONS_MAX ? 'district' : 'city';
     throw new NetworkError(
-      `the network has ${lights.length} traffic lights, but a ${whole} may have at most ${lightsMax}; ` +
+      `the network has ${lights.length} traffic lights, but a ${unit} may have at most ${lightsMax}; ` +
         'crop it with netconvert --keep-edges.in-boundary',
     );
   }
-  const ids = plainIds(lights.map(({ id }) => id));
-  const served: Served[] = [];
-  const roads = { edges: network.edges, lanes: lanesIn(network) };
+  const ids = toUniqueIds(lights.map(({ id }) => id));
+  const importedLights: ImportedLight[] = [];
+  const roads = { edges: network.edges, lanes: indexLanes(network) };
   const intersections = lights.map((light, k) => {
     const id = ids[k] ?? light.id;
     if (id !== light.id) warnings.push({ place: light.id, message: `is renamed to ${id}` });
-    const made = intersectionOf(light, roads, options);
-    served.push({ id, light: light.id, groups: made.groups });
-    warnings.push(...made.warnings);
-    const { description, groups } = made;
-    const numbers = options.isNumbered ? signalNumbers(light, groups) : [];
+    const converted = convertLight(light, roads, options);
+    importedLights.push({ id, light: light.id, groups: converted.groups });
+    warnings.push(...converted.warnings);
+    const { description, groups } = converted;
+    const numbers = options.isNumbered ? assignSignalNumbers(light, groups) : [];
     return {
       id,
       node: `n${k + 1}`,
       ...description,
-      groups: description.groups.map((group, g) => numberedGroup(group, numbers[g])),
+      groups: description.groups.map((group, g) => withGroupNumber(group, numbers[g])),
     };
   });
-  const links = streetsBetween(served, network);
-  const district = importedDistrict(options, { intersections, links });
+  const links = findIntersectionLinks(importedLights, network);
+  const district = buildImportedDistrict(options, { intersections, links });
   return { district, warnings };
 };
 
-const numberedGroup = ({ id, kind, ...rest }: Group, number: number | undefined) => ({
+const withGroupNumber = ({ id, kind, ...rest }: Group, number: number | undefined) => ({
   id,
   kind,
   ...(number !== undefined && { number }),
   ...rest,
 });
 
-const noLight = ([first, ...others]: readonly Warning[]): string => {
+const formatNoLightError = ([first, ...others]: readonly Warning[]): string => {
   if (!first) return 'no traffic light controls a movement';
   const more = others.length > 0 ? ` (and ${others.length} more warnings)` : '';
   return `no traffic light can be imported: ${first.place} ${first.message}${more}`;
 };
 
-interface Made {
+interface ConvertedLight {
   readonly description: Omit<Intersection, 'id' | 'node' | 'nodes'>;
   readonly groups: readonly SignalGroup[];
   readonly warnings: readonly Warning[];
@@ -104,7 +104,7 @@ interface Made {
 /** The lanes of normal edges by id, each with its index in the network file. */
 type RoadLanes = ReadonlyMap<string, SumoLane & { readonly index: number }>;
 
-const lanesIn = ({ edges }: SumoNetwork): RoadLanes => {
+const indexLanes = ({ edges }: SumoNetwork): RoadLanes => {
   const lanes = [...edges.values()].filter(({ use }) => use === 'normal').flatMap((e) => e.lanes);
   return new Map(lanes.map((lane, index) => [lane.id, { ...lane, index }]));
 };
@@ -114,41 +114,41 @@ interface Roads {
   readonly lanes: RoadLanes;
 }
 
-const intersectionOf = (light: Light, roads: Roads, wanted: TimesWanted): Made => {
+const convertLight = (light: Light, roads: Roads, overrides: TimingOverrides): ConvertedLight => {
   const { edges } = roads;
-  const judged = phasesInForce(light);
-  const { phases, warnings } = judged;
+  const checked = selectSafePhases(light);
+  const { phases, warnings } = checked;
   const signalGroups = groupSignals(light, phases, edges);
-  const pairs = pairGroups(light, signalGroups, phases);
-  const staging = stagesOf({ light, groups: signalGroups, pairs }, judged);
+  const pairs = computeGroupRelations(light, signalGroups, phases);
+  const staging = buildStages({ light, groups: signalGroups, pairs }, checked);
   const [x, y] = light.position;
   const programs = light.programs.filter((program) => phases.some((p) => p.program === program));
-  const course = courseOf(signalGroups, phases, pairs);
-  const timed = signalGroups.map(
+  const course = extractGreens(signalGroups, phases, pairs);
+  const timedGroups = signalGroups.map(
     (group): Group => ({
       id: group.id,
       kind: group.kind,
-      ...timesOf(group, { programs, edges, filed: filedTimesOf(course, group.id) }, wanted),
-      movements: movementsOf(group, programs),
+      ...computeGroupTimes(group, { programs, edges, filed: findChangeTimes(course, group.id) }, overrides),
+      movements: listMovements(group, programs),
     }),
   );
-  const run = withTimetable(
+  const scheduled = withTimetable(
     { course, pairs, programs, light: light.id },
-    { groups: timed, programs: staging.programs },
-    wanted,
+    { groups: timedGroups, programs: staging.programs },
+    overrides,
   );
-  const { groups } = run;
-  const lanes = lanesOf(groups, roads.lanes);
+  const { groups } = scheduled;
+  const lanes = listIncomingLanes(groups, roads.lanes);
   // Ignore transition phases: a group that is permissive only in a transition must not be
   // permissive for a whole stage.
-  const lasting = pairGroups(light, signalGroups, stagePhases(phases));
-  const adaptive = adaptiveStages(
-    { light, groups: signalGroups, pairs: lasting },
+  const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
+  const adaptive = generateAdaptiveStages(
+    { light, groups: signalGroups, pairs: stagePairs },
     staging.stages,
     edges,
   );
   const description = {
-    position: [rounded(x), rounded(y)] as [number, number],
+    position: [roundToCm(x), roundToCm(y)] as [number, number],
     groups,
     conflicts: pairs.conflicts,
     yields: pairs.yields,
@@ -156,17 +156,17 @@ const intersectionOf = (light: Light, roads: Roads, wanted: TimesWanted): Made =
     ...(lanes.length > 0 && { lanes }),
     stages: staging.stages,
     ...(adaptive.length > 0 && { adaptiveStages: adaptive }),
-    programs: run.programs.map((program) => ({ ...program, id: plain(program.id) })),
+    programs: scheduled.programs.map((program) => ({ ...program, id: sanitiseId(program.id) })),
   };
   return {
     description,
     groups: signalGroups,
-    warnings: [...warnings, ...staging.warnings, ...run.warnings],
+    warnings: [...warnings, ...staging.warnings, ...scheduled.warnings],
   };
 };
 
 /** Returns the incoming vehicle lanes, which the sensors monitor. */
-const lanesOf = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
+const listIncomingLanes = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
   const movements = groups.flatMap((group) => group.movements ?? []);
   const ids = new Set(movements.map(({ from }) => from));
   const entered = new Set(movements.map(({ to }) => streetOf(to)));
@@ -177,11 +177,11 @@ const lanesOf = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
     .map(({ id, speedMps, lengthM }) => {
       const approach = streetOf(id);
       const isInside = entered.has(approach);
-      return { id, speedMps, approach, ...(isInside && { lengthM: rounded(lengthM) }) };
+      return { id, speedMps, approach, ...(isInside && { lengthM: roundToCm(lengthM) }) };
     });
 };
 
-const movementsOf = ({ signals }: SignalGroup, programs: Light['programs']) =>
+const listMovements = ({ signals }: SignalGroup, programs: Light['programs']) =>
   signals.flatMap(({ link, movements }) => {
     const mayTurn = programs.some(({ phases }) => phases.some(({ state }) => state[link] === 's'));
     return movements.map(({ from, fromLane, to, toLane, direction }) => ({
@@ -193,24 +193,24 @@ const movementsOf = ({ signals }: SignalGroup, programs: Light['programs']) =>
     }));
   });
 
-const plain = (id: string): string =>
+const sanitiseId = (id: string): string =>
   id
     .trim()
     .replaceAll(/[\s/\\\p{Cc}]+/gu, '_')
     .replace(/^(__proto__|\.\.?)$/, '_') || '_';
 
 /** Returns unique ids without forbidden characters. SUMO's ids are kept wherever possible. */
-const plainIds = (ids: readonly string[]): string[] => {
+const toUniqueIds = (ids: readonly string[]): string[] => {
   const taken = new Set<string>();
   return ids.map((id) => {
-    const short = plain(id).slice(0, ID_CHARACTERS_MAX);
-    let free = short;
-    for (let k = 2; taken.has(free); k++) {
-      free = `${short.slice(0, ID_CHARACTERS_MAX - `${k}`.length - 1)}~${k}`;
+    const truncated = sanitiseId(id).slice(0, ID_CHARACTERS_MAX);
+    let candidate = truncated;
+    for (let k = 2; taken.has(candidate); k++) {
+      candidate = `${truncated.slice(0, ID_CHARACTERS_MAX - `${k}`.length - 1)}~${k}`;
     }
-    taken.add(free);
-    return free;
+    taken.add(candidate);
+    return candidate;
   });
 };
 
-const rounded = (metres: number): number => Math.round(metres * 100) / 100;
+const roundToCm = (metres: number): number => Math.round(metres * 100) / 100;

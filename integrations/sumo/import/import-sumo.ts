@@ -9,12 +9,12 @@ import {
 } from '../../../runtime/import/import-result.ts';
 import { assertInRange } from '../../../runtime/option-checks.ts';
 import { SumoError } from '../error.ts';
-import { networkText } from '../files.ts';
+import { streamNetworkText } from '../files.ts';
 import { asOperatorError } from '../operator-errors.ts';
 import { isConfiguration, readScenario } from '../scenario.ts';
 import { NetworkError, readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
 import { importNetwork } from './import-network.ts';
-import { isStreetMap, networkOfStreetMap } from './street-map.ts';
+import { isStreetMap, convertStreetMap } from './street-map.ts';
 
 /** Options of {@link importSumo}. */
 export interface SumoImportOptions {
@@ -81,8 +81,8 @@ export const importSumo = async (
 };
 
 const readNetwork = async (file: string, reach: string | undefined): Promise<SumoNetwork> => {
-  if (isStreetMap(await readFirstChunk(file))) return networkOfStreetMap(file);
-  if (!(await isConfiguration(file))) return readSumoNetwork(networkText(file));
+  if (isStreetMap(await readFirstChunk(file))) return convertStreetMap(file);
+  if (!(await isConfiguration(file))) return readSumoNetwork(streamNetworkText(file));
   const scenario = await asOperatorError(() => readScenario(file, { reach, isForPrograms: true }));
   return scenario.roads;
 };

@@ -10,8 +10,8 @@
  */
 import type { Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { withoutRings } from '../nema.ts';
-import { inOrder, mergePrograms, type SumoProgram } from '../signal-programs.ts';
+import { flattenRings } from '../nema.ts';
+import { orderPhases, mergePrograms, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
 
 /** One link index of a traffic light, and the connections that it controls. */
@@ -49,11 +49,11 @@ export interface Light {
 }
 
 /** Returns every traffic light that controls at least one connection, in file order. */
-export const lightsOf = (network: SumoNetwork): { lights: Light[]; warnings: Warning[] } => {
-  const drafts = new Map<string, Draft>();
+export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings: Warning[] } => {
+  const drafts = new Map<string, LightDraft>();
   for (const program of mergePrograms(network.programs)) {
     if (!program.type.startsWith('rail_')) {
-      draftOf(drafts, program.light).programs.push(withoutRings(inOrder(program)));
+      getOrCreateDraft(drafts, program.light).programs.push(flattenRings(orderPhases(program)));
     }
   }
   const warnings: Warning[] = [];
@@ -72,34 +72,34 @@ export const lightsOf = (network: SumoNetwork): { lights: Light[]; warnings: War
     const draft = connection.signal && drafts.get(connection.signal.light);
     draft?.movements.push(connection);
   }
-  const order = matrixOrder(network);
-  const unknown = new Map<string, string>();
+  const listRows = createRowLister(network);
+  const skipReasons = new Map<string, string>();
   for (const junction of network.junctions) {
     // Internal junctions, where turning vehicles wait, have no right-of-way matrix.
     if (junction.type === 'internal') continue;
-    const rows = order(junction);
+    const rows = listRows(junction);
     for (const { id, reason } of addJunction(drafts, { junction, rows, network }))
-      unknown.set(id, reason);
+      skipReasons.set(id, reason);
   }
   const lights: Light[] = [];
   for (const [id, draft] of drafts) {
-    const reason = unknown.get(id);
+    const reason = skipReasons.get(id);
     if (reason !== undefined)
       warnings.push({ place: id, message: `${reason}; SUMO keeps control of this traffic light` });
-    else if (draft.movements.length > 0) lights.push(lightOf(id, draft, network));
+    else if (draft.movements.length > 0) lights.push(buildLight(id, draft, network));
     else warnings.push({ place: id, message: 'controls no movement and is skipped' });
   }
   return { lights, warnings };
 };
 
-interface Draft {
+interface LightDraft {
   readonly programs: SumoProgram[];
   readonly movements: SumoConnection[];
   readonly positions: Point[];
   readonly relations: Map<string, Relation>;
 }
 
-const draftOf = (drafts: Map<string, Draft>, id: string): Draft => {
+const getOrCreateDraft = (drafts: Map<string, LightDraft>, id: string): LightDraft => {
   const draft = drafts.get(id) ?? {
     programs: [],
     movements: [],
@@ -110,18 +110,18 @@ const draftOf = (drafts: Map<string, Draft>, id: string): Draft => {
   return draft;
 };
 
-const strangers: Relation = { isFoe: false, isMerge: false, mustYield: false, isSettled: true };
+const NO_RELATION: Relation = { isFoe: false, isMerge: false, mustYield: false, isSettled: true };
 
-const lightOf = (id: string, draft: Draft, { edges }: SumoNetwork): Light => {
+const buildLight = (id: string, draft: LightDraft, { edges }: SumoNetwork): Light => {
   const { movements, positions, programs, relations } = draft;
   const links = [...new Set(movements.map(({ signal }) => signal?.link ?? 0))];
   const signals = links
     .sort((a, b) => a - b)
     .map((link) => {
-      const governed = movements.filter(({ signal }) => signal?.link === link);
-      const users = new Set(governed.flatMap((movement) => userOf(movement, edges) ?? []));
-      const kind = users.size === 1 ? [...users][0] : undefined;
-      return { link, movements: governed, kind: kind ?? ('vehicle' as const) };
+      const controlled = movements.filter(({ signal }) => signal?.link === link);
+      const kinds = new Set(controlled.flatMap((movement) => roadUserKindOf(movement, edges) ?? []));
+      const kind = kinds.size === 1 ? [...kinds][0] : undefined;
+      return { link, movements: controlled, kind: kind ?? ('vehicle' as const) };
     });
   const mean = (axis: 0 | 1) =>
     positions.reduce((sum, at) => sum + at[axis], 0) / Math.max(1, positions.length);
@@ -130,11 +130,11 @@ const lightOf = (id: string, draft: Draft, { edges }: SumoNetwork): Light => {
     position: [mean(0), mean(1)],
     signals,
     programs,
-    relation: (a, b) => relations.get(`${a} ${b}`) ?? strangers,
+    relation: (a, b) => relations.get(`${a} ${b}`) ?? NO_RELATION,
   };
 };
 
-const userOf = ({ from, fromLane, to }: SumoConnection, edges: SumoNetwork['edges']) => {
+const roadUserKindOf = ({ from, fromLane, to }: SumoConnection, edges: SumoNetwork['edges']) => {
   const isCrossing = [from, to].some((id) => edges.get(id)?.use === 'crossing');
   return isCrossing ? 'pedestrian' : edges.get(from)?.lanes[fromLane]?.kind;
 };
@@ -143,24 +143,24 @@ const userOf = ({ from, fromLane, to }: SumoConnection, edges: SumoNetwork['edge
  * Returns a function that lists a junction's connections in the row order of its right-of-way
  * matrix.
  */
-const matrixOrder = ({ edges, connections }: SumoNetwork) => {
+const createRowLister = ({ edges, connections }: SumoNetwork) => {
   const use = (id: string) => edges.get(id)?.use ?? 'normal';
-  const leaving = new Map<string, SumoConnection[]>();
-  const back = new Map<string, SumoConnection[]>();
+  const outgoingByLane = new Map<string, SumoConnection[]>();
+  const reverseCrossings = new Map<string, SumoConnection[]>();
   for (const connection of connections) {
     const { from, fromLane, to } = connection;
     const lane = edges.get(from)?.lanes[fromLane]?.id ?? `${from}_${fromLane}`;
     // Connections between a sidewalk and a walking area have no foes and no matrix row.
     const hasRow =
       use(to) !== 'walkingarea' && (use(from) !== 'walkingarea' || use(to) === 'crossing');
-    if (hasRow) append(leaving, lane, connection);
-    else if (use(from) === 'crossing') append(back, from, connection);
+    if (hasRow) append(outgoingByLane, lane, connection);
+    else if (use(from) === 'crossing') append(reverseCrossings, from, connection);
   }
   return ({ incoming }: SumoJunction): SumoConnection[][] =>
     incoming
-      .flatMap((lane) => leaving.get(lane) ?? [])
+      .flatMap((lane) => outgoingByLane.get(lane) ?? [])
       // The reverse direction of a crossing may have its own link index, with the same foes.
-      .map((connection) => [connection, ...(back.get(connection.to) ?? [])]);
+      .map((connection) => [connection, ...(reverseCrossings.get(connection.to) ?? [])]);
 };
 
 const append = <T>(lists: Map<string, T[]>, key: string, item: T) => {
@@ -180,7 +180,7 @@ interface JunctionRows {
  * returns the affected traffic lights with the reason.
  */
 const addJunction = (
-  drafts: Map<string, Draft>,
+  drafts: Map<string, LightDraft>,
   { junction, rows, network: { edges } }: JunctionRows,
 ): { readonly id: string; readonly reason: string }[] => {
   const controlled = rows.flatMap((row, index) =>
@@ -203,19 +203,19 @@ const addJunction = (
   }
   for (const draft of new Set(controlled.map(({ draft }) => draft))) draft.positions.push(position);
   const yields = (a: number, b: number) => matrix.get(a)?.response.has(b) === true;
-  const meets = (a: number, b: number) => matrix.get(a)?.foes.has(b) || yields(a, b);
+  const conflicts = (a: number, b: number) => matrix.get(a)?.foes.has(b) || yields(a, b);
   for (const a of controlled) {
     for (const b of controlled) {
       if (a.light !== b.light) continue;
-      if (!meets(a.index, b.index) && !meets(b.index, a.index)) continue;
+      if (!conflicts(a.index, b.index) && !conflicts(b.index, a.index)) continue;
       const { from, to } = a.connection;
       const isMerge = from === b.connection.from && to === b.connection.to;
-      const isWalked = [a, b].some((one) => userOf(one.connection, edges) === 'pedestrian');
-      widen(a.draft.relations, `${a.link} ${b.link}`, {
+      const involvesPedestrians = [a, b].some((one) => roadUserKindOf(one.connection, edges) === 'pedestrian');
+      mergeRelation(a.draft.relations, `${a.link} ${b.link}`, {
         isFoe: !isMerge,
         isMerge,
         mustYield: !isMerge && yields(a.index, b.index),
-        isSettled: isMerge || (isWalked && (yields(a.index, b.index) || yields(b.index, a.index))),
+        isSettled: isMerge || (involvesPedestrians && (yields(a.index, b.index) || yields(b.index, a.index))),
       });
     }
   }
@@ -223,12 +223,12 @@ const addJunction = (
 };
 
 /** Merges the relation of one pair of connections into the relation of their two link indices. */
-const widen = (relations: Map<string, Relation>, key: string, found: Relation) => {
-  const known = relations.get(key) ?? strangers;
+const mergeRelation = (relations: Map<string, Relation>, key: string, added: Relation) => {
+  const existing = relations.get(key) ?? NO_RELATION;
   relations.set(key, {
-    isFoe: known.isFoe || found.isFoe,
-    isMerge: known.isMerge || found.isMerge,
-    mustYield: found.isFoe ? found.mustYield && (known.mustYield || !known.isFoe) : known.mustYield,
-    isSettled: known.isSettled && found.isSettled,
+    isFoe: existing.isFoe || added.isFoe,
+    isMerge: existing.isMerge || added.isMerge,
+    mustYield: added.isFoe ? added.mustYield && (existing.mustYield || !existing.isFoe) : existing.mustYield,
+    isSettled: existing.isSettled && added.isSettled,
   });
 };

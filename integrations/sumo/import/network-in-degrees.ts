@@ -9,16 +9,16 @@ import type { SumoNetwork } from '../sumo-network.ts';
  * Extent below which coordinates are assumed to be degrees. No city spans this many degrees, and no
  * street is this short.
  */
-const SPAN_M = 3;
+const EXTENT_M_MIN = 3;
 
-export const degreesWarnings = ({ junctions }: SumoNetwork): Warning[] => {
+export const checkCoordinateUnits = ({ junctions }: SumoNetwork): Warning[] => {
   // Skip internal junctions: they are offset from the junction centre by the lane width, in metres.
   const [first, ...others] = junctions.filter(({ type }) => type !== 'internal');
   const [x0, y0] = first?.position ?? [0, 0];
-  const isNear = others.every(({ position: [x, y] }) => Math.hypot(x - x0, y - y0) < SPAN_M);
+  const isNear = others.every(({ position: [x, y] }) => Math.hypot(x - x0, y - y0) < EXTENT_M_MIN);
   if (others.length === 0 || !isNear) return [];
   const message =
-    `all junctions are within ${SPAN_M} m of each other; if the coordinates are in degrees, ` +
+    `all junctions are within ${EXTENT_M_MIN} m of each other; if the coordinates are in degrees, ` +
     'rebuild the network with netconvert --proj.utm';
   return [{ place: 'the network', message }];
 };

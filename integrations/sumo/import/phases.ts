@@ -14,7 +14,7 @@ import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { isYellow, type SumoPhase, type SumoProgram } from '../signal-programs.ts';
 import type { Light, Signal } from './lights.ts';
 
-export interface JudgedPhase {
+export interface CheckedPhase {
   readonly program: SumoProgram;
   /** Index of the phase in its program, starting at 0 as in SUMO. */
   readonly number: number;
@@ -26,10 +26,10 @@ export interface JudgedPhase {
 }
 
 const KNOWN_STATES = /^[GgYyrRuUsoO]*$/;
-const FAULTS_SHOWN = 3;
+const CONFLICTS_SHOWN_MAX = 3;
 
-export interface Judged {
-  readonly phases: JudgedPhase[];
+export interface CheckedProgram {
+  readonly phases: CheckedPhase[];
   readonly warnings: Warning[];
   /** True if every link that is green in the original program still has a green. */
   readonly isWhole: boolean;
@@ -40,34 +40,34 @@ export interface Judged {
  * gives green to foes, the latest safe program is used. If no program is safe, the foes are
  * separated in the latest program in which every link then still has a green.
  */
-export const phasesInForce = (light: Light): Judged => {
+export const selectSafePhases = (light: Light): CheckedProgram => {
   const warnings: Warning[] = [];
-  const parted: Judged[] = [];
+  const repaired: CheckedProgram[] = [];
   for (const program of light.programs.toReversed()) {
-    const place = `${light.id} program ${program.id}`;
-    const misfit = misfitOf(program, light);
-    if (misfit !== undefined) {
-      warnings.push({ place, message: `${misfit}; the program is skipped` });
+    const location = `${light.id} program ${program.id}`;
+    const problem = validateProgram(program, light);
+    if (problem !== undefined) {
+      warnings.push({ place: location, message: `${problem}; the program is skipped` });
       continue;
     }
-    const softened = soften(light, program);
-    const faults = faultsOf(light, softened);
-    const judged = part(light, softened, faults);
-    if (faults.length === 0) return { ...judged, warnings: [...warnings, ...judged.warnings] };
-    parted.push(judged);
+    const permissiveTurns = findPermissiveTurns(light, program);
+    const conflicts = findUnsafePhases(light, permissiveTurns);
+    const checked = separateFoes(light, permissiveTurns, conflicts);
+    if (conflicts.length === 0) return { ...checked, warnings: [...warnings, ...checked.warnings] };
+    repaired.push(checked);
     warnings.push(
-      ...faults.map((fault) => ({
-        ...fault,
-        message: `${fault.message}; the program will not be run`,
+      ...conflicts.map((conflict) => ({
+        ...conflict,
+        message: `${conflict.message}; the program will not be run`,
       })),
     );
   }
-  const best = parted.find(({ isWhole }) => isWhole) ?? parted[0];
+  const best = repaired.find(({ isWhole }) => isWhole) ?? repaired[0];
   return best ?? { phases: [], warnings, isWhole: false };
 };
 
 /** A program, and the turning links whose `G` is treated as permissive. */
-interface Softened {
+interface PermissiveTurns {
   readonly program: SumoProgram;
   readonly turns: ReadonlySet<number>;
 }
@@ -77,15 +77,15 @@ interface Softened {
  * all times, and SUMO's vehicles still yield there. The same applies to a turn that shares its link
  * index with a foe.
  */
-const soften = (light: Light, program: SumoProgram): Softened => {
+const findPermissiveTurns = (light: Light, program: SumoProgram): PermissiveTurns => {
   const turns = new Set<number>();
   const isRightTurn = (link: number) =>
     light.signals
       .find((signal) => signal.link === link)
       ?.movements.every(({ direction }) => direction.toLowerCase() === 'r') === true;
   program.phases.forEach((_, number) => {
-    const { lit } = judge(light, { program, turns }, number);
-    for (const { a, b } of foesIn(light, lit)) {
+    const { lit } = analysePhase(light, { program, turns }, number);
+    for (const { a, b } of findUnsafePairs(light, lit)) {
       if (a === b && light.relation(a, a).isSettled) turns.add(a);
       for (const [turn, other] of [[a, b] as const, [b, a] as const]) {
         if (a !== b && isRightTurn(turn) && light.relation(turn, other).mustYield) turns.add(turn);
@@ -96,18 +96,18 @@ const soften = (light: Light, program: SumoProgram): Softened => {
 };
 
 /** Returns a warning for each phase that gives green to foes at the same time. */
-const faultsOf = (light: Light, softened: Softened): Warning[] => {
-  const { program } = softened;
-  const told = new Set<string>();
+const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warning[] => {
+  const { program } = permissiveTurns;
+  const reported = new Set<string>();
   return program.phases.flatMap(({ state }, number) => {
-    const { lit, isTransition } = judge(light, softened, number);
-    const faults = foesIn(light, lit).map((pair) => nameOfPair(light, pair));
+    const { lit, isTransition } = analysePhase(light, permissiveTurns, number);
+    const conflicts = findUnsafePairs(light, lit).map((pair) => describePair(light, pair));
     // Skip the yellow phase after an unsafe stage, which only repeats that stage's conflicts.
-    if (faults.length === 0 || (isTransition && faults.every((f) => told.has(f)))) return [];
-    for (const fault of faults) told.add(fault);
+    if (conflicts.length === 0 || (isTransition && conflicts.every((f) => reported.has(f)))) return [];
+    for (const conflict of conflicts) reported.add(conflict);
     return {
       place: `${light.id} program ${program.id} phase ${number} (${state})`,
-      message: `gives green to conflicting links, neither of which yields: ${listed(faults)}`,
+      message: `gives green to conflicting links, neither of which yields: ${formatList(conflicts)}`,
     };
   });
 };
@@ -116,60 +116,60 @@ const faultsOf = (light: Light, softened: Softened): Warning[] => {
  * Removes links from each phase until no foes are lit together, and keeps the rest of the stage.
  * The link with the most conflicts is removed first; on a tie, the link that is green most often.
  */
-const part = (light: Light, softened: Softened, faults: readonly Warning[]): Judged => {
-  const { program } = softened;
-  const judged = program.phases.map((_, number) => judge(light, softened, number));
-  const greens = (link: number) => judged.filter(({ lit }) => lit.has(link)).length;
-  const out = new Set<number>();
-  const phases = judged.map((phase): JudgedPhase => {
+const separateFoes = (light: Light, permissiveTurns: PermissiveTurns, conflicts: readonly Warning[]): CheckedProgram => {
+  const { program } = permissiveTurns;
+  const checked = program.phases.map((_, number) => analysePhase(light, permissiveTurns, number));
+  const countGreens = (link: number) => checked.filter(({ lit }) => lit.has(link)).length;
+  const removed = new Set<number>();
+  const phases = checked.map((phase): CheckedPhase => {
     const lit = new Map(phase.lit);
-    for (let foes = foesIn(light, lit); foes.length > 0; foes = foesIn(light, lit)) {
-      const met = (link: number) => foes.filter(({ a, b }) => a === link || b === link).length;
+    for (let foes = findUnsafePairs(light, lit); foes.length > 0; foes = findUnsafePairs(light, lit)) {
+      const countConflicts = (link: number) => foes.filter(({ a, b }) => a === link || b === link).length;
       const [worst = 0] = foes
         .flatMap(({ a, b }) => [a, b])
-        .sort((a, b) => met(b) - met(a) || greens(b) - greens(a) || b - a);
+        .sort((a, b) => countConflicts(b) - countConflicts(a) || countGreens(b) - countGreens(a) || b - a);
       lit.delete(worst);
-      out.add(worst);
+      removed.add(worst);
     }
     return { ...phase, lit };
   });
-  const isLit = (link: number) => stagePhases(phases).some(({ lit }) => lit.has(link));
-  const place = `${light.id} program ${program.id}`;
+  const isLit = (link: number) => filterStagePhases(phases).some(({ lit }) => lit.has(link));
+  const location = `${light.id} program ${program.id}`;
   const off = program.phases.findIndex((_, number) => isOff(light, program, number));
-  const names = [...out].map((link) => nameOf(light, link));
+  const names = [...removed].map((link) => describeLink(light, link));
   const warnings = [
     ...(off < 0 ? [] : [`switches signals off in phase ${off}; they are imported as red`]),
     ...(names.length === 0
       ? []
-      : [`omits ${listed(names)} from some stages to avoid conflicting greens`]),
-  ].map((message) => ({ place, message }));
-  return { phases, warnings: [...faults, ...warnings], isWhole: [...out].every(isLit) };
+      : [`omits ${formatList(names)} from some stages to avoid conflicting greens`]),
+  ].map((message) => ({ place: location, message }));
+  return { phases, warnings: [...conflicts, ...warnings], isWhole: [...removed].every(isLit) };
 };
 
 /** Returns the phases that can become stages: those with a green and no yellow. */
-export const stagePhases = (phases: readonly JudgedPhase[]): JudgedPhase[] =>
+export const filterStagePhases = (phases: readonly CheckedPhase[]): CheckedPhase[] =>
   phases.filter(({ isTransition, lit }) => !isTransition && lit.size > 0);
 
-const misfitOf = ({ phases }: SumoProgram, { signals }: Light): string | undefined => {
+const validateProgram = ({ phases }: SumoProgram, { signals }: Light): string | undefined => {
   const links = Math.max(...signals.map(({ link }) => link)) + 1;
   if (phases.length === 0) return 'has no phases';
   const short = phases.findIndex(({ state }) => state.length < links);
   if (short >= 0) return `the state of phase ${short} is too short for ${links} links`;
   const uneven = phases.findIndex(({ state }) => state.length !== phases[0]?.state.length);
   if (uneven >= 0) return `the states of phases 0 and ${uneven} differ in length`;
-  const strange = phases.findIndex(({ state }) => !KNOWN_STATES.test(state));
-  return strange >= 0 ? `phase ${strange} has an unknown state` : undefined;
+  const invalid = phases.findIndex(({ state }) => !KNOWN_STATES.test(state));
+  return invalid >= 0 ? `phase ${invalid} has an unknown state` : undefined;
 };
 
 const isOff = ({ signals }: Light, { phases }: SumoProgram, number: number): boolean =>
   signals.some(({ link }) => phases[number]?.state[link]?.toLowerCase() === 'o');
 
-const judge = ({ signals }: Light, { program, turns }: Softened, number: number) => {
+const analysePhase = ({ signals }: Light, { program, turns }: PermissiveTurns, number: number) => {
   const phase = program.phases[number] ?? { durationS: 0, state: '' };
   const lit = new Map<number, boolean>();
   for (const { link } of signals) {
-    const colour = colourAt(program, number, link);
-    if (colour === 'G' || colour === 'g') lit.set(link, colour === 'g' || turns.has(link));
+    const linkState = effectiveStateAt(program, number, link);
+    if (linkState === 'G' || linkState === 'g') lit.set(link, linkState === 'g' || turns.has(link));
   }
   const isTransition = signals.some(({ link }) => isYellow(phase.state[link]));
   return { program, number, phase, lit, isTransition };
@@ -178,7 +178,7 @@ const judge = ({ signals }: Light, { program, turns }: Softened, number: number)
 /**
  * Returns the state of a link in a phase. For yellow, returns the kind of green that preceded it.
  */
-const colourAt = ({ phases }: SumoProgram, number: number, link: number): string => {
+const effectiveStateAt = ({ phases }: SumoProgram, number: number, link: number): string => {
   for (let back = 0; back < phases.length; back++) {
     const state = phases[(number - back + phases.length) % phases.length]?.state[link] ?? 'r';
     if (!isYellow(state)) return back > 0 && state !== 'g' ? 'G' : state;
@@ -192,7 +192,7 @@ interface Foes {
 }
 
 /** Returns the pairs of lit links that must not be lit together. */
-const foesIn = (light: Light, lit: JudgedPhase['lit']): Foes[] => {
+const findUnsafePairs = (light: Light, lit: CheckedPhase['lit']): Foes[] => {
   const found: Foes[] = [];
   const links = [...lit];
   links.forEach(([b, bPermissive], k) => {
@@ -201,25 +201,25 @@ const foesIn = (light: Light, lit: JudgedPhase['lit']): Foes[] => {
       if (!isFoe) continue;
       const aYields = aPermissive && light.relation(a, b).mustYield;
       const bYields = bPermissive && light.relation(b, a).mustYield;
-      const isHeld = a === b ? aPermissive && isSettled : aYields || bYields;
-      if (!isHeld) found.push({ a, b });
+      const isResolved = a === b ? aPermissive && isSettled : aYields || bYields;
+      if (!isResolved) found.push({ a, b });
     }
   });
   return found;
 };
 
-const nameOfPair = (light: Light, { a, b }: Foes): string =>
-  `${nameOf(light, a)} with ${nameOf(light, b)}`;
+const describePair = (light: Light, { a, b }: Foes): string =>
+  `${describeLink(light, a)} with ${describeLink(light, b)}`;
 
-const nameOf = ({ signals }: Light, index: number): string => {
+const describeLink = ({ signals }: Light, index: number): string => {
   const found: Signal | undefined = signals.find(({ link }) => link === index);
   const [movement] = found?.movements ?? [];
   return `link ${index} (${movement?.from ?? '?'} → ${movement?.to ?? '?'})`;
 };
 
-const listed = (faults: readonly string[]): string => {
-  const more = faults.length - FAULTS_SHOWN;
-  return [...faults.slice(0, FAULTS_SHOWN), ...(more > 0 ? [`and ${more} more pairs`] : [])].join(
+const formatList = (conflicts: readonly string[]): string => {
+  const more = conflicts.length - CONFLICTS_SHOWN_MAX;
+  return [...conflicts.slice(0, CONFLICTS_SHOWN_MAX), ...(more > 0 ? [`and ${more} more pairs`] : [])].join(
     ', ',
   );
 };

@@ -21,11 +21,11 @@
  * safe stages possible.
  */
 import type { Group } from '../../../protocol/district/district.ts';
-import { numbered } from '../../../runtime/import/group-names.ts';
+import { numberDuplicates } from '../../../runtime/import/group-names.ts';
 import type { Point, SumoNetwork } from '../sumo-network.ts';
-import { approachNames, approachOf, compassPoint } from './approach-names.ts';
+import { nameApproaches, computeApproach, compassPoint } from './approach-names.ts';
 import type { Light, Signal } from './lights.ts';
-import { type JudgedPhase, stagePhases } from './phases.ts';
+import { type CheckedPhase, filterStagePhases } from './phases.ts';
 
 export interface SignalGroup {
   readonly id: string;
@@ -35,7 +35,7 @@ export interface SignalGroup {
 
 export type Pair = [string, string];
 
-export interface Pairs {
+export interface GroupRelations {
   readonly conflicts: Pair[];
   readonly yields: Pair[];
   readonly merges: Pair[];
@@ -46,20 +46,20 @@ type Signals = readonly Signal[];
 /** Returns the named signal groups of a traffic light, ordered by their first link index. */
 export const groupSignals = (
   light: Light,
-  phases: readonly JudgedPhase[],
+  phases: readonly CheckedPhase[],
   edges: SumoNetwork['edges'],
 ): SignalGroup[] => {
-  const alike = new Map<string, Signal[]>();
+  const signalsByKey = new Map<string, Signal[]>();
   for (const signal of light.signals) {
-    const key = likeness(signal, phases);
-    alike.set(key, [...(alike.get(key) ?? []), signal]);
+    const key = groupingKey(signal, phases);
+    signalsByKey.set(key, [...(signalsByKey.get(key) ?? []), signal]);
   }
-  const whole = [...alike.values()].flatMap((signals) => withoutFoes(light, signals));
-  const torn = tornBetween(light, phases, whole);
-  const groups = whole
-    .flatMap((signals) => (torn.has(signals) ? signals.map((signal) => [signal]) : [signals]))
+  const candidates = [...signalsByKey.values()].flatMap((signals) => partitionByFoes(light, signals));
+  const toSplit = findGroupsToSplit(light, phases, candidates);
+  const groups = candidates
+    .flatMap((signals) => (toSplit.has(signals) ? signals.map((signal) => [signal]) : [signals]))
     .sort((a, b) => (a[0]?.link ?? 0) - (b[0]?.link ?? 0));
-  const ids = groupIds(groups, edges, light.position);
+  const ids = nameGroups(groups, edges, light.position);
   return groups.map((signals, k) => ({
     id: ids[k] ?? '',
     kind: signals[0]?.kind ?? 'vehicle',
@@ -68,25 +68,25 @@ export const groupSignals = (
 };
 
 /** Returns a key that is equal for links that may belong to the same signal group. */
-const likeness = ({ link, kind, movements }: Signal, phases: readonly JudgedPhase[]): string => {
+const groupingKey = ({ link, kind, movements }: Signal, phases: readonly CheckedPhase[]): string => {
   const from = [...new Set(movements.map((movement) => movement.from))].sort().join(' ');
   // `Y` and `y` are the same lamp: yellow for a link with and without priority.
-  const shown = phases
+  const states = phases
     .map(({ phase, lit }) => `${phase.state[link]?.replace('Y', 'y')}${lit.get(link) ?? ''}`)
     .join('');
-  return JSON.stringify([kind, from, shown, kind === 'pedestrian' ? link : -1]);
+  return JSON.stringify([kind, from, states, kind === 'pedestrian' ? link : -1]);
 };
 
-const withoutFoes = (light: Light, signals: Signals): Signal[][] => {
+const partitionByFoes = (light: Light, signals: Signals): Signal[][] => {
   const groups: Signal[][] = [];
   for (const signal of signals) {
-    const home = groups.find((group) =>
+    const compatible = groups.find((group) =>
       group.every(({ link }) => {
         const { isFoe, isMerge } = light.relation(link, signal.link);
         return !isFoe && !isMerge;
       }),
     );
-    if (home) home.push(signal);
+    if (compatible) compatible.push(signal);
     else groups.push([signal]);
   }
   return groups;
@@ -96,26 +96,26 @@ const withoutFoes = (light: Light, signals: Signals): Signal[][] => {
  * Returns the conflicting groups that a safe phase lights together although neither yields to the
  * other as a whole.
  */
-const tornBetween = (
+const findGroupsToSplit = (
   light: Light,
-  phases: readonly JudgedPhase[],
+  phases: readonly CheckedPhase[],
   groups: readonly Signals[],
 ): Set<Signals> => {
-  const torn = new Set<Signals>();
-  for (const { lit } of stagePhases(phases)) {
-    const shown = groups.filter(([first]) => first && lit.has(first.link));
-    for (const a of shown) {
-      for (const b of shown) {
+  const toSplit = new Set<Signals>();
+  for (const { lit } of filterStagePhases(phases)) {
+    const litGroups = groups.filter(([first]) => first && lit.has(first.link));
+    for (const a of litGroups) {
+      for (const b of litGroups) {
         if (a === b || !areFoes(light, a, b)) continue;
-        const isHeld = (x: Signals, y: Signals) => isPermissive(lit, x) && mustYield(light, x, y);
-        if (!isHeld(a, b) && !isHeld(b, a)) torn.add(a).add(b);
+        const yieldsTo = (x: Signals, y: Signals) => isPermissive(lit, x) && mustYield(light, x, y);
+        if (!yieldsTo(a, b) && !yieldsTo(b, a)) toSplit.add(a).add(b);
       }
     }
   }
-  return torn;
+  return toSplit;
 };
 
-const isPermissive = (lit: JudgedPhase['lit'], [first]: Signals): boolean =>
+const isPermissive = (lit: CheckedPhase['lit'], [first]: Signals): boolean =>
   first !== undefined && lit.get(first.link) === true;
 
 const relations = (light: Light, a: Signals, b: Signals) =>
@@ -128,12 +128,12 @@ const mustYield = (light: Light, a: Signals, b: Signals): boolean =>
   relations(light, a, b).every((relation) => !relation.isFoe || relation.mustYield);
 
 /** Computes the conflicts, yields and merges between signal groups. */
-export const pairGroups = (
+export const computeGroupRelations = (
   light: Light,
   groups: readonly SignalGroup[],
-  phases: readonly JudgedPhase[],
-): Pairs => {
-  const pairs: Pairs = { conflicts: [], yields: [], merges: [] };
+  phases: readonly CheckedPhase[],
+): GroupRelations => {
+  const pairs: GroupRelations = { conflicts: [], yields: [], merges: [] };
   // Include yellow phases, because permissive turns often start while oncoming traffic has yellow.
   const isUsed = (a: SignalGroup, b: SignalGroup) =>
     phases.some(({ lit }) => isPermissive(lit, a.signals) && lit.has(b.signals[0]?.link ?? -1));
@@ -159,7 +159,7 @@ const SUFFIX = { vehicle: '', pedestrian: '-ped', bicycle: '-bike', transit: '-t
 /**
  * Returns ids that field engineers understand, made of approach and turns: `N-sr`, `N-l`, `E-ped`.
  */
-const groupIds = (
+const nameGroups = (
   groups: readonly Signals[],
   edges: SumoNetwork['edges'],
   centre: Point,
@@ -169,30 +169,30 @@ const groupIds = (
   );
   const approaches = [...from].flatMap((id) => {
     const edge = edges.get(id);
-    return edge?.use === 'normal' ? [approachOf(edge, centre)] : [];
+    return edge?.use === 'normal' ? [computeApproach(edge, centre)] : [];
   });
-  const names = approachNames(approaches);
-  return numbered(
+  const names = nameApproaches(approaches);
+  return numberDuplicates(
     groups.map((signals) => {
       const movements = signals.flatMap((signal) => signal.movements);
       const kind = signals[0]?.kind ?? 'vehicle';
-      if (kind === 'pedestrian') return `${crossedName(movements, { edges, names, centre })}-ped`;
-      const places = [...new Set(movements.map((m) => names.get(m.from) ?? 'X'))].sort();
+      if (kind === 'pedestrian') return `${nameCrossing(movements, { edges, names, centre })}-ped`;
+      const approachIds = [...new Set(movements.map((m) => names.get(m.from) ?? 'X'))].sort();
       const directions = new Set(movements.map(({ direction }) => direction.toLowerCase()));
       const turns = TURNS.filter((turn) => directions.has(turn)).join('');
-      return `${places.join('+')}${turns && `-${turns}`}${SUFFIX[kind]}`;
+      return `${approachIds.join('+')}${turns && `-${turns}`}${SUFFIX[kind]}`;
     }),
   );
 };
 
-interface Surroundings {
+interface NamingContext {
   readonly edges: SumoNetwork['edges'];
   readonly names: ReadonlyMap<string, string>;
   readonly centre: Point;
 }
 
 /** Names a crossing after the approach that it crosses, or else after its compass point. */
-const crossedName = (movements: Signal['movements'], { edges, names, centre }: Surroundings) => {
+const nameCrossing = (movements: Signal['movements'], { edges, names, centre }: NamingContext) => {
   const crossing = movements
     .flatMap(({ from, to }) => [edges.get(to), edges.get(from)])
     .find((edge) => edge?.use === 'crossing');

@@ -10,7 +10,7 @@ import type { SignalGroup } from './signal-groups.ts';
  * Returns one number per signal group, or undefined if the network has none or it is already in
  * use.
  */
-export const signalNumbers = (
+export const assignSignalNumbers = (
   { programs }: Light,
   groups: readonly SignalGroup[],
 ): (number | undefined)[] => {
@@ -21,10 +21,10 @@ export const signalNumbers = (
     const phase = rings?.find(({ state }) => state[link]?.toUpperCase() === 'G');
     const number = rings ? Number(phase?.nema?.name) : link + 1;
     // A pedestrian group often shares its number with the parallel vehicle group.
-    const owner = `${kind === 'pedestrian'} ${number}`;
+    const key = `${kind === 'pedestrian'} ${number}`;
     if (!Number.isInteger(number) || number < 1 || number > NUMBER_MAX) return undefined;
-    if (taken.has(owner)) return undefined;
-    taken.add(owner);
+    if (taken.has(key)) return undefined;
+    taken.add(key);
     return number;
   });
 };

@@ -10,7 +10,7 @@ import type { SumoNetwork } from '../sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
 /** Signal times that the operator sets for all signal groups. */
-export interface TimesWanted {
+export interface TimingOverrides {
   /** Amber time. It does not apply to pedestrian groups, whose clearance is the crossing time. */
   readonly amberS?: number;
   readonly redClearanceS?: number;
@@ -32,42 +32,42 @@ const RED_AMBER_S_MAX = 10;
 const WALK_MPS = 1.2;
 
 /** The shortest change interval that the active program gives a signal group, in seconds. */
-export interface FiledTimes {
+export interface ProgramChangeTimes {
   readonly yellowS: number;
   /** Intergreen time: from the end of a green to the start of the next conflicting green. */
   readonly gapS: number;
 }
 
-interface Filed {
+interface TimingSource {
   readonly programs: readonly SumoProgram[];
   readonly edges: SumoNetwork['edges'];
-  readonly filed: FiledTimes | undefined;
+  readonly filed: ProgramChangeTimes | undefined;
 }
 
 /** Computes the signal times of one signal group. */
-export const timesOf = (
+export const computeGroupTimes = (
   group: SignalGroup,
-  { programs, edges, filed }: Filed,
-  wanted: TimesWanted,
+  { programs, edges, filed }: TimingSource,
+  overrides: TimingOverrides,
 ): Times => {
   const link = group.signals[0]?.link ?? 0;
-  const run = (holds: (state: string) => boolean) =>
-    longest(programs.flatMap((program) => runsOf(program, holds)));
-  const least = wanted.asFiled ? filed : undefined;
-  const yellowS = least?.yellowS || run((state) => isYellow(state[link])) || AMBER_S;
-  const walkS = group.kind === 'pedestrian' ? walkSeconds(group, edges) : 0;
-  const redAmberS = run((state) => state[link] === 'u');
-  const changeS = (least?.gapS ?? Number.POSITIVE_INFINITY) - redAmberS;
-  const fullS = walkS > 0 ? Math.max(walkS, yellowS) : (wanted.amberS ?? yellowS);
+  const longestIntervalS = (predicate: (state: string) => boolean) =>
+    maxDurationS(programs.flatMap((program) => findIntervals(program, predicate)));
+  const programTimes = overrides.asFiled ? filed : undefined;
+  const yellowS = programTimes?.yellowS || longestIntervalS((state) => isYellow(state[link])) || AMBER_S;
+  const walkS = group.kind === 'pedestrian' ? computeCrossingTimeS(group, edges) : 0;
+  const redAmberS = longestIntervalS((state) => state[link] === 'u');
+  const changeS = (programTimes?.gapS ?? Number.POSITIVE_INFINITY) - redAmberS;
+  const fullS = walkS > 0 ? Math.max(walkS, yellowS) : (overrides.amberS ?? yellowS);
   const amberS = walkS > 0 ? Math.min(fullS, Math.max(changeS, AMBER_S)) : fullS;
   const redClearanceS =
-    wanted.redClearanceS ?? Math.min(allRedSeconds(programs), Math.max(0, changeS - amberS));
-  const lit = programs.flatMap(({ phases }) =>
+    overrides.redClearanceS ?? Math.min(computeAllRedS(programs), Math.max(0, changeS - amberS));
+  const greenPhases = programs.flatMap(({ phases }) =>
     phases.filter(({ state }) => state[link]?.toLowerCase() === 'g'),
   );
-  const leastS = Math.min(MIN_GREEN_S, ...lit.flatMap(({ minS = 0 }) => (minS > 0 ? minS : [])));
-  const minGreenS = Math.max(wanted.minGreenS ?? leastS, statedMinGreenS(programs, link));
-  const longestS = Math.max(0, ...lit.map(({ durationS, maxS = 0 }) => Math.max(durationS, maxS)));
+  const defaultMinGreenS = Math.min(MIN_GREEN_S, ...greenPhases.flatMap(({ minS = 0 }) => (minS > 0 ? minS : [])));
+  const minGreenS = Math.max(overrides.minGreenS ?? defaultMinGreenS, findActuatedMinGreenS(programs, link));
+  const longestS = Math.max(0, ...greenPhases.map(({ durationS, maxS = 0 }) => Math.max(durationS, maxS)));
   return {
     minGreenS,
     maxGreenS: Math.min(Math.max(MAX_GREEN_S, longestS, minGreenS), SECONDS_MAX),
@@ -81,13 +81,13 @@ export const timesOf = (
  * Lowers a group's minimum green to the shortest green in its program. A minimum that the file or
  * the operator specifies still applies.
  */
-export const withShortGreens = (
+export const lowerMinGreen = (
   group: Group,
   { programs, shortestS }: { programs: readonly SumoProgram[]; shortestS: number },
-  wanted: TimesWanted,
+  overrides: TimingOverrides,
 ): Group => {
-  if (wanted.minGreenS !== undefined || shortestS >= group.minGreenS) return group;
-  const statedS = statedMinGreenS(programs, group.movements?.[0]?.link ?? 0);
+  if (overrides.minGreenS !== undefined || shortestS >= group.minGreenS) return group;
+  const statedS = findActuatedMinGreenS(programs, group.movements?.[0]?.link ?? 0);
   return { ...group, minGreenS: Math.max(shortestS, statedS) };
 };
 
@@ -95,15 +95,15 @@ export const withShortGreens = (
  * Returns a link's minimum green (`minDur`) in actuated programs. Engineers chose this value, so it
  * is a hard lower limit. SUMO ignores `minDur` in static programs.
  */
-const statedMinGreenS = (programs: readonly SumoProgram[], link: number): number => {
-  const sensed = programs.filter(({ type }) => type !== 'static');
-  const greens = sensed.flatMap(({ phases }) =>
+const findActuatedMinGreenS = (programs: readonly SumoProgram[], link: number): number => {
+  const actuated = programs.filter(({ type }) => type !== 'static');
+  const greens = actuated.flatMap(({ phases }) =>
     phases.filter(({ state }) => state[link]?.toLowerCase() === 'g'),
   );
   return greens.length === 0 ? 0 : Math.min(...greens.map(({ minS = 0 }) => minS));
 };
 
-interface Run {
+interface StateInterval {
   readonly seconds: number;
   /** The state string of the phase before the interval. */
   readonly before: string;
@@ -113,31 +113,31 @@ interface Run {
  * Returns the uninterrupted intervals in which the state satisfies a predicate, wrapping around the
  * cycle.
  */
-const runsOf = ({ phases }: SumoProgram, holds: (state: string) => boolean): Run[] =>
+const findIntervals = ({ phases }: SumoProgram, predicate: (state: string) => boolean): StateInterval[] =>
   phases.flatMap((phase, start) => {
     const at = (k: number) => phases[(k + phases.length) % phases.length] ?? phase;
     const { state: before } = at(start - 1);
-    if (!holds(phase.state) || holds(before)) return [];
+    if (!predicate(phase.state) || predicate(before)) return [];
     let seconds = 0;
-    for (let k = start; holds(at(k).state); k++) seconds += at(k).durationS;
+    for (let k = start; predicate(at(k).state); k++) seconds += at(k).durationS;
     return [{ seconds, before }];
   });
 
-const longest = (runs: readonly Run[]): number =>
-  Math.max(0, ...runs.map(({ seconds }) => seconds));
+const maxDurationS = (intervals: readonly StateInterval[]): number =>
+  Math.max(0, ...intervals.map(({ seconds }) => seconds));
 
 /**
  * Returns the longest all-red interval after a yellow. All-red after a pedestrian green is
  * pedestrian clearance time and is ignored.
  */
-const allRedSeconds = (programs: readonly SumoProgram[]): number =>
-  longest(
+const computeAllRedS = (programs: readonly SumoProgram[]): number =>
+  maxDurationS(
     programs
-      .flatMap((program) => runsOf(program, (state) => /^[rs]*$/.test(state)))
+      .flatMap((program) => findIntervals(program, (state) => /^[rs]*$/.test(state)))
       .filter(({ before }) => [...before].some(isYellow)),
   );
 
-const walkSeconds = ({ signals }: SignalGroup, edges: SumoNetwork['edges']): number => {
+const computeCrossingTimeS = ({ signals }: SignalGroup, edges: SumoNetwork['edges']): number => {
   const crossings = signals
     .flatMap(({ movements }) =>
       movements.flatMap(({ from, to }) => [edges.get(from), edges.get(to)]),

@@ -7,11 +7,11 @@
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Program, Stage } from '../../../protocol/district/district.ts';
-import { litBy } from '../../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { Light } from './lights.ts';
-import { type Judged, type JudgedPhase, stagePhases } from './phases.ts';
-import type { Pairs, SignalGroup } from './signal-groups.ts';
+import { type CheckedProgram, type CheckedPhase, filterStagePhases } from './phases.ts';
+import type { GroupRelations, SignalGroup } from './signal-groups.ts';
 
 /** The longest green that a district file allows. */
 const GREEN_S_MAX = 600;
@@ -25,60 +25,60 @@ export interface Staging {
 export interface GroupedLight {
   readonly light: Light;
   readonly groups: readonly SignalGroup[];
-  readonly pairs: Pairs;
+  readonly pairs: GroupRelations;
 }
 
 /** Builds the stages and programs of a traffic light from its checked phases. */
-export const stagesOf = (
-  crossroads: GroupedLight,
-  { phases, isWhole }: Pick<Judged, 'phases' | 'isWhole'>,
+export const buildStages = (
+  groupedLight: GroupedLight,
+  { phases, isWhole }: Pick<CheckedProgram, 'phases' | 'isWhole'>,
 ): Staging => {
   const stages: Stage[] = [];
-  const stageOf = (phase: JudgedPhase): Stage => {
-    const shown = show(crossroads.groups, phase);
-    const known = stages.find((stage) => content(stage) === content(shown));
-    if (known) return known;
-    const stage = { id: `s${stages.length + 1}`, ...shown };
+  const getOrAddStage = (phase: CheckedPhase): Stage => {
+    const greens = toStageGreens(groupedLight.groups, phase);
+    const existing = stages.find((stage) => stageKey(stage) === stageKey(greens));
+    if (existing) return existing;
+    const stage = { id: `s${stages.length + 1}`, ...greens };
     stages.push(stage);
     return stage;
   };
-  const walked = new Set(
-    crossroads.groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id),
+  const pedestrianGroups = new Set(
+    groupedLight.groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id),
   );
-  const chosen = new Map(stagePhases(phases).map((phase) => [phase, stageOf(phase)]));
+  const stageByPhase = new Map(filterStagePhases(phases).map((phase) => [phase, getOrAddStage(phase)]));
   const programs = [...new Set(phases.map(({ program }) => program))].flatMap((program) => {
-    const own = phases.filter((phase) => phase.program === program);
-    const cycleS = own.reduce((sum, { phase }) => sum + phase.durationS, 0);
-    const { steps, leadS } = courseOf(
-      fromWholeStage(withoutBrief(stepsOf(own, (phase) => chosen.get(phase), walked)), cycleS),
+    const programPhases = phases.filter((phase) => phase.program === program);
+    const cycleS = programPhases.reduce((sum, { phase }) => sum + phase.durationS, 0);
+    const { steps, leadS } = computeSplits(
+      mergeWrappedStage(removeBriefSteps(buildSteps(programPhases, (phase) => stageByPhase.get(phase), pedestrianGroups)), cycleS),
       cycleS,
     );
     return isWhole && steps.length > 0
       ? [{ id: program.id, offsetS: program.offsetS + leadS, steps }]
       : [];
   });
-  const made = missingStages(crossroads, stages);
-  const warnings = made.map((stage) => ({
-    place: crossroads.light.id,
-    message: `no safe stage of the network gives green to ${litBy(stage)[0]}; generated stage ${stage.id} for it`,
+  const generated = generateMissingStages(groupedLight, stages);
+  const warnings = generated.map((stage) => ({
+    place: groupedLight.light.id,
+    message: `no safe stage of the network gives green to ${greenGroupsOf(stage)[0]}; generated stage ${stage.id} for it`,
   }));
   return {
-    stages: [...stages, ...made],
+    stages: [...stages, ...generated],
     programs,
-    warnings: [...warnings, ...darkGroups(crossroads)],
+    warnings: [...warnings, ...warnAboutAlwaysRed(groupedLight)],
   };
 };
 
-const show = (groups: readonly SignalGroup[], { lit }: JudgedPhase): Omit<Stage, 'id'> => {
-  const as = (wanted: boolean) =>
+const toStageGreens = (groups: readonly SignalGroup[], { lit }: CheckedPhase): Omit<Stage, 'id'> => {
+  const selectGroups = (isPermissive: boolean) =>
     groups
-      .filter(({ signals: [first] }) => first && lit.get(first.link) === wanted)
+      .filter(({ signals: [first] }) => first && lit.get(first.link) === isPermissive)
       .map(({ id }) => id);
-  const permissive = as(true);
-  return { green: as(false), ...(permissive.length > 0 && { permissive }) };
+  const permissive = selectGroups(true);
+  return { green: selectGroups(false), ...(permissive.length > 0 && { permissive }) };
 };
 
-const content = ({ green, permissive }: Omit<Stage, 'id'>): string =>
+const stageKey = ({ green, permissive }: Omit<Stage, 'id'>): string =>
   JSON.stringify([green, permissive]);
 
 interface Step {
@@ -89,32 +89,32 @@ interface Step {
 }
 
 /** A green shorter than this is treated as part of the transition between two stages. */
-const BRIEF_S = 5;
+const BRIEF_GREEN_S = 5;
 
 /**
  * Returns a program's stages in order. Consecutive phases of the same stage without a yellow
  * between them form one step. A phase that only ends a pedestrian green starts no new step, because
  * pedestrian clearance is part of the following transition.
  */
-const stepsOf = (
-  phases: readonly JudgedPhase[],
-  stageOf: (phase: JudgedPhase) => Stage | undefined,
-  walked: ReadonlySet<string>,
+const buildSteps = (
+  phases: readonly CheckedPhase[],
+  stageOf: (phase: CheckedPhase) => Stage | undefined,
+  pedestrianGroups: ReadonlySet<string>,
 ): Step[] => {
   const steps: Step[] = [];
   let startS = 0;
   let last: Stage | undefined;
-  for (const judged of phases) {
-    const stage = stageOf(judged);
-    const { durationS } = judged.phase;
+  for (const checked of phases) {
+    const stage = stageOf(checked);
+    const { durationS } = checked.phase;
     const step = steps.at(-1);
-    const isCleared = stage && last && endsWalkAlone(last, stage, walked);
+    const isPedestrianClearance = stage && last && endsOnlyPedestrianGreens(last, stage, pedestrianGroups);
     if (step && stage && stage === last) {
       steps.splice(-1, 1, { ...step, greenS: step.greenS + durationS });
-    } else if (stage && !isCleared) {
+    } else if (stage && !isPedestrianClearance) {
       steps.push({ stage, startS, greenS: durationS });
     }
-    if (!isCleared) last = stage;
+    if (!isPedestrianClearance) last = stage;
     startS += durationS;
   }
   return steps;
@@ -125,29 +125,29 @@ const stepsOf = (
  * approach ends slightly before the other. Every stage must last its minimum green, so such steps
  * would lengthen the cycle.
  */
-const withoutBrief = (steps: readonly Step[]): Step[] => {
-  const left = [...steps];
-  for (let k = 0; k < left.length && left.length > 1; ) {
-    const at = (place: number) => left[(place + left.length) % left.length] as Step;
+const removeBriefSteps = (steps: readonly Step[]): Step[] => {
+  const remaining = [...steps];
+  for (let k = 0; k < remaining.length && remaining.length > 1; ) {
+    const at = (index: number) => remaining[(index + remaining.length) % remaining.length] as Step;
     const [before, step, after] = [at(k - 1), at(k), at(k + 1)];
-    const beside = new Set([...litBy(before.stage), ...litBy(after.stage)]);
-    const lit = litBy(step.stage);
-    if (step.greenS >= BRIEF_S || !lit.every((id) => beside.has(id))) {
+    const adjacentGreens = new Set([...greenGroupsOf(before.stage), ...greenGroupsOf(after.stage)]);
+    const lit = greenGroupsOf(step.stage);
+    if (step.greenS >= BRIEF_GREEN_S || !lit.every((id) => adjacentGreens.has(id))) {
       k += 1;
       continue;
     }
-    const ahead = new Set(litBy(after.stage));
+    const nextGreens = new Set(greenGroupsOf(after.stage));
     // An early start extends the next step's green; a late end is absorbed by the previous step.
-    if (k + 1 < left.length && lit.every((id) => ahead.has(id))) {
-      left[k + 1] = { ...after, startS: step.startS, greenS: after.greenS + step.greenS };
+    if (k + 1 < remaining.length && lit.every((id) => nextGreens.has(id))) {
+      remaining[k + 1] = { ...after, startS: step.startS, greenS: after.greenS + step.greenS };
     }
-    left.splice(k, 1);
+    remaining.splice(k, 1);
   }
-  return left;
+  return remaining;
 };
 
 /** Merges the first and last step of a program whose cycle starts in the middle of a stage. */
-const fromWholeStage = (steps: readonly Step[], cycleS: number): readonly Step[] => {
+const mergeWrappedStage = (steps: readonly Step[], cycleS: number): readonly Step[] => {
   const [first, last] = [steps[0], steps.at(-1)];
   if (!first || !last || steps.length < 2 || first.stage !== last.stage) return steps;
   const greenS = first.greenS + last.greenS;
@@ -158,76 +158,76 @@ const fromWholeStage = (steps: readonly Step[], cycleS: number): readonly Step[]
  * Returns the program steps with their splits, and the time from the program start to the first
  * step.
  */
-const courseOf = (
+const computeSplits = (
   steps: readonly Step[],
   cycleS: number,
 ): { readonly steps: Program['steps']; readonly leadS: number } => {
   const leadS = steps[0]?.startS ?? 0;
-  const within = (seconds: number) => Math.min(Math.round(seconds * 1000) / 1000, GREEN_S_MAX);
+  const clampSeconds = (seconds: number) => Math.min(Math.round(seconds * 1000) / 1000, GREEN_S_MAX);
   return {
     leadS,
     steps: steps.map(({ stage, startS, greenS }, k) => {
       const endS = steps[k + 1]?.startS ?? cycleS + leadS;
-      return { stage: stage.id, greenS: within(greenS), splitS: within(endS - startS) };
+      return { stage: stage.id, greenS: clampSeconds(greenS), splitS: clampSeconds(endS - startS) };
     }),
   };
 };
 
 /** True if stage `to` differs from stage `from` only in that some pedestrian greens have ended. */
-const endsWalkAlone = (from: Stage, to: Stage, walked: ReadonlySet<string>): boolean => {
+const endsOnlyPedestrianGreens = (from: Stage, to: Stage, pedestrianGroups: ReadonlySet<string>): boolean => {
   const ended = from.green.filter((id) => !to.green.includes(id));
   const isSubset = to.green.every((id) => from.green.includes(id));
   const isAlike = `${from.permissive ?? []}` === `${to.permissive ?? []}`;
-  return isSubset && isAlike && ended.length > 0 && ended.every((id) => walked.has(id));
+  return isSubset && isAlike && ended.length > 0 && ended.every((id) => pedestrianGroups.has(id));
 };
 
 /**
  * Generates stages for the signal groups that have none. Each stage is filled with compatible
  * groups, starting with those that have no stage yet.
  */
-const missingStages = (
+const generateMissingStages = (
   { light, groups, pairs }: GroupedLight,
   stages: readonly Stage[],
 ): Stage[] => {
   const table = conflictsOf(pairs);
   const served = new Set(stages.flatMap(({ green, permissive = [] }) => [...green, ...permissive]));
-  const usable = groups.filter((group) => !isDark(light, group)).map(({ id }) => id);
-  const yieldsWithin = new Set(
-    groups.filter((group) => isShared(light, group)).map(({ id }) => id),
+  const usable = groups.filter((group) => !isAlwaysRed(light, group)).map(({ id }) => id);
+  const permissiveOnly = new Set(
+    groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id),
   );
-  const made: Stage[] = [];
+  const generated: Stage[] = [];
   for (const id of usable) {
     if (served.has(id)) continue;
     const green = [id];
-    const lacking = usable.filter((other) => !served.has(other));
-    for (const other of [...lacking, ...usable]) {
+    const unserved = usable.filter((other) => !served.has(other));
+    for (const other of [...unserved, ...usable]) {
       const fits = green.every((lit) => lit !== other && table.allows(lit, false, other, false));
       if (fits) green.push(other);
     }
     for (const lit of green) served.add(lit);
-    const permissive = green.filter((lit) => yieldsWithin.has(lit));
-    made.push({
-      id: `s${stages.length + made.length + 1}`,
-      green: green.filter((lit) => !yieldsWithin.has(lit)),
+    const permissive = green.filter((lit) => permissiveOnly.has(lit));
+    generated.push({
+      id: `s${stages.length + generated.length + 1}`,
+      green: green.filter((lit) => !permissiveOnly.has(lit)),
       ...(permissive.length > 0 && { permissive }),
     });
   }
-  return made;
+  return generated;
 };
 
 /**
  * True if a group's own movements conflict without a right of way, so that it can never be green.
  */
-export const isDark = (light: Light, { signals }: SignalGroup): boolean =>
+export const isAlwaysRed = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => !light.relation(link, link).isSettled);
 
 /** True if a group's own movements conflict, so that its green can only be permissive. */
-export const isShared = (light: Light, { signals }: SignalGroup): boolean =>
+export const hasInternalConflict = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => light.relation(link, link).isFoe);
 
-const darkGroups = ({ light, groups }: GroupedLight): Warning[] =>
+const warnAboutAlwaysRed = ({ light, groups }: GroupedLight): Warning[] =>
   groups
-    .filter((group) => isDark(light, group))
+    .filter((group) => isAlwaysRed(light, group))
     .map(({ id }) => ({
       place: light.id,
       message: `${id} controls conflicting movements and stays red`,

@@ -13,16 +13,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SumoError } from '../error.ts';
-import { networkText } from '../files.ts';
+import { streamNetworkText } from '../files.ts';
 import { findSumo } from '../program.ts';
 import { readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
-import { xmlReader } from '../xml.ts';
+import { createXmlReader } from '../xml.ts';
 
 /** True if `head` is the start of an OpenStreetMap XML file. */
 export const isStreetMap = (head: string): boolean =>
   /^\s*(<\?xml[^>]*>\s*)?(<!--[\s\S]*?-->\s*)*<osm[\s>]/.test(head);
 
-const OPTIONS = [
+const NETCONVERT_OPTIONS = [
   '--xml-validation',
   'never',
   '--no-warnings',
@@ -41,19 +41,19 @@ const OPTIONS = [
  * Converts a map. Throws `SumoError` if `netconvert` is missing or fails, or the map has no traffic
  * signals.
  */
-export const networkOfStreetMap = async (file: string): Promise<SumoNetwork> => {
+export const convertStreetMap = async (file: string): Promise<SumoNetwork> => {
   const program = findSumo('netconvert', process.env);
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-map-'));
   try {
     const [map, network] = [join(folder, 'map.osm'), join(folder, 'map.net.xml')];
     await copyMap(file, map);
     const files = ['--osm-files', map, '--output-file', network];
-    await promisify(execFile)(program, [...OPTIONS, ...files], { cwd: folder }).catch(
+    await promisify(execFile)(program, [...NETCONVERT_OPTIONS, ...files], { cwd: folder }).catch(
       ({ stderr = '', message }: { stderr?: string; message: string }) => {
         throw new SumoError(`netconvert failed: ${stderr.trim() || message}`);
       },
     );
-    return await readSumoNetwork(networkText(network));
+    return await readSumoNetwork(streamNetworkText(network));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -62,7 +62,7 @@ export const networkOfStreetMap = async (file: string): Promise<SumoNetwork> => 
 const copyMap = async (from: string, to: string): Promise<void> => {
   const copy = await open(to, 'wx');
   try {
-    if (!(await copySignals(from, copy))) {
+    if (!(await copyAndDetectSignals(from, copy))) {
       throw new SumoError('the map has no traffic signals (highway=traffic_signals)');
     }
   } finally {
@@ -71,20 +71,20 @@ const copyMap = async (from: string, to: string): Promise<void> => {
 };
 
 /** Copies the map while parsing it. Returns true if it contains traffic signals. */
-const copySignals = async (from: string, copy: FileHandle): Promise<boolean> => {
+const copyAndDetectSignals = async (from: string, copy: FileHandle): Promise<boolean> => {
   let hasSignals = false;
-  const reader = xmlReader({
+  const reader = createXmlReader({
     open: (name, { k, v }) => {
-      const isPlace = name === 'tag' && (k === 'highway' || k === 'crossing');
-      if (isPlace && v?.includes('traffic_signals')) hasSignals = true;
+      const isSignalKey = name === 'tag' && (k === 'highway' || k === 'crossing');
+      if (isSignalKey && v?.includes('traffic_signals')) hasSignals = true;
     },
     fail: (message) => {
       throw new SumoError(message);
     },
   });
-  for await (const piece of networkText(from)) {
-    reader.write(piece);
-    await copy.write(piece);
+  for await (const chunk of streamNetworkText(from)) {
+    reader.write(chunk);
+    await copy.write(chunk);
   }
   reader.end();
   return hasSignals;

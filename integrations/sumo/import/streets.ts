@@ -7,7 +7,7 @@
  * takes that path.
  */
 import type { Link } from '../../../protocol/district/district.ts';
-import { insideLengths } from '../junction-insides.ts';
+import { createInternalLengthLookup } from '../junction-insides.ts';
 import type { SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
@@ -17,7 +17,7 @@ import type { SignalGroup } from './signal-groups.ts';
 export const STREET_M_MAX = 2000;
 
 /** An imported traffic light and its signal groups. */
-export interface Served {
+export interface ImportedLight {
   /** Id of the intersection in the district. `light` is the id of its traffic light in SUMO. */
   readonly id: string;
   readonly light: string;
@@ -25,29 +25,29 @@ export interface Served {
 }
 
 /** Returns the links between these traffic lights, in the order of the traffic lights. */
-export const streetsBetween = (served: readonly Served[], network: SumoNetwork): Link[] => {
-  const roads = roadsOf(network, new Set(served.map(({ light }) => light)));
-  const places = new Map(served.map(({ light }, k) => [light, k]));
-  const links = served.flatMap((start) =>
-    [...waysFrom(start, roads)]
-      .map(([light, way]) => ({ index: places.get(light) ?? -1, way }))
+export const findIntersectionLinks = (lights: readonly ImportedLight[], network: SumoNetwork): Link[] => {
+  const roads = buildRoadGraph(network, new Set(lights.map(({ light }) => light)));
+  const indexByLight = new Map(lights.map(({ light }, k) => [light, k]));
+  const links = lights.flatMap((start) =>
+    [...findShortestPaths(start, roads)]
+      .map(([light, way]) => ({ index: indexByLight.get(light) ?? -1, way }))
       .sort((a, b) => a.index - b.index)
       .flatMap(({ index, way }) => {
-        const end = served[index];
-        return end ? [linkOf({ start, end, way }, roads)] : [];
+        const end = lights[index];
+        return end ? [buildLink({ start, end, way }, roads)] : [];
       }),
   );
-  const leaving = new Map(served.map(({ id }): [string, Link[]] => [id, []]));
+  const leaving = new Map(lights.map(({ id }): [string, Link[]] => [id, []]));
   for (const link of links) leaving.get(link.from)?.push(link);
-  return links.filter((link) => !hasWayRound(link, leaving));
+  return links.filter((link) => !hasShorterAlternative(link, leaving));
 };
 
-interface Way {
+interface Path {
   readonly edges: readonly string[];
   readonly lengthM: number;
 }
 
-interface Roads {
+interface RoadGraph {
   readonly lights: ReadonlySet<string>;
   readonly edges: SumoNetwork['edges'];
   readonly leaving: ReadonlyMap<string, readonly SumoConnection[]>;
@@ -55,7 +55,7 @@ interface Roads {
   insideM(connection: SumoConnection): number;
 }
 
-const roadsOf = (network: SumoNetwork, lights: Roads['lights']): Roads => {
+const buildRoadGraph = (network: SumoNetwork, lights: RoadGraph['lights']): RoadGraph => {
   const { edges, connections } = network;
   const leaving = new Map<string, SumoConnection[]>();
   for (const connection of connections) {
@@ -66,7 +66,7 @@ const roadsOf = (network: SumoNetwork, lights: Roads['lights']): Roads => {
       else leaving.set(from, [connection]);
     }
   }
-  return { lights, edges, leaving, insideM: insideLengths(network) };
+  return { lights, edges, leaving, insideM: createInternalLengthLookup(network) };
 };
 
 const isStreet = (edge: SumoEdge | undefined): boolean =>
@@ -78,74 +78,74 @@ const lengthOf = (edge: SumoEdge | undefined): number => edge?.lanes[0]?.lengthM
  * Finds the shortest path from a traffic light's stop lines to those of each downstream traffic
  * light (Dijkstra's algorithm).
  */
-const waysFrom = ({ light, groups }: Served, roads: Roads): Map<string, Way> => {
-  const found = new Map<string, Way>();
-  const done = new Set<string>();
-  const open: Way[] = [];
-  const reach = (edges: readonly string[], lengthM: number) => {
+const findShortestPaths = ({ light, groups }: ImportedLight, roads: RoadGraph): Map<string, Path> => {
+  const pathsByLight = new Map<string, Path>();
+  const visited = new Set<string>();
+  const frontier: Path[] = [];
+  const enqueue = (edges: readonly string[], lengthM: number) => {
     const edge = edges.at(-1) ?? '';
-    if (isStreet(roads.edges.get(edge)) && lengthM <= STREET_M_MAX) open.push({ edges, lengthM });
+    if (isStreet(roads.edges.get(edge)) && lengthM <= STREET_M_MAX) frontier.push({ edges, lengthM });
   };
-  for (const { to } of outward(groups)) {
-    reach([to], insideTo(to, groups, roads) + lengthOf(roads.edges.get(to)));
+  for (const { to } of listForwardMovements(groups)) {
+    enqueue([to], junctionDistanceM(to, groups, roads) + lengthOf(roads.edges.get(to)));
   }
-  while (open.length > 0) {
-    const way = open.splice(nearest(open), 1)[0];
+  while (frontier.length > 0) {
+    const way = frontier.splice(indexOfShortest(frontier), 1)[0];
     const last = way?.edges.at(-1) ?? '';
-    if (!way || done.has(last)) continue;
-    done.add(last);
-    const onward = roads.leaving.get(last) ?? [];
-    const ahead = onward
+    if (!way || visited.has(last)) continue;
+    visited.add(last);
+    const outgoing = roads.leaving.get(last) ?? [];
+    const nextLight = outgoing
       .map(({ signal }) => signal?.light)
       .find((next) => next !== undefined && roads.lights.has(next));
-    if (ahead !== undefined) {
-      if (ahead !== light && !found.has(ahead)) found.set(ahead, way);
+    if (nextLight !== undefined) {
+      if (nextLight !== light && !pathsByLight.has(nextLight)) pathsByLight.set(nextLight, way);
       continue;
     }
-    for (const connection of onward) {
+    for (const connection of outgoing) {
       const lengthM = roads.insideM(connection) + lengthOf(roads.edges.get(connection.to));
-      reach([...way.edges, connection.to], way.lengthM + lengthM);
+      enqueue([...way.edges, connection.to], way.lengthM + lengthM);
     }
   }
-  return found;
+  return pathsByLight;
 };
 
-const nearest = (ways: readonly Way[]): number =>
-  ways.reduce((best, { lengthM }, k) => (lengthM < (ways[best]?.lengthM ?? 0) ? k : best), 0);
+const indexOfShortest = (paths: readonly Path[]): number =>
+  paths.reduce((best, { lengthM }, k) => (lengthM < (paths[best]?.lengthM ?? 0) ? k : best), 0);
 
 const movementsOf = (groups: readonly SignalGroup[]): SumoConnection[] =>
   groups.flatMap(({ signals }) => signals.flatMap(({ movements }) => movements));
 
 /** Returns the connections of these signal groups, except U-turns, which platoons do not take. */
-const outward = (groups: readonly SignalGroup[]): SumoConnection[] =>
+const listForwardMovements = (groups: readonly SignalGroup[]): SumoConnection[] =>
   movementsOf(groups).filter(({ direction }) => direction !== 't');
 
 /** Returns the distance across the junction to an edge, preferring straight connections. */
-const insideTo = (edge: string, groups: readonly SignalGroup[], roads: Roads): number => {
-  const into = outward(groups).filter(({ to }) => to === edge);
+const junctionDistanceM = (edge: string, groups: readonly SignalGroup[], roads: RoadGraph): number => {
+  const into = listForwardMovements(groups).filter(({ to }) => to === edge);
   const straight = into.filter(({ direction }) => direction === 's');
   return Math.min(...(straight.length > 0 ? straight : into).map(roads.insideM));
 };
 
-const linkOf = (
-  { start, end, way }: { start: Served; end: Served; way: Way },
-  { edges }: Roads,
+const buildLink = (
+  { start, end, way }: { start: ImportedLight; end: ImportedLight; way: Path },
+  { edges }: RoadGraph,
 ): Link => {
   const streets = way.edges.flatMap((id) => edges.get(id) ?? []);
   const seconds = streets.reduce((sum, edge) => sum + lengthOf(edge) / speedOf(edge), 0);
   const metres = streets.reduce((sum, edge) => sum + lengthOf(edge), 0);
   const first = way.edges[0];
   const last = way.edges.at(-1);
-  const which = (groups: readonly SignalGroup[], takes: (group: SignalGroup) => boolean) =>
-    groups.filter(takes).map(({ id }) => id);
+  const selectIds = (groups: readonly SignalGroup[], predicate: (group: SignalGroup) => boolean) =>
+    groups.filter(predicate).map(({ id }) => id);
   return {
     from: start.id,
     to: end.id,
-    lengthM: rounded(way.lengthM),
-    speedMps: rounded(metres / seconds),
+    lengthM: roundToHundredths(way.lengthM),
+    speedMps: roundToHundredths(metres / seconds),
     lanes: Math.min(...streets.map((edge) => vehicleLanes(edge).length)),
-    fromGroups: which(start.groups, (group) => outward([group]).some(({ to }) => to === first)),
-    toGroups: which(end.groups, (group) => movementsOf([group]).some(({ from }) => from === last)),
+    fromGroups: selectIds(start.groups, (group) => listForwardMovements([group]).some(({ to }) => to === first)),
+    toGroups: selectIds(end.groups, (group) => movementsOf([group]).some(({ from }) => from === last)),
   };
 };
 
@@ -154,9 +154,9 @@ const vehicleLanes = ({ lanes }: SumoEdge) => lanes.filter(({ kind }) => kind ==
 const speedOf = (edge: SumoEdge): number =>
   Math.max(...vehicleLanes(edge).map(({ speedMps }) => speedMps));
 
-const rounded = (value: number): number => Math.round(value * 100) / 100;
+const roundToHundredths = (value: number): number => Math.round(value * 100) / 100;
 
-const hasWayRound = (
+const hasShorterAlternative = (
   { from, to, lengthM }: Link,
   leaving: ReadonlyMap<string, readonly Link[]>,
 ): boolean =>

@@ -10,21 +10,21 @@ import type { Problem } from '../../../protocol/assert.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Program, Timetable } from '../../../protocol/district/district.ts';
 import {
-  type Part,
+  type GreenPart,
   RED_S_MIN,
-  runsOf,
-  timetableProblems,
+  computeGreenRuns,
+  checkTimetable,
 } from '../../../protocol/district/timetable.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { isYellow, type SumoProgram } from '../signal-programs.ts';
-import type { JudgedPhase } from './phases.ts';
-import type { Pairs, SignalGroup } from './signal-groups.ts';
-import { type FiledTimes, type TimesWanted, withShortGreens } from './signal-times.ts';
+import type { CheckedPhase } from './phases.ts';
+import type { GroupRelations, SignalGroup } from './signal-groups.ts';
+import { type ProgramChangeTimes, type TimingOverrides, lowerMinGreen } from './signal-times.ts';
 
 /** One green interval of a signal group in the SUMO program. */
-interface Shown {
+interface GreenInterval {
   readonly group: string;
-  readonly parts: readonly Part[];
+  readonly parts: readonly GreenPart[];
   /** Duration of the yellow that follows the green. */
   readonly yellowS: number;
   readonly isEndless: boolean;
@@ -36,26 +36,26 @@ interface Shown {
 }
 
 /** The green intervals of a program, as defined in the SUMO file. */
-export interface Course {
+export interface ProgramGreens {
   readonly cycleS: number;
-  readonly shown: readonly Shown[];
+  readonly shown: readonly GreenInterval[];
   /**
    * Returns the time from the end of a green to the next conflicting green, or the cycle length if
    * there is none.
    */
-  readonly gapS: (green: Shown) => number;
+  readonly gapS: (green: GreenInterval) => number;
 }
 
 /** Extracts the green intervals of the program that these phases belong to. */
-export const courseOf = (
+export const extractGreens = (
   groups: readonly SignalGroup[],
-  phases: readonly JudgedPhase[],
-  pairs: Pairs,
-): Course => {
-  const cycleS = rounded(phases.reduce((sum, { phase }) => sum + phase.durationS, 0));
+  phases: readonly CheckedPhase[],
+  pairs: GroupRelations,
+): ProgramGreens => {
+  const cycleS = roundToMs(phases.reduce((sum, { phase }) => sum + phase.durationS, 0));
   const table = conflictsOf(pairs);
-  const whole = groups.flatMap((group) => shownBy(group, phases, cycleS));
-  const starts = whole.flatMap(({ group, parts, isEndless }) =>
+  const intervals = groups.flatMap((group) => findGroupGreens(group, phases, cycleS));
+  const starts = intervals.flatMap(({ group, parts, isEndless }) =>
     parts.flatMap(({ permissive, fromS }, k) => {
       const isStart = k === 0 ? !isEndless : !permissive && parts[k - 1]?.permissive;
       return isStart ? [{ group, permissive, atS: fromS }] : [];
@@ -73,9 +73,9 @@ export const courseOf = (
     );
   return {
     cycleS,
-    shown: whole.flatMap((green) => withoutLostProtection(green, cycleS, nextFoeS)),
+    shown: intervals.flatMap((green) => splitAtLostProtection(green, cycleS, nextFoeS)),
     gapS: ({ group, parts, isCut }) => {
-      const last = parts.at(-1) as Part;
+      const last = parts.at(-1) as GreenPart;
       return isCut ? 0 : nextFoeS(group, last.permissive, last.untilS);
     },
   };
@@ -84,27 +84,27 @@ export const courseOf = (
 /**
  * Returns a signal group's uninterrupted greens, with times relative to the start of the program.
  */
-const shownBy = (
+const findGroupGreens = (
   { id, signals: [first] }: SignalGroup,
-  phases: readonly JudgedPhase[],
+  phases: readonly CheckedPhase[],
   cycleS: number,
-): Shown[] => {
+): GreenInterval[] => {
   if (!first || phases.length === 0) return [];
   const { link } = first;
-  const at = (k: number) => phases[k % phases.length] as JudgedPhase;
+  const at = (k: number) => phases[k % phases.length] as CheckedPhase;
   const isYellowAt = (k: number) => isYellow(at(k).phase.state[link]);
   const isGreenAt = (k: number) => !isYellowAt(k) && at(k).lit.has(link);
   const numbers = phases.map((_, k) => k);
   const starts = numbers.filter((k) => isGreenAt(k) && !isGreenAt(k + phases.length - 1));
   const isEndless = starts.length === 0 && isGreenAt(0);
   return (isEndless ? [0] : starts).map((start) => {
-    const parts: Part[] = [];
-    let atS = rounded(numbers.slice(0, start).reduce((sum, k) => sum + at(k).phase.durationS, 0));
+    const parts: GreenPart[] = [];
+    let atS = roundToMs(numbers.slice(0, start).reduce((sum, k) => sum + at(k).phase.durationS, 0));
     let k = start;
     for (; isGreenAt(k) && k < start + phases.length; k++) {
       const permissive = at(k).lit.get(link) === true;
       const fromS = atS;
-      atS = rounded(atS + at(k).phase.durationS);
+      atS = roundToMs(atS + at(k).phase.durationS);
       const last = parts.at(-1);
       if (last?.permissive === permissive) parts.splice(-1, 1, { ...last, untilS: atS });
       else parts.push({ permissive, fromS, untilS: atS });
@@ -118,56 +118,56 @@ const shownBy = (
 type NextFoe = (group: string, permissive: boolean, atS: number) => number;
 
 /** Splits a green where it changes from protected to permissive and a conflicting green starts. */
-const withoutLostProtection = (green: Shown, cycleS: number, nextFoeS: NextFoe): Shown[] => {
+const splitAtLostProtection = (green: GreenInterval, cycleS: number, nextFoeS: NextFoe): GreenInterval[] => {
   const { group, isEndless } = green;
-  const parts = isEndless ? within(green.parts, [0, 2 * cycleS], cycleS) : green.parts;
-  const turn = parts.findIndex((part, k) => part.permissive && parts[k - 1]?.permissive === false);
-  const [turned, last] = [parts[turn], parts.at(-1)];
-  if (!turned || !last) return [green];
-  const foeS = rounded(turned.fromS + nextFoeS(group, false, turned.fromS));
-  if (foeS >= (isEndless ? turned.untilS : last.untilS)) return [green];
+  const parts = isEndless ? clipParts(green.parts, [0, 2 * cycleS], cycleS) : green.parts;
+  const index = parts.findIndex((part, k) => part.permissive && parts[k - 1]?.permissive === false);
+  const [firstPermissive, last] = [parts[index], parts.at(-1)];
+  if (!firstPermissive || !last) return [green];
+  const foeS = roundToMs(firstPermissive.fromS + nextFoeS(group, false, firstPermissive.fromS));
+  if (foeS >= (isEndless ? firstPermissive.untilS : last.untilS)) return [green];
   const after = isEndless
-    ? within(parts, [foeS, foeS + cycleS], cycleS)
-    : within(parts, [foeS, last.untilS]);
-  const rest: Shown = { ...green, parts: after, isEndless: false };
-  if (isEndless) return withoutLostProtection({ ...rest, isCut: true }, cycleS, nextFoeS);
-  const before = within(parts, [(parts[0] as Part).fromS, foeS]);
+    ? clipParts(parts, [foeS, foeS + cycleS], cycleS)
+    : clipParts(parts, [foeS, last.untilS]);
+  const rest: GreenInterval = { ...green, parts: after, isEndless: false };
+  if (isEndless) return splitAtLostProtection({ ...rest, isCut: true }, cycleS, nextFoeS);
+  const before = clipParts(parts, [(parts[0] as GreenPart).fromS, foeS]);
   return [
     { ...green, parts: before, yellowS: 0, isCut: true },
-    ...withoutLostProtection(rest, cycleS, nextFoeS),
+    ...splitAtLostProtection(rest, cycleS, nextFoeS),
   ];
 };
 
 /** Clips green parts to a time range. If `cycleS` is given, the parts repeat with that period. */
-const within = (
-  parts: readonly Part[],
+const clipParts = (
+  parts: readonly GreenPart[],
   [fromS, untilS]: readonly [number, number],
   cycleS?: number,
-): Part[] => {
+): GreenPart[] => {
   const shifts = cycleS === undefined ? [0] : [0, cycleS, 2 * cycleS];
-  const found: Part[] = [];
+  const clipped: GreenPart[] = [];
   for (const shiftS of shifts) {
     for (const part of parts) {
-      const one = {
+      const shifted = {
         ...part,
         fromS: Math.max(part.fromS + shiftS, fromS),
         untilS: Math.min(part.untilS + shiftS, untilS),
       };
-      const last = found.at(-1);
-      if (one.untilS <= Math.max(one.fromS, last?.untilS ?? 0)) continue;
-      if (last?.permissive === one.permissive)
-        found[found.length - 1] = { ...last, untilS: one.untilS };
-      else found.push(one);
+      const last = clipped.at(-1);
+      if (shifted.untilS <= Math.max(shifted.fromS, last?.untilS ?? 0)) continue;
+      if (last?.permissive === shifted.permissive)
+        clipped[clipped.length - 1] = { ...last, untilS: shifted.untilS };
+      else clipped.push(shifted);
     }
   }
-  return found;
+  return clipped;
 };
 
 /**
  * Returns a signal group's shortest yellow and intergreen times in the program, or undefined if
  * none of its greens ends.
  */
-export const filedTimesOf = ({ shown, gapS }: Course, group: string): FiledTimes | undefined => {
+export const findChangeTimes = ({ shown, gapS }: ProgramGreens, group: string): ProgramChangeTimes | undefined => {
   const greens = shown.filter((one) => one.group === group && !one.isEndless && !one.isCut);
   if (greens.length === 0) return undefined;
   return {
@@ -176,14 +176,14 @@ export const filedTimesOf = ({ shown, gapS }: Course, group: string): FiledTimes
   };
 };
 
-interface Described {
+interface SourceProgram {
   readonly light: string;
-  readonly course: Course;
-  readonly pairs: Pairs;
+  readonly course: ProgramGreens;
+  readonly pairs: GroupRelations;
   readonly programs: readonly SumoProgram[];
 }
 
-interface Run {
+interface TimedPrograms {
   readonly groups: Group[];
   readonly programs: readonly Program[];
 }
@@ -193,61 +193,61 @@ interface Run {
  * gets no timetable if its greens are too short for the groups' signal times.
  */
 export const withTimetable = (
-  { light, course, pairs, programs }: Described,
-  { groups, programs: [first, ...others] }: Run,
-  wanted: TimesWanted,
-): Run & { readonly warnings: Warning[] } => {
+  { light, course, pairs, programs }: SourceProgram,
+  { groups, programs: [first, ...others] }: TimedPrograms,
+  overrides: TimingOverrides,
+): TimedPrograms & { readonly warnings: Warning[] } => {
   if (!first) return { groups, programs: [], warnings: [] };
   const leadS = first.offsetS - (programs[0]?.offsetS ?? 0);
-  const timetable = timetableOf(course, { groups, leadS, amberS: wanted.amberS });
-  const timed = groups.map((group) => {
+  const timetable = buildTimetable(course, { groups, leadS, amberS: overrides.amberS });
+  const timedGroups = groups.map((group) => {
     // Use the program's original greens, so that extended pedestrian clearance does not lower a
     // minimum green.
-    const greens = wanted.asFiled
-      ? runsOf(timetable, group)
+    const greens = overrides.asFiled
+      ? computeGreenRuns(timetable, group)
       : course.shown.filter((green) => green.group === group.id).map(spanOf);
     const lengths = greens.map(({ fromS, untilS, isEndless }) =>
-      isEndless ? Number.POSITIVE_INFINITY : rounded(untilS - fromS),
+      isEndless ? Number.POSITIVE_INFINITY : roundToMs(untilS - fromS),
     );
-    return withShortGreens(group, { programs, shortestS: Math.min(...lengths) }, wanted);
+    return lowerMinGreen(group, { programs, shortestS: Math.min(...lengths) }, overrides);
   });
-  const [problem] = timetableProblems({ groups: timed, ...pairs }, timetable);
+  const [problem] = checkTimetable({ groups: timedGroups, ...pairs }, timetable);
   // Deviations from the program are reported only if it is meant to run unchanged (`asFiled`).
-  const remarks = wanted.asFiled ? (problem ? [unfit(problem)] : exceptionsIn(course, groups)) : [];
-  const warnings = remarks.map((message) => ({ place: `${light} program ${first.id}`, message }));
+  const messages = overrides.asFiled ? (problem ? [formatTimetableProblem(problem)] : describeInsertedAmbers(course, groups)) : [];
+  const warnings = messages.map((message) => ({ place: `${light} program ${first.id}`, message }));
   if (problem) return { groups, programs: [first, ...others], warnings };
-  return { groups: timed, programs: [{ ...first, timetable }, ...others], warnings };
+  return { groups: timedGroups, programs: [{ ...first, timetable }, ...others], warnings };
 };
 
-const spanOf = ({ parts, isEndless }: Shown) => ({
+const spanOf = ({ parts, isEndless }: GreenInterval) => ({
   fromS: parts[0]?.fromS ?? 0,
   untilS: parts.at(-1)?.untilS ?? 0,
   isEndless,
 });
 
-const unfit = ({ message }: Problem): string =>
+const formatTimetableProblem = ({ message }: Problem): string =>
   `cannot be run with its exact timing because ${message}; its stages are run instead`;
 
 /** Returns warnings for the signal groups that show amber where the SUMO program has no yellow. */
-const exceptionsIn = ({ shown }: Course, groups: readonly Group[]): string[] => {
-  const named = (holds: (green: Shown) => boolean) =>
+const describeInsertedAmbers = ({ shown }: ProgramGreens, groups: readonly Group[]): string[] => {
+  const listGroups = (predicate: (green: GreenInterval) => boolean) =>
     groups
       .filter(
-        ({ id, kind }) => kind !== 'pedestrian' && shown.some((g) => g.group === id && holds(g)),
+        ({ id, kind }) => kind !== 'pedestrian' && shown.some((g) => g.group === id && predicate(g)),
       )
       .map(({ id }) => id)
       .join(', ');
-  const cut = named(({ isCut }) => isCut === true);
-  const bare = named(({ yellowS, isCut, isEndless }) => yellowS === 0 && !isCut && !isEndless);
+  const cut = listGroups(({ isCut }) => isCut === true);
+  const withoutYellow = listGroups(({ yellowS, isCut, isEndless }) => yellowS === 0 && !isCut && !isEndless);
   return [
     ...(cut
       ? [`changes ${cut} from protected to permissive without yellow; amber is inserted`]
       : []),
-    ...(bare ? [`has no yellow after the green of ${bare}; amber is inserted`] : []),
+    ...(withoutYellow ? [`has no yellow after the green of ${withoutYellow}; amber is inserted`] : []),
   ];
 };
 
-interface Fit {
+interface TimetableOptions {
   readonly groups: readonly Group[];
   /**
    * Time from the start of the program to the first stage, which is the origin of the timetable.
@@ -261,21 +261,21 @@ interface Fit {
 const GREEN_S_MIN = 1;
 
 /** Builds the timetable, applying the signal times of these groups. */
-const timetableOf = (
-  { cycleS, shown: filed, gapS }: Course,
-  { groups, leadS, amberS: amberSMax = Number.POSITIVE_INFINITY }: Fit,
+const buildTimetable = (
+  { cycleS, shown: original, gapS }: ProgramGreens,
+  { groups, leadS, amberS: amberSMax = Number.POSITIVE_INFINITY }: TimetableOptions,
 ): Timetable => {
-  const shown = filed.map((green) => ({ ...green, yellowS: Math.min(green.yellowS, amberSMax) }));
+  const shown = original.map((green) => ({ ...green, yellowS: Math.min(green.yellowS, amberSMax) }));
   const greens: Timetable['greens'] = {};
   for (const group of groups) {
-    const own = shown.filter((green) => green.group === group.id);
-    const rows = fittedGreens({ cycleS, shown, gapS }, group, own, groups).flatMap(
+    const groupGreens = shown.filter((green) => green.group === group.id);
+    const rows = fitGreens({ cycleS, shown, gapS }, group, groupGreens, groups).flatMap(
       ({ parts, amberS }) =>
         parts.map(({ permissive, fromS, untilS }, k) => {
           const startS = mod(fromS - leadS, cycleS);
           return {
             fromS: startS,
-            untilS: rounded(startS + untilS - fromS),
+            untilS: roundToMs(startS + untilS - fromS),
             ...(permissive && { permissive }),
             ...(k === parts.length - 1 && amberS > group.amberS && { amberS }),
           };
@@ -283,40 +283,40 @@ const timetableOf = (
     );
     if (rows.length > 0) greens[group.id] = rows;
   }
-  return { cycleS: rounded(cycleS), greens };
+  return { cycleS: roundToMs(cycleS), greens };
 };
 
 /**
  * Adjusts one signal group's greens so that each starts after a red and ends early enough for its
  * clearance.
  */
-const fittedGreens = (
-  { cycleS, gapS }: Course,
+const fitGreens = (
+  { cycleS, gapS }: ProgramGreens,
   { amberS, redClearanceS }: Group,
-  own: readonly Shown[],
+  groupGreens: readonly GreenInterval[],
   groups: readonly Group[],
-): { readonly parts: Part[]; readonly amberS: number }[] => {
+): { readonly parts: GreenPart[]; readonly amberS: number }[] => {
   const clearS = redClearanceS + Math.max(0, ...groups.map((group) => group.redAmberS ?? 0));
-  const ends = own.map((green) => {
-    const { untilS } = green.parts.at(-1) as Part;
+  const ends = groupGreens.map((green) => {
+    const { untilS } = green.parts.at(-1) as GreenPart;
     if (green.isEndless) return { endS: untilS, amberS };
     const gap = green.isCut ? 0 : gapS(green);
-    const endS = gap < cycleS ? Math.min(untilS, rounded(untilS + gap - clearS - amberS)) : untilS;
+    const endS = gap < cycleS ? Math.min(untilS, roundToMs(untilS + gap - clearS - amberS)) : untilS;
     return { endS, amberS: endS < untilS ? amberS : Math.max(green.yellowS, amberS) };
   });
-  return own.map((green, k) => {
+  return groupGreens.map((green, k) => {
     const { endS, amberS: lastS } = ends[k] as (typeof ends)[number];
     if (green.isEndless) return { parts: [...green.parts], amberS };
     const before = ends.at(k - 1) as (typeof ends)[number];
     const redS = before.endS + before.amberS + RED_S_MIN - (k === 0 ? cycleS : 0);
-    const startS = Math.max((green.parts[0] as Part).fromS, rounded(redS));
+    const startS = Math.max((green.parts[0] as GreenPart).fromS, roundToMs(redS));
     const untilS = Math.max(endS, startS + GREEN_S_MIN);
-    const parts = within(green.parts, [startS, untilS]);
+    const parts = clipParts(green.parts, [startS, untilS]);
     // Keep a green that would disappear, so that timetable validation reports it.
-    const last = { ...(green.parts.at(-1) as Part), fromS: startS, untilS };
+    const last = { ...(green.parts.at(-1) as GreenPart), fromS: startS, untilS };
     return { parts: parts.length > 0 ? parts : [last], amberS: lastS };
   });
 };
 
-const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
-const mod = (value: number, by: number): number => rounded(((rounded(value) % by) + by) % by) % by;
+const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+const mod = (value: number, modulus: number): number => roundToMs(((roundToMs(value) % modulus) + modulus) % modulus) % modulus;

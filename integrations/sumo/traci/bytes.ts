@@ -28,7 +28,7 @@ export class ByteReader {
     return this.#offset;
   }
 
-  get left(): number {
+  get remaining(): number {
     return this.#bytes.length - this.#offset;
   }
 
@@ -64,9 +64,9 @@ export class ByteReader {
   count(bytesMin: number): number {
     const start = this.#offset;
     const count = this.integer();
-    if (count < 0 || count * bytesMin > this.left) {
+    if (count < 0 || count * bytesMin > this.remaining) {
       this.fail(
-        `${count} items of at least ${bytesMin} bytes do not fit in the remaining ${this.left} bytes`,
+        `${count} items of at least ${bytesMin} bytes do not fit in the remaining ${this.remaining} bytes`,
         start,
       );
     }
@@ -87,7 +87,7 @@ export class ByteReader {
 
   texts(): string[] {
     const texts: string[] = [];
-    for (let left = this.count(4); left > 0; left--) texts.push(this.text());
+    for (let remaining = this.count(4); remaining > 0; remaining--) texts.push(this.text());
     return texts;
   }
 
@@ -97,8 +97,8 @@ export class ByteReader {
    */
   block<T>(read: (code: number) => T): T {
     const start = this.#offset;
-    const short = this.unsignedByte();
-    const length = short === 0 ? this.integer() : short;
+    const shortLength = this.unsignedByte();
+    const length = shortLength === 0 ? this.integer() : shortLength;
     const end = start + length;
     if (length <= this.#offset - start || end > this.#bytes.length) {
       this.fail(`invalid length ${length}`, start);
@@ -121,7 +121,7 @@ export class ByteReader {
 
   #advance(count: number): number {
     const start = this.#offset;
-    if (count > this.left) this.fail(`unexpected end of message; expected ${count} bytes`);
+    if (count > this.remaining) this.fail(`unexpected end of message; expected ${count} bytes`);
     this.#offset = start + count;
     return start;
   }

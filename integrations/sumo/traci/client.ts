@@ -9,17 +9,17 @@
  * native module, which every host would have to build.
  */
 import {
-  askVersion,
+  getVersion,
   type Command,
   closeSimulation,
   type OutcomesOf,
-  readAnswers,
+  parseResponses,
   setOrder,
   stepTo,
   type Version,
 } from './commands.ts';
 import { TraciError } from './error.ts';
-import { MessageReader, messageOf } from './frames.ts';
+import { MessageReader, encodeMessage } from './frames.ts';
 import type { Observations } from './observations.ts';
 
 /** A byte stream connection to SUMO. */
@@ -33,7 +33,7 @@ export interface Pipe {
 export interface PipeListener {
   received(bytes: Uint8Array): void;
   /** Called once when the connection closes, with a description of the reason. */
-  ended(why: string): void;
+  ended(reason: string): void;
 }
 
 export type OpenPipe = (listener: PipeListener) => Pipe;
@@ -42,16 +42,16 @@ export type OpenPipe = (listener: PipeListener) => Pipe;
  * The oldest supported TraCI API version, that of SUMO 1.15 (2022). It uses seconds for times, and
  * the program format that this client parses.
  */
-export const API_MIN = 20;
+export const API_VERSION_MIN = 20;
 /** Default response timeout. A large network takes seconds per step and minutes to load. */
-export const ANSWER_MS_MAX = 120_000;
+export const RESPONSE_TIMEOUT_MS = 120_000;
 /** Maximum number of messages that are awaiting a response. */
-const WAITING_MAX = 1000;
+const PENDING_MAX = 1000;
 
-interface Waiting {
+interface PendingRequest {
   readonly commands: readonly Command<unknown>[];
-  answered(outcomes: readonly unknown[]): void;
-  failed(error: TraciError): void;
+  onResponse(outcomes: readonly unknown[]): void;
+  onError(error: TraciError): void;
 }
 
 /** The result of a step, and the errors of the commands in the same message that SUMO rejected. */
@@ -67,34 +67,34 @@ export interface ClientOptions {
 export class TraciClient {
   readonly #pipe: Pipe;
   readonly #reader = new MessageReader();
-  readonly #waiting: Waiting[] = [];
-  readonly #answerMsMax: number;
-  #patience: ReturnType<typeof setTimeout> | undefined;
-  #end: TraciError | undefined;
+  readonly #pending: PendingRequest[] = [];
+  readonly #responseTimeoutMs: number;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #closeError: TraciError | undefined;
 
-  constructor({ open, answerMsMax = ANSWER_MS_MAX }: ClientOptions) {
-    this.#answerMsMax = answerMsMax;
+  constructor({ open, answerMsMax = RESPONSE_TIMEOUT_MS }: ClientOptions) {
+    this.#responseTimeoutMs = answerMsMax;
     this.#pipe = open({
-      received: (bytes) => this.#heard(bytes),
-      ended: (why) => this.#fail(new TraciError('closed', why), false),
+      received: (bytes) => this.#onData(bytes),
+      ended: (reason) => this.#fail(new TraciError('closed', reason), false),
     });
   }
 
   /**
    * Performs the handshake. Rejects and closes the connection if SUMO's TraCI version is too old.
    */
-  async greet(place = 1): Promise<Version> {
-    const version = await this.ask(askVersion);
-    if (version.api < API_MIN) {
+  async handshake(order = 1): Promise<Version> {
+    const version = await this.request(getVersion);
+    if (version.api < API_VERSION_MIN) {
       const { api, software } = version;
       const error = new TraciError(
         'version',
-        `${software} uses TraCI version ${api}, but at least ${API_MIN} (SUMO 1.15) is required`,
+        `${software} uses TraCI version ${api}, but at least ${API_VERSION_MIN} (SUMO 1.15) is required`,
       );
       this.#fail(error, true);
       throw error;
     }
-    await this.ask(setOrder(place));
+    await this.request(setOrder(order));
     return version;
   }
 
@@ -102,8 +102,8 @@ export class TraciClient {
    * Sends one command. Rejects with `TraciError` if SUMO rejects the command or the connection
    * fails.
    */
-  async ask<T>(command: Command<T>): Promise<T> {
-    const [outcome] = await this.askAll([command] as const);
+  async request<T>(command: Command<T>): Promise<T> {
+    const [outcome] = await this.requestAll([command] as const);
     if ('refused' in outcome) throw outcome.refused;
     return outcome.value;
   }
@@ -112,21 +112,21 @@ export class TraciClient {
    * Sends several commands in one message. A command that SUMO rejects is returned as an outcome
    * and does not reject the promise.
    */
-  askAll<const C extends readonly Command<unknown>[]>(commands: C): Promise<OutcomesOf<C>> {
+  requestAll<const C extends readonly Command<unknown>[]>(commands: C): Promise<OutcomesOf<C>> {
     return new Promise((resolve, reject) => {
-      if (this.#end) return reject(this.#end);
-      if (this.#waiting.length >= WAITING_MAX) {
+      if (this.#closeError) return reject(this.#closeError);
+      if (this.#pending.length >= PENDING_MAX) {
         return reject(
-          new TraciError('tooLong', `${WAITING_MAX} messages are already awaiting a response`),
+          new TraciError('tooLong', `${PENDING_MAX} messages are already awaiting a response`),
         );
       }
-      const message = messageOf(commands.map(({ bytes }) => bytes));
-      this.#waiting.push({
+      const message = encodeMessage(commands.map(({ bytes }) => bytes));
+      this.#pending.push({
         commands,
-        answered: (outcomes) => resolve(outcomes as unknown as OutcomesOf<C>),
-        failed: reject,
+        onResponse: (outcomes) => resolve(outcomes as unknown as OutcomesOf<C>),
+        onError: reject,
       });
-      if (this.#waiting.length === 1) this.#wait();
+      if (this.#pending.length === 1) this.#restartTimer();
       this.#pipe.write(message);
     });
   }
@@ -136,7 +136,7 @@ export class TraciClient {
    * `timeS`.
    */
   async step(before: readonly Command<unknown>[] = [], timeS = 0): Promise<Step> {
-    const outcomes = await this.askAll([...before, stepTo(timeS)]);
+    const outcomes = await this.requestAll([...before, stepTo(timeS)]);
     const refused = outcomes.flatMap((outcome) => ('refused' in outcome ? [outcome.refused] : []));
     const last = outcomes.at(-1);
     if (!last || 'refused' in last)
@@ -146,50 +146,50 @@ export class TraciClient {
 
   /** Closes the simulation. Resolves with true if SUMO acknowledged the command. */
   async close(): Promise<boolean> {
-    const isTaken = await this.ask(closeSimulation).then(
+    const isAcknowledged = await this.request(closeSimulation).then(
       () => true,
       () => false,
     );
     this.#fail(new TraciError('closed', 'the client has closed the simulation'), true);
-    return isTaken;
+    return isAcknowledged;
   }
 
-  #heard(bytes: Uint8Array): void {
+  #onData(bytes: Uint8Array): void {
     try {
-      this.#reader.read(bytes, (message) => this.#answer(message));
+      this.#reader.read(bytes, (message) => this.#onResponse(message));
     } catch (error) {
       if (!(error instanceof TraciError)) throw error;
       this.#fail(error, true);
     }
   }
 
-  #answer(message: Uint8Array): void {
-    const waiting = this.#waiting[0];
-    if (!waiting) throw new TraciError('malformed', 'received an unsolicited response from SUMO');
-    const outcomes = readAnswers(message, waiting.commands);
-    this.#waiting.shift();
-    this.#wait();
-    waiting.answered(outcomes);
+  #onResponse(message: Uint8Array): void {
+    const pending = this.#pending[0];
+    if (!pending) throw new TraciError('malformed', 'received an unsolicited response from SUMO');
+    const outcomes = parseResponses(message, pending.commands);
+    this.#pending.shift();
+    this.#restartTimer();
+    pending.onResponse(outcomes);
   }
 
   /** Restarts the response timeout for the oldest pending request. */
-  #wait(): void {
-    clearTimeout(this.#patience);
-    const command = this.#waiting[0]?.commands.at(-1)?.name;
+  #restartTimer(): void {
+    clearTimeout(this.#timer);
+    const command = this.#pending[0]?.commands.at(-1)?.name;
     if (command === undefined) return;
-    this.#patience = setTimeout(() => {
+    this.#timer = setTimeout(() => {
       this.#fail(
-        new TraciError('late', `no response within ${this.#answerMsMax} ms`, { command }),
+        new TraciError('late', `no response within ${this.#responseTimeoutMs} ms`, { command }),
         true,
       );
-    }, this.#answerMsMax);
+    }, this.#responseTimeoutMs);
   }
 
-  #fail(error: TraciError, isOurs: boolean): void {
-    if (this.#end) return;
-    this.#end = error;
-    clearTimeout(this.#patience);
-    if (isOurs) this.#pipe.end();
-    for (const { failed } of this.#waiting.splice(0)) failed(error);
+  #fail(error: TraciError, shouldClosePipe: boolean): void {
+    if (this.#closeError) return;
+    this.#closeError = error;
+    clearTimeout(this.#timer);
+    if (shouldClosePipe) this.#pipe.end();
+    for (const { onError } of this.#pending.splice(0)) onError(error);
   }
 }

@@ -6,7 +6,7 @@
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { TraciError } from './error.ts';
 import { type Observations, readObservations } from './observations.ts';
-import { hex, readValue, writeValue } from './value-types.ts';
+import { formatHex, readValue, writeValue } from './value-types.ts';
 import {
   type Domain,
   type Setting,
@@ -41,14 +41,14 @@ export type OutcomesOf<C extends readonly Command<unknown>[]> = {
 /**
  * Parses the responses to the commands of one message. Throws `TraciError` if they are malformed.
  */
-export const readAnswers = <C extends readonly Command<unknown>[]>(
+export const parseResponses = <C extends readonly Command<unknown>[]>(
   message: Uint8Array,
   commands: C,
 ): OutcomesOf<C> => {
   const reader = new ByteReader(message);
   const outcomes = commands.map((command) => readOutcome(reader, command));
   reader.command = '';
-  if (reader.left > 0) reader.fail(`${reader.left} unexpected bytes after the last response`);
+  if (reader.remaining > 0) reader.fail(`${reader.remaining} unexpected bytes after the last response`);
   return outcomes as unknown as OutcomesOf<C>;
 };
 
@@ -57,7 +57,7 @@ const readOutcome = (reader: ByteReader, command: Command<unknown>): Outcome<unk
   reader.variable = '';
   const status = reader.block((code) => {
     if (code !== command.code)
-      reader.fail(`received the status of command ${hex(code)}, expected ${hex(command.code)}`);
+      reader.fail(`received the status of command ${formatHex(code)}, expected ${formatHex(command.code)}`);
     return { result: reader.unsignedByte(), description: reader.text() };
   });
   if (status.result === 0) return { value: command.read(reader) };
@@ -65,8 +65,8 @@ const readOutcome = (reader: ByteReader, command: Command<unknown>): Outcome<unk
   if (command.answerCode !== undefined && reader.nextCode() === command.answerCode) {
     command.read(reader);
   }
-  const why = status.description || `result ${hex(status.result)}`;
-  return { refused: new TraciError('refused', why, { command: command.name }) };
+  const reason = status.description || `result ${formatHex(status.result)}`;
+  return { refused: new TraciError('refused', reason, { command: command.name }) };
 };
 
 export interface Version {
@@ -76,28 +76,28 @@ export interface Version {
   readonly software: string;
 }
 
-export const askVersion: Command<Version> = {
+export const getVersion: Command<Version> = {
   name: 'version',
   code: 0x00,
   bytes: new ByteWriter().block(0x00),
   read: (reader) =>
     reader.block((code) => {
-      if (code !== 0x00) reader.fail(`${hex(code)} is not a version response`);
+      if (code !== 0x00) reader.fail(`${formatHex(code)} is not a version response`);
       return { api: reader.integer(), software: reader.text() };
     }),
 };
 
-const nothing = () => undefined;
+const readNothing = () => undefined;
 
 /**
  * Sets this client's execution order among several clients. It must directly follow the version
  * command.
  */
-export const setOrder = (place: number): Command<undefined> => ({
+export const setOrder = (order: number): Command<undefined> => ({
   name: 'order',
   code: 0x03,
-  bytes: new ByteWriter().integer(place).block(0x03),
-  read: nothing,
+  bytes: new ByteWriter().integer(order).block(0x03),
+  read: readNothing,
 });
 
 /** Runs one simulation step, or all steps up to `timeS`. */
@@ -113,7 +113,7 @@ export const closeSimulation: Command<undefined> = {
   name: 'close',
   code: 0x7f,
   bytes: new ByteWriter().block(0x7f),
-  read: nothing,
+  read: readNothing,
 };
 
 /** Retrieves one variable of one object. */
@@ -132,8 +132,8 @@ export const get = <V extends Variables, K extends keyof V & string>(
       .block(0xa0 + number),
     read: (reader) =>
       reader.block((code) => {
-        const isAnswer = code === 0xb0 + number && reader.unsignedByte() === variable;
-        if (!isAnswer || reader.text() !== id)
+        const isMatch = code === 0xb0 + number && reader.unsignedByte() === variable;
+        if (!isMatch || reader.text() !== id)
           reader.fail('the response does not match the request');
         return readValue(reader, type);
       }),
@@ -157,6 +157,6 @@ export const setTrafficLight = <K extends keyof Settings>(
     name: `set traffic light ${id}, ${key}`,
     code,
     bytes: writer.block(code),
-    read: nothing,
+    read: readNothing,
   };
 };

@@ -16,7 +16,7 @@
 export type TraciFault = 'malformed' | 'tooLong' | 'refused' | 'late' | 'closed' | 'version';
 
 /** The location of an error within a response. */
-export interface TraciPlace {
+export interface TraciErrorLocation {
   /** A description of the command. */
   readonly command?: string;
   readonly variable?: string;
@@ -28,17 +28,17 @@ export interface TraciPlace {
 export class TraciError extends Error {
   override readonly name = 'TraciError';
   readonly fault: TraciFault;
-  readonly place: TraciPlace;
+  readonly location: TraciErrorLocation;
 
-  constructor(fault: TraciFault, message: string, place: TraciPlace = {}) {
-    super(placed(message, place));
+  constructor(fault: TraciFault, message: string, location: TraciErrorLocation = {}) {
+    super(formatMessage(message, location));
     this.fault = fault;
-    this.place = place;
+    this.location = location;
   }
 }
 
-const placed = (message: string, { command, variable, offset }: TraciPlace): string => {
-  const what = [command, variable].filter(Boolean).join(', ');
-  const where = offset === undefined ? '' : ` (byte ${offset})`;
-  return `${what && `${what}: `}${message}${where}`;
+const formatMessage = (message: string, { command, variable, offset }: TraciErrorLocation): string => {
+  const prefix = [command, variable].filter(Boolean).join(', ');
+  const suffix = offset === undefined ? '' : ` (byte ${offset})`;
+  return `${prefix && `${prefix}: `}${message}${suffix}`;
 };

@@ -5,7 +5,7 @@
  */
 import { TraciError } from './error.ts';
 
-const HEAD_BYTES = 4;
+const HEADER_BYTES = 4;
 /**
  * Maximum size of a sent or received message. A step with 100,000 subscribed vehicles needs a tenth
  * of this, so a larger length means that the stream is out of sync.
@@ -13,8 +13,8 @@ const HEAD_BYTES = 4;
 export const MESSAGE_BYTES_MAX = 256 * 1024 * 1024;
 
 /** Encodes commands as one length-prefixed message. */
-export const messageOf = (blocks: readonly Uint8Array[]): Uint8Array => {
-  const length = blocks.reduce((sum, block) => sum + block.length, HEAD_BYTES);
+export const encodeMessage = (blocks: readonly Uint8Array[]): Uint8Array => {
+  const length = blocks.reduce((sum, block) => sum + block.length, HEADER_BYTES);
   if (length > MESSAGE_BYTES_MAX) {
     throw new TraciError(
       'tooLong',
@@ -23,10 +23,10 @@ export const messageOf = (blocks: readonly Uint8Array[]): Uint8Array => {
   }
   const message = new Uint8Array(length);
   new DataView(message.buffer).setInt32(0, length);
-  let place = HEAD_BYTES;
+  let offset = HEADER_BYTES;
   for (const block of blocks) {
-    message.set(block, place);
-    place += block.length;
+    message.set(block, offset);
+    offset += block.length;
   }
   return message;
 };
@@ -34,11 +34,11 @@ export const messageOf = (blocks: readonly Uint8Array[]): Uint8Array => {
 /** Reassembles messages from the chunks of one stream. */
 export class MessageReader {
   readonly #bytesMax: number;
-  #head = new Uint8Array(HEAD_BYTES);
-  #headBytes = 0;
+  #header = new Uint8Array(HEADER_BYTES);
+  #headerBytes = 0;
   #parts: Uint8Array[] = [];
   /** Number of bytes still missing from the current message's body. */
-  #missing = 0;
+  #missingBytes = 0;
 
   constructor(bytesMax = MESSAGE_BYTES_MAX) {
     this.#bytesMax = bytesMax;
@@ -51,46 +51,46 @@ export class MessageReader {
   read(chunk: Uint8Array, deliver: (message: Uint8Array) => void): void {
     let rest = chunk;
     while (rest.length > 0) {
-      rest = this.#headBytes < HEAD_BYTES ? this.#takeHead(rest) : this.#takeBody(rest);
-      if (this.#headBytes < HEAD_BYTES || this.#missing > 0) continue;
-      const message = joined(this.#parts);
-      this.#headBytes = 0;
+      rest = this.#headerBytes < HEADER_BYTES ? this.#readHeader(rest) : this.#readBody(rest);
+      if (this.#headerBytes < HEADER_BYTES || this.#missingBytes > 0) continue;
+      const message = concatBytes(this.#parts);
+      this.#headerBytes = 0;
       this.#parts = [];
       deliver(message);
     }
   }
 
-  #takeHead(chunk: Uint8Array): Uint8Array {
-    const taken = Math.min(HEAD_BYTES - this.#headBytes, chunk.length);
-    this.#head.set(chunk.subarray(0, taken), this.#headBytes);
-    this.#headBytes += taken;
-    if (this.#headBytes === HEAD_BYTES) {
-      const length = new DataView(this.#head.buffer).getInt32(0);
-      if (length < HEAD_BYTES)
+  #readHeader(chunk: Uint8Array): Uint8Array {
+    const taken = Math.min(HEADER_BYTES - this.#headerBytes, chunk.length);
+    this.#header.set(chunk.subarray(0, taken), this.#headerBytes);
+    this.#headerBytes += taken;
+    if (this.#headerBytes === HEADER_BYTES) {
+      const length = new DataView(this.#header.buffer).getInt32(0);
+      if (length < HEADER_BYTES)
         throw new TraciError('malformed', `invalid message length of ${length} bytes`);
       if (length > this.#bytesMax)
         throw new TraciError('tooLong', `a message of ${length} bytes exceeds the size limit`);
-      this.#missing = length - HEAD_BYTES;
+      this.#missingBytes = length - HEADER_BYTES;
     }
     return chunk.subarray(taken);
   }
 
-  #takeBody(chunk: Uint8Array): Uint8Array {
-    const part = chunk.subarray(0, this.#missing);
+  #readBody(chunk: Uint8Array): Uint8Array {
+    const part = chunk.subarray(0, this.#missingBytes);
     this.#parts.push(part);
-    this.#missing -= part.length;
+    this.#missingBytes -= part.length;
     return chunk.subarray(part.length);
   }
 }
 
-const joined = (parts: readonly Uint8Array[]): Uint8Array => {
+const concatBytes = (parts: readonly Uint8Array[]): Uint8Array => {
   const [first] = parts;
   if (parts.length === 1 && first) return first;
-  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let place = 0;
+  const result = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
+  let offset = 0;
   for (const part of parts) {
-    whole.set(part, place);
-    place += part.length;
+    result.set(part, offset);
+    offset += part.length;
   }
-  return whole;
+  return result;
 };

@@ -5,32 +5,32 @@
  */
 import { type ByteReader, ByteWriter } from './bytes.ts';
 import type { Command } from './commands.ts';
-import { hex, readValue, text } from './value-types.ts';
+import { formatHex, readValue, text } from './value-types.ts';
 import { type Domain, domainOf, type ValuesOf, type Variables } from './variables.ts';
 
 /** The subscribed values of one object. */
-export interface Observed {
+export interface ObjectValues {
   readonly domain: Domain;
   readonly id: string;
   readonly values: Readonly<Record<string, unknown>>;
 }
 
 /** The result of a context subscription: the objects around a centre object. */
-export interface Surroundings {
+export interface ContextResult {
   readonly centre: Domain;
   readonly id: string;
-  readonly objects: readonly Observed[];
+  readonly objects: readonly ObjectValues[];
 }
 
 export interface Observations {
-  readonly observed: readonly Observed[];
-  readonly surroundings: readonly Surroundings[];
+  readonly observed: readonly ObjectValues[];
+  readonly surroundings: readonly ContextResult[];
   /** Error messages for the variables that SUMO could not return. */
-  readonly troubles: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /** A subscription to a set of variables for objects of one domain. */
-export interface Watch<T> {
+export interface Subscription<T> {
   /** Subscribes to one object. */
   on(id: string): Command<Observations>;
   /**
@@ -47,23 +47,23 @@ export interface Watch<T> {
 /**
  * TraCI's special begin and end time for a subscription that lasts as long as its object exists.
  */
-const FOR_EVER = -1_073_741_824;
+const UNBOUNDED_TIME = -1_073_741_824;
 
-export const watch = <V extends Variables, K extends keyof V & string>(
+export const createSubscription = <V extends Variables, K extends keyof V & string>(
   domain: Domain<V>,
   names: readonly K[],
-): Watch<ValuesOf<V, K>> => {
+): Subscription<ValuesOf<V, K>> => {
   const write = (writer: ByteWriter) => {
     writer.unsignedByte(names.length);
     for (const name of names) writer.unsignedByte(domain.variables[name]?.code ?? 0);
     return writer;
   };
-  const head = (id: string) => new ByteWriter().double(FOR_EVER).double(FOR_EVER).text(id);
-  const pick = (objects: readonly Observed[]) => {
+  const createHeader = (id: string) => new ByteWriter().double(UNBOUNDED_TIME).double(UNBOUNDED_TIME).text(id);
+  const pick = (objects: readonly ObjectValues[]) => {
     const found = new Map<string, ValuesOf<V, K>>();
-    for (const { domain: of, id, values } of objects) {
-      const isWhole = of.number === domain.number && names.every((name) => name in values);
-      if (isWhole) found.set(id, values as ValuesOf<V, K>);
+    for (const { domain: objectDomain, id, values } of objects) {
+      const isComplete = objectDomain.number === domain.number && names.every((name) => name in values);
+      if (isComplete) found.set(id, values as ValuesOf<V, K>);
     }
     return found;
   };
@@ -73,14 +73,14 @@ export const watch = <V extends Variables, K extends keyof V & string>(
       return {
         name: `subscribe to ${domain.name} ${id}`,
         code,
-        bytes: write(head(id)).block(code),
+        bytes: write(createHeader(id)).block(code),
         answerCode: 0xe0 + domain.number,
-        read: readOne,
+        read: readSubscribeResponse,
       };
     },
     around: (centre, id, rangeM) => {
       const code = 0x80 + centre.number;
-      const writer = head(id)
+      const writer = createHeader(id)
         .unsignedByte(0xa0 + domain.number)
         .double(rangeM);
       return {
@@ -88,7 +88,7 @@ export const watch = <V extends Variables, K extends keyof V & string>(
         code,
         bytes: write(writer).block(code),
         answerCode: 0x90 + centre.number,
-        read: readOne,
+        read: readSubscribeResponse,
       };
     },
     in: ({ observed }) => pick(observed),
@@ -101,54 +101,54 @@ export const watch = <V extends Variables, K extends keyof V & string>(
   };
 };
 
-interface Draft {
-  readonly observed: Observed[];
-  readonly surroundings: Surroundings[];
-  readonly troubles: string[];
+interface ObservationsDraft {
+  readonly observed: ObjectValues[];
+  readonly surroundings: ContextResult[];
+  readonly errors: string[];
 }
 
-const newDraft = (): Draft => ({ observed: [], surroundings: [], troubles: [] });
+const createDraft = (): ObservationsDraft => ({ observed: [], surroundings: [], errors: [] });
 
-const readOne = (reader: ByteReader): Observations => {
-  const draft = newDraft();
-  readAnswer(reader, draft);
+const readSubscribeResponse = (reader: ByteReader): Observations => {
+  const draft = createDraft();
+  readSubscriptionResult(reader, draft);
   return draft;
 };
 
 /** Parses the count-prefixed subscription results that follow the status of a step. */
 export const readObservations = (reader: ByteReader): Observations => {
-  const draft = newDraft();
+  const draft = createDraft();
   // The shortest result has 7 bytes: a length, a code, an empty id and a variable count of zero.
-  for (let left = reader.count(7); left > 0; left--) readAnswer(reader, draft);
+  for (let remaining = reader.count(7); remaining > 0; remaining--) readSubscriptionResult(reader, draft);
   return draft;
 };
 
-const readAnswer = (reader: ByteReader, draft: Draft): void =>
+const readSubscriptionResult = (reader: ByteReader, draft: ObservationsDraft): void =>
   reader.block((code) => {
     const domain = domainOf(code);
     const family = code & 0xf0;
     if (!domain || (family !== 0xe0 && family !== 0x90)) {
-      return reader.fail(`${hex(code)} is not a subscription response`);
+      return reader.fail(`${formatHex(code)} is not a subscription response`);
     }
     const id = reader.text();
-    if (family === 0x90) readSurroundings(reader, { centre: domain, id }, draft);
+    if (family === 0x90) readContextResult(reader, { centre: domain, id }, draft);
     else {
       const values = readValues(reader, { domain, id, count: reader.unsignedByte() }, draft);
       draft.observed.push({ domain, id, values });
     }
   });
 
-const readSurroundings = (
+const readContextResult = (
   reader: ByteReader,
-  { centre, id }: Omit<Surroundings, 'objects'>,
-  draft: Draft,
+  { centre, id }: Omit<ContextResult, 'objects'>,
+  draft: ObservationsDraft,
 ): void => {
   const code = reader.unsignedByte();
   const domain = domainOf(code);
-  if (!domain || (code & 0xf0) !== 0xa0) reader.fail(`${hex(code)} is not a known domain`);
+  if (!domain || (code & 0xf0) !== 0xa0) reader.fail(`${formatHex(code)} is not a known domain`);
   const count = reader.unsignedByte();
-  const objects: Observed[] = [];
-  for (let left = reader.count(4); left > 0; left--) {
+  const objects: ObjectValues[] = [];
+  for (let remaining = reader.count(4); remaining > 0; remaining--) {
     const object = reader.text();
     const values = readValues(reader, { domain, id: object, count }, draft);
     objects.push({ domain, id: object, values });
@@ -156,23 +156,23 @@ const readSurroundings = (
   draft.surroundings.push({ centre, id, objects });
 };
 
-interface Asked {
+interface ResultHeader {
   readonly domain: Domain;
   readonly id: string;
   readonly count: number;
 }
 
-const readValues = (reader: ByteReader, { domain, id, count }: Asked, draft: Draft) => {
+const readValues = (reader: ByteReader, { domain, id, count }: ResultHeader, draft: ObservationsDraft) => {
   const values: Record<string, unknown> = {};
   for (let k = 0; k < count; k++) {
     const code = reader.unsignedByte();
     const variable = domain.byCode.get(code);
-    if (!variable) return reader.fail(`${domain.name} has no variable ${hex(code)}`);
+    if (!variable) return reader.fail(`${domain.name} has no variable ${formatHex(code)}`);
     reader.variable = variable.name;
     const status = reader.unsignedByte();
     if (status === 0) values[variable.name] = readValue(reader, variable.type);
     else {
-      draft.troubles.push(`${domain.name} ${id}, ${variable.name}: ${readValue(reader, text)}`);
+      draft.errors.push(`${domain.name} ${id}, ${variable.name}: ${readValue(reader, text)}`);
     }
     reader.variable = '';
   }

@@ -16,23 +16,23 @@ export const connectTo = (port: number): Promise<Socket> =>
  * Wraps a connected socket as a `Pipe`. `explain` supplies the reason for a disconnect, because the
  * owner of the SUMO process has more detail than the socket.
  */
-export const pipeOver =
-  (socket: Socket, explain: (why: string) => Promise<string>): OpenPipe =>
+export const createSocketPipe =
+  (socket: Socket, explain: (reason: string) => Promise<string>): OpenPipe =>
   (listener) => {
-    let why = 'SUMO closed the connection';
-    let isOurs = false;
+    let reason = 'SUMO closed the connection';
+    let isClosedLocally = false;
     socket
       .on('data', (bytes) => listener.received(bytes))
       .on('error', ({ message }) => {
-        why = message;
+        reason = message;
       })
       .on('close', () => {
-        if (!isOurs) void explain(why).then((words) => listener.ended(words));
+        if (!isClosedLocally) void explain(reason).then((explanation) => listener.ended(explanation));
       });
     return {
       write: (bytes) => void socket.write(bytes),
       end: () => {
-        isOurs = true;
+        isClosedLocally = true;
         socket.removeAllListeners('data').destroy();
       },
     };

@@ -20,7 +20,7 @@ export interface WritableType<T> extends ValueType<T> {
 export const readValue = <T>(reader: ByteReader, type: ValueType<T>): T => {
   const start = reader.offset;
   const tag = reader.unsignedByte();
-  if (tag !== type.tag) reader.fail(`type ${hex(tag)} is not ${type.name}`, start);
+  if (tag !== type.tag) reader.fail(`type ${formatHex(tag)} is not ${type.name}`, start);
   return type.read(reader);
 };
 
@@ -29,7 +29,7 @@ export const writeValue = <T>(writer: ByteWriter, type: WritableType<T>, value: 
   type.write(writer, value);
 };
 
-export const hex = (code: number): string => `0x${code.toString(16).padStart(2, '0')}`;
+export const formatHex = (code: number): string => `0x${code.toString(16).padStart(2, '0')}`;
 
 export const integer: WritableType<number> = {
   name: 'an integer',
@@ -75,7 +75,7 @@ export const position: ValueType<readonly [x: number, y: number]> = {
  */
 const compound = <T>(
   name: string,
-  read: (reader: ByteReader, parts: number) => T,
+  read: (reader: ByteReader, componentCount: number) => T,
 ): ValueType<T> => ({
   name,
   tag: 0x0f,
@@ -87,10 +87,10 @@ const compound = <T>(
  * Reads a count component and checks that this many items of at least `bytesMin` bytes fit in the
  * message.
  */
-const countPart = (reader: ByteReader, bytesMin: number): number => {
+const readCountComponent = (reader: ByteReader, bytesMin: number): number => {
   const start = reader.offset;
   const count = readValue(reader, integer);
-  if (count < 0 || count * bytesMin > reader.left) {
+  if (count < 0 || count * bytesMin > reader.remaining) {
     reader.fail(`${count} items of at least ${bytesMin} bytes do not fit in the message`, start);
   }
   return count;
@@ -98,12 +98,12 @@ const countPart = (reader: ByteReader, bytesMin: number): number => {
 
 const repeat = <T>(count: number, read: () => T): T[] => {
   const items: T[] = [];
-  for (let left = count; left > 0; left--) items.push(read());
+  for (let remaining = count; remaining > 0; remaining--) items.push(read());
   return items;
 };
 
-const wholeOf = (reader: ByteReader, parts: number, expected: number): void => {
-  if (parts !== expected) reader.fail(`expected ${expected} components, but found ${parts}`);
+const assertComponentCount = (reader: ByteReader, componentCount: number, expected: number): void => {
+  if (componentCount !== expected) reader.fail(`expected ${expected} components, but found ${componentCount}`);
 };
 
 /** An upcoming traffic light on a vehicle's route. */
@@ -118,7 +118,7 @@ export interface SignalAhead {
 export const signalsAhead: ValueType<SignalAhead[]> = compound(
   'a list of upcoming traffic lights',
   (reader) =>
-    repeat(countPart(reader, 22), () => ({
+    repeat(readCountComponent(reader, 22), () => ({
       light: readValue(reader, text),
       link: readValue(reader, integer),
       distanceM: readValue(reader, double),
@@ -135,10 +135,10 @@ export interface ControlledLink {
 
 /** The controlled connections of a traffic light, by link index. */
 export const controlledLinks: ValueType<ControlledLink[][]> = compound('links', (reader) =>
-  repeat(countPart(reader, 5), () =>
-    repeat(countPart(reader, 5), () => {
+  repeat(readCountComponent(reader, 5), () =>
+    repeat(readCountComponent(reader, 5), () => {
       const lanes = readValue(reader, texts);
-      wholeOf(reader, lanes.length, 3);
+      assertComponentCount(reader, lanes.length, 3);
       const [from = '', to = '', via = ''] = lanes;
       return { from, to, via };
     }),
@@ -165,12 +165,12 @@ export interface LightProgram {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-const nextPhases = compound('a list of next phases', (reader, parts) =>
-  repeat(parts, () => readValue(reader, integer)),
+const nextPhases = compound('a list of next phases', (reader, componentCount) =>
+  repeat(componentCount, () => readValue(reader, integer)),
 );
 
-const lightPhase: ValueType<LightPhase> = compound('a phase', (reader, parts) => {
-  wholeOf(reader, parts, 6);
+const lightPhase: ValueType<LightPhase> = compound('a phase', (reader, componentCount) => {
+  assertComponentCount(reader, componentCount, 6);
   return {
     durationS: readValue(reader, double),
     state: readValue(reader, text),
@@ -181,23 +181,23 @@ const lightPhase: ValueType<LightPhase> = compound('a phase', (reader, parts) =>
   };
 });
 
-const lightPhases = compound('phases', (reader, parts) =>
-  repeat(parts, () => readValue(reader, lightPhase)),
+const lightPhases = compound('phases', (reader, componentCount) =>
+  repeat(componentCount, () => readValue(reader, lightPhase)),
 );
 
-const parameters = compound('parameters', (reader, parts) =>
+const parameters = compound('parameters', (reader, componentCount) =>
   Object.fromEntries(
-    repeat(parts, () => {
+    repeat(componentCount, () => {
       const pair = readValue(reader, texts);
-      wholeOf(reader, pair.length, 2);
+      assertComponentCount(reader, pair.length, 2);
       const [key = '', value = ''] = pair;
       return [key, value];
     }),
   ),
 );
 
-const lightProgram: ValueType<LightProgram> = compound('a program', (reader, parts) => {
-  wholeOf(reader, parts, 5);
+const lightProgram: ValueType<LightProgram> = compound('a program', (reader, componentCount) => {
+  assertComponentCount(reader, componentCount, 5);
   return {
     id: readValue(reader, text),
     type: readValue(reader, integer),
@@ -207,8 +207,8 @@ const lightProgram: ValueType<LightProgram> = compound('a program', (reader, par
   };
 });
 
-export const lightPrograms: ValueType<LightProgram[]> = compound('programs', (reader, parts) =>
-  repeat(parts, () => readValue(reader, lightProgram)),
+export const lightPrograms: ValueType<LightProgram[]> = compound('programs', (reader, componentCount) =>
+  repeat(componentCount, () => readValue(reader, lightProgram)),
 );
 
 /** A vehicle that was on an induction loop during the last step. */
@@ -224,7 +224,7 @@ export interface LoopVehicle {
 export const loopVehicles: ValueType<LoopVehicle[]> = compound(
   'induction loop vehicle data',
   (reader) =>
-    repeat(countPart(reader, 37), () => {
+    repeat(readCountComponent(reader, 37), () => {
       const id = readValue(reader, text);
       const lengthM = readValue(reader, double);
       const enteredS = readValue(reader, double);

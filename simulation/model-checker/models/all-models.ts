@@ -8,17 +8,17 @@ import { electionModel } from './election.ts';
 import { electorate } from './electorate.ts';
 import { genesisModel } from './genesis.ts';
 import { lease } from './lease.ts';
-import { admitOf, replicaModel } from './replica.ts';
+import { admitRequest, replicaModel } from './replica.ts';
 import { rightsModel } from './rights.ts';
 import { votersModel } from './voters.ts';
 
-const three = ['a', 'b', 'c'];
+const threeNodes = ['a', 'b', 'c'];
 
 /** Checks which node can become leader of one new term, when any node may crash. */
 const election = electionModel({
   name: 'election',
   title: 'three nodes, one new term',
-  nodes: three,
+  nodes: threeNodes,
   termMax: 2,
   bounds: {
     crashes: 1,
@@ -39,7 +39,7 @@ const election = electionModel({
 const elections = electionModel({
   name: 'elections',
   title: 'three nodes, two new terms',
-  nodes: three,
+  nodes: threeNodes,
   termMax: 3,
   bounds: {
     crashes: 1,
@@ -78,16 +78,16 @@ const electionOfFive = electionModel({
 const replica = replicaModel({
   name: 'replica',
   title: 'three nodes, two entries, one leader change',
-  nodes: three,
+  nodes: threeNodes,
   termMax: 2,
   entriesMax: 4,
   writesMax: 2,
-  standing: ['b'],
-  opening: [
+  candidates: ['b'],
+  initSteps: [
     { node: 'a', fires: 'place' },
     { delays: 'replica.prepare', to: 'c' },
-    { node: 'a', asks: admitOf('x') },
-    { node: 'a', begins: admitOf('y') },
+    { node: 'a', asks: admitRequest('x') },
+    { node: 'a', begins: admitRequest('y') },
   ],
   bounds: {
     crashes: 1,
@@ -105,7 +105,7 @@ const replica = replicaModel({
 const voters = votersModel({
   name: 'voters',
   title: 'four voters, two leaders that each remove a voter',
-  standing: ['a'],
+  candidates: ['a'],
   bounds: {
     crashes: 1,
     drops: 1,
@@ -122,8 +122,8 @@ const voters = votersModel({
 const votersAdded = votersModel({
   name: 'voters-added',
   title: 'four voters, one leader that promotes a learner and another that removes a voter',
-  standing: ['a'],
-  adds: true,
+  candidates: ['a'],
+  promotesLearner: true,
   bounds: {
     crashes: 1,
     drops: 1,
@@ -140,7 +140,7 @@ const votersAdded = votersModel({
 const genesis = genesisModel({
   name: 'genesis',
   title: 'cluster bootstrap with three nodes and three ballots',
-  nodes: three,
+  nodes: threeNodes,
   rounds: { a: 1, b: 2 },
   bounds: {
     crashes: 1,
@@ -162,7 +162,7 @@ const rights = rightsModel({
   title: 'two nodes at one intersection, clock drift, one leader change',
   termMax: 2,
   entriesMax: 4,
-  standing: ['b'],
+  candidates: ['b'],
   gains: [1900, 2100],
   timeSyncMs: 40_000,
   maxGreenS: 2,
@@ -187,7 +187,7 @@ const rightsRestarted = rightsModel({
   title: 'two nodes at one intersection, a crash of either node, one leader change',
   termMax: 2,
   entriesMax: 5,
-  standing: ['b'],
+  candidates: ['b'],
   gains: [2100],
   timeSyncMs: 40_000,
   maxGreenS: 2,
@@ -212,7 +212,7 @@ const rightsCalled = rightsModel({
   title: 'two nodes at one intersection, one preemption, one crash',
   termMax: 1,
   entriesMax: 5,
-  standing: [],
+  candidates: [],
   gains: [2100],
   timeSyncMs: 20_000,
   maxGreenS: 5,
@@ -240,7 +240,7 @@ const rightsTurned = rightsModel({
     'two nodes at one intersection, a protected turn that becomes permissive, one leader change',
   termMax: 2,
   entriesMax: 4,
-  standing: ['b'],
+  candidates: ['b'],
   gains: [1900, 2100],
   timeSyncMs: 40_000,
   maxGreenS: 2,
@@ -266,7 +266,7 @@ const rightsOrdered = rightsModel({
   title: 'two nodes at one intersection, an operator override to flashing amber and back',
   termMax: 1,
   entriesMax: 7,
-  standing: [],
+  candidates: [],
   gains: [2100],
   timeSyncMs: 20_000,
   maxGreenS: 2,
@@ -292,7 +292,7 @@ const rightsResumed = rightsModel({
   title: 'two nodes at one intersection, return from flashing amber to normal operation',
   termMax: 1,
   entriesMax: 3,
-  standing: [],
+  candidates: [],
   gains: [2100],
   timeSyncMs: 20_000,
   maxGreenS: 2,

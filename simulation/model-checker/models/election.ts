@@ -11,17 +11,17 @@ import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { Disk } from '../disk-model.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, Counts, Model, Transition } from '../model.ts';
+import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
-import { votesAreWritten, votesStand } from './step-properties.ts';
+import { votesArePersisted, votesAreStable } from './step-properties.ts';
 
-export const GROUP = 'g';
+export const CLUSTER_ID = 'g';
 const timing = lan();
 
 export const votersOf = (nodes: readonly string[]): Voter[] =>
   nodes.map((node) => ({ node, store: storeOf(node) }));
 
-export const self = (node: string) => ({ id: node, store: storeOf(node), timing });
+export const createNodeInput = (node: string) => ({ id: node, store: storeOf(node), timing });
 
 /** The initial term of all nodes. Their logs contain entries of this term. */
 const FIRST_TERM = 1;
@@ -33,23 +33,23 @@ const FIRST_TERM = 1;
 const logEndOf = (node: string, nodes: readonly string[]): { index: number; term: number } =>
   node === nodes.at(-1) ? { index: 1, term: FIRST_TERM } : { index: 2, term: FIRST_TERM };
 
-const feedsOf = (node: string, nodes: readonly string[]): Emitted[] => {
+const createStartEvents = (node: string, nodes: readonly string[]): Emitted[] => {
   const { index, term } = logEndOf(node, nodes);
   return [
-    { type: 'genesis.formed', group: GROUP },
+    { type: 'genesis.formed', group: CLUSTER_ID },
     { type: 'replica.appended', index, term, matched: 0, commit: 0 },
     { type: 'replica.configured', voters: votersOf(nodes), index: 0 },
   ];
 };
 
-const setupOf = (nodes: readonly string[]): NodeSetup => ({
-  concerns: { detector: detectorMachine, election: electionMachine },
+const createSetup = (nodes: readonly string[]): NodeSetup => ({
+  machines: { detector: detectorMachine, election: electionMachine },
   nodes,
   inputs: (node, disk) => ({
-    detector: self(node),
-    election: { ...self(node), stored: recover(disk).vote },
+    detector: createNodeInput(node),
+    election: { ...createNodeInput(node), stored: recover(disk).vote },
   }),
-  startEvents: (node) => feedsOf(node, nodes),
+  startEvents: (node) => createStartEvents(node, nodes),
   // Follower heartbeats are omitted. They only confirm to the leader that it still has a quorum,
   // which an untimed model always allows.
   isCarried: ({ message }, from) => message.type !== 'detector.beat' || message.leader === from,
@@ -62,12 +62,12 @@ const electionOf = (view: NodeView): Election | undefined =>
  * Returns true if a node's term is at most `termMax` and the node has not started a pre-vote for a
  * later term.
  */
-export const isInTerm = (view: NodeView, termMax: number): boolean => {
+export const isWithinTermLimit = (view: NodeView, termMax: number): boolean => {
   const term = electionOf(view)?.term ?? 0;
   return term < termMax || (term === termMax && view.stateOf('election') !== 'prospective');
 };
 
-const isLed = ({ events, after }: Transition) =>
+const electsLeader = ({ events, after }: Transition) =>
   events.some((event) => event.type === 'election.elected' && event.leader === after.local.node);
 
 const sends = (transition: Transition, type: string) =>
@@ -78,7 +78,7 @@ const summary = (view: NodeView) => ({
 });
 
 const sometimes: Model['sometimes'] = {
-  'a leader is elected': isLed,
+  'a leader is elected': electsLeader,
   'a poll is refused': ({ envelopes }) =>
     envelopes.some(({ message }) => message.type === 'election.lean' && !message.granted),
   'a vote is refused': ({ envelopes }) =>
@@ -93,9 +93,9 @@ const sometimes: Model['sometimes'] = {
 };
 
 /** Reachability properties that require a second new term. */
-const sometimesLater: Model['sometimes'] = {
+const sometimesInSecondTerm: Model['sometimes'] = {
   'a leader is elected in a second new term': (transition) =>
-    isLed(transition) && (electionOf(transition.after)?.term ?? 0) > FIRST_TERM + 1,
+    electsLeader(transition) && (electionOf(transition.after)?.term ?? 0) > FIRST_TERM + 1,
 };
 
 interface Options {
@@ -104,19 +104,19 @@ interface Options {
   readonly nodes: readonly string[];
   readonly termMax: number;
   readonly bounds: Bounds;
-  readonly counts?: Counts;
+  readonly counts?: StateSpaceSize;
 }
 
 export const electionModel = ({ nodes, termMax, ...rest }: Options): Model => ({
   ...rest,
-  setup: setupOf(nodes),
+  setup: createSetup(nodes),
   limits: [
     `terms ${FIRST_TERM + 1} to ${termMax}, with no pre-votes for later terms`,
     'only leaders send heartbeats',
   ],
   disks: (): Disk => ({ vote: { term: FIRST_TERM, votedFor: null } }),
-  isWithin: (view) => isInTerm(view, termMax),
-  stepProperties: [votesAreWritten, votesStand],
+  isWithinBounds: (view) => isWithinTermLimit(view, termMax),
+  stepProperties: [votesArePersisted, votesAreStable],
   summary,
-  sometimes: { ...sometimes, ...(termMax > FIRST_TERM + 1 && sometimesLater) },
+  sometimes: { ...sometimes, ...(termMax > FIRST_TERM + 1 && sometimesInSecondTerm) },
 });

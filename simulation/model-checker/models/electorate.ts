@@ -12,12 +12,12 @@ import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import {
   type Context,
   electorateMachine,
-  nextChange,
+  decideNextChange,
 } from '../../../machines/consensus/electorate.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { Bounds, Counts, Model, Transition } from '../model.ts';
+import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
 import { type NodeView, storeOf } from '../node-model.ts';
 import { votersOf } from './election.ts';
 
@@ -25,11 +25,11 @@ const LEADER = 'a';
 const timing = { ...lan(), settleMs: 2, retryMs: 1 };
 const LATENESS_MAX = 1;
 /** Failures never reduce the number of voters below this minimum. */
-const VOTERS_KEPT = 3;
+const VOTERS_MIN = 3;
 
 const electorateOf = (view: NodeView) => view.contextOf('electorate') as Context;
 
-const joined = (peer: string): Emitted => ({
+const joinEvent = (peer: string): Emitted => ({
   type: 'membership.joined',
   peer,
   peerIncarnation: 1,
@@ -37,24 +37,24 @@ const joined = (peer: string): Emitted => ({
   host: '127.0.0.1',
   port: 6000,
 });
-const failed = (peer: string): Emitted => ({
+const failureEvent = (peer: string): Emitted => ({
   type: 'membership.left',
   peer,
   how: 'failed',
   reason: 'it is unresponsive',
 });
 
-const isHere = ({ peers, id }: Context, { node }: Voter): boolean =>
-  node === id || valueAt(peers, node)?.standing === 'here';
+const isAlive = ({ peers, id }: Context, { node }: Voter): boolean =>
+  node === id || valueAt(peers, node)?.status === 'here';
 
 /**
  * Returns true if a voter's status has been stable for `settleMs`. Implemented independently of the
  * machine, because the machine's logic is under test.
  */
-const hasSettled = ({ peers, ledAt, id }: Context, { node }: Voter): boolean =>
+const hasSettled = ({ peers, electedAt: ledAt, id }: Context, { node }: Voter): boolean =>
   node === id || (valueAt(peers, node)?.sinceAt ?? ledAt) <= -timing.settleMs;
 
-const changeOf = ({ events }: Transition): readonly Voter[] | undefined =>
+const findVoterChange = ({ events }: Transition): readonly Voter[] | undefined =>
   events
     .map((event) => (event.type === 'replica.request' ? event.command : undefined))
     .flatMap((command?: Command) => (command?.kind === 'voters.change' ? [command.voters] : []))[0];
@@ -64,30 +64,30 @@ const without = (some: readonly Voter[], others: readonly Voter[]) =>
 
 /** Checks the safety conditions that every voter change must satisfy. */
 const changesAreSafe = (transition: Transition): string | undefined => {
-  const next = changeOf(transition);
+  const next = findVoterChange(transition);
   if (!next) return undefined;
   const context = electorateOf(transition.after);
-  const livingOf = (voters: readonly Voter[]) =>
-    voters.filter((voter) => isHere(context, voter)).length;
-  const living = livingOf(next);
+  const countAlive = (voters: readonly Voter[]) =>
+    voters.filter((voter) => isAlive(context, voter)).length;
+  const aliveCount = countAlive(next);
   // Without a majority of live voters nothing can be committed, so a change cannot reduce
   // availability further.
-  const couldCommit = livingOf(context.voters) * 2 > context.voters.length;
-  if (couldCommit && living * 2 <= next.length)
-    return `only ${living} of ${next.length} voters would be alive`;
+  const couldCommit = countAlive(context.voters) * 2 > context.voters.length;
+  if (couldCommit && aliveCount * 2 <= next.length)
+    return `only ${aliveCount} of ${next.length} voters would be alive`;
   for (const voter of without(context.voters, next)) {
-    if (next.length < VOTERS_KEPT) return `only ${next.length} voters would be left`;
-    const isSpare = living === next.length;
-    if (isHere(context, voter) && !isSpare)
+    if (next.length < VOTERS_MIN) return `only ${next.length} voters would be left`;
+    const isSpare = aliveCount === next.length;
+    if (isAlive(context, voter) && !isSpare)
       return `${voter.node} is removed from the voters although it is alive`;
-    if (!isHere(context, voter) && !hasSettled(context, voter)) {
+    if (!isAlive(context, voter) && !hasSettled(context, voter)) {
       return `${voter.node} is removed from the voters before it has been down for settleMs`;
     }
   }
-  const hasty = without(next, context.voters).find(
-    (voter) => !isHere(context, voter) || !hasSettled(context, voter),
+  const premature = without(next, context.voters).find(
+    (voter) => !isAlive(context, voter) || !hasSettled(context, voter),
   );
-  return hasty && `${hasty.node} is promoted to voter before it has been up for settleMs`;
+  return premature && `${premature.node} is promoted to voter before it has been up for settleMs`;
 };
 
 interface Options {
@@ -97,7 +97,7 @@ interface Options {
   /** Members that may fail and recover. All other members stay up. */
   readonly unstable: readonly string[];
   readonly bounds: Bounds;
-  readonly counts?: Counts;
+  readonly counts?: StateSpaceSize;
 }
 
 export const electorateModel = ({ members, unstable, ...rest }: Options): Model => {
@@ -109,16 +109,16 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
   return {
     ...rest,
     setup: {
-      concerns: { electorate: electorateMachine },
+      machines: { electorate: electorateMachine },
       nodes: [LEADER],
       inputs: (node) => ({ electorate: { id: node, store: storeOf(node), timing } }),
       startEvents: () => [
         { type: 'replica.restored', index: 1, term: 1, state },
         { type: 'replica.configured', voters: state.voters, index: 1 },
-        ...peers.map(joined),
+        ...peers.map(joinEvent),
         { type: 'election.elected', leader: LEADER, term: 1 },
       ],
-      time: { concerns: ['electorate'], advances: [1], latenessMax: LATENESS_MAX },
+      time: { timedMachines: ['electorate'], advances: [1], latenessMax: LATENESS_MAX },
     },
     limits: [
       `a voter's status is stable after ${timing.settleMs} time units; the check interval is ${timing.retryMs}`,
@@ -128,13 +128,13 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
     ],
     requests: (view) => {
       const context = electorateOf(view);
-      const change = nextChange(context, 0);
-      const turns = unstable.map((peer) =>
-        valueAt(context.peers, peer)?.standing === 'here' ? failed(peer) : joined(peer),
+      const change = decideNextChange(context, 0);
+      const statusEvents = unstable.map((peer) =>
+        valueAt(context.peers, peer)?.status === 'here' ? failureEvent(peer) : joinEvent(peer),
       );
       return change?.kind === 'voters.change'
-        ? [...turns, { type: 'replica.configured', voters: change.voters, index: 2 }]
-        : turns;
+        ? [...statusEvents, { type: 'replica.configured', voters: change.voters, index: 2 }]
+        : statusEvents;
     },
     stepProperties: [changesAreSafe],
     // Disable the reductions: with a single node, its local states are the whole state space.
@@ -143,21 +143,21 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
     sometimes: {
       'a dead voter is retired': (transition) => {
         const context = electorateOf(transition.after);
-        const next = changeOf(transition);
+        const next = findVoterChange(transition);
         return (
           next !== undefined &&
-          without(context.voters, next).some((voter) => !isHere(context, voter))
+          without(context.voters, next).some((voter) => !isAlive(context, voter))
         );
       },
       'a learner is promoted': (transition) => {
-        const next = changeOf(transition);
+        const next = findVoterChange(transition);
         return next !== undefined && next.length > electorateOf(transition.after).voters.length;
       },
       'a dead voter is kept until it has settled': (transition) =>
         transition.stimulus.kind === 'ring' &&
-        changeOf(transition) === undefined &&
+        findVoterChange(transition) === undefined &&
         electorateOf(transition.after).voters.some(
-          (voter) => !isHere(electorateOf(transition.after), voter),
+          (voter) => !isAlive(electorateOf(transition.after), voter),
         ),
     },
   };

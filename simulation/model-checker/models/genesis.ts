@@ -12,13 +12,13 @@ import { compareBallots, isSameBallot } from '../../../machines/membership/genes
 import type { Ballot, Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, Counts, Model, Transition } from '../model.ts';
+import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
 
 const DISTRICT = 'd';
 const timing = lan();
 
-const sighted = (node: string): Emitted => ({
+const discoveryEvent = (node: string): Emitted => ({
   type: 'membership.sighted',
   peer: node,
   store: storeOf(node),
@@ -28,8 +28,8 @@ const sighted = (node: string): Emitted => ({
   port: 1,
 });
 
-const setupOf = (nodes: readonly string[]): NodeSetup => ({
-  concerns: { genesis: genesisMachine },
+const createSetup = (nodes: readonly string[]): NodeSetup => ({
+  machines: { genesis: genesisMachine },
   nodes,
   inputs: (node, disk) => ({
     genesis: {
@@ -44,7 +44,7 @@ const setupOf = (nodes: readonly string[]): NodeSetup => ({
     },
   }),
   startEvents: (node) => [
-    ...nodes.filter((other) => other !== node).map(sighted),
+    ...nodes.filter((other) => other !== node).map(discoveryEvent),
     { type: 'membership.settled' },
   ],
   markCrash: (disk) => {
@@ -63,16 +63,16 @@ const BEFORE_CRASH = 'before crash';
  * Returns true if a node proposes, in its own ballot, the value that it had accepted before it
  * crashed.
  */
-const takesUpAfterCrash = ({ before, after }: Transition): boolean => {
-  const [was, is] = [genesisOf(before)?.accepted, genesisOf(after)?.accepted];
-  const mark = before.local.disk[BEFORE_CRASH] as Ballot | undefined;
+const reproposesAfterCrash = ({ before, after }: Transition): boolean => {
+  const [previous, current] = [genesisOf(before)?.accepted, genesisOf(after)?.accepted];
+  const ballotBeforeCrash = before.local.disk[BEFORE_CRASH] as Ballot | undefined;
   return (
-    mark !== undefined &&
-    was != null &&
-    isSameBallot(was.ballot, mark) &&
-    is?.genesis === was.genesis &&
-    is.ballot.node === after.local.node &&
-    !isSameBallot(is.ballot, mark)
+    ballotBeforeCrash !== undefined &&
+    previous != null &&
+    isSameBallot(previous.ballot, ballotBeforeCrash) &&
+    current?.genesis === previous.genesis &&
+    current.ballot.node === after.local.node &&
+    !isSameBallot(current.ballot, ballotBeforeCrash)
   );
 };
 
@@ -80,25 +80,25 @@ const genesisOf = (view: NodeView): Genesis | undefined =>
   view.contextOf('genesis') as Genesis | undefined;
 
 /** Returns the id of the cluster that a node holds in memory or on disk. */
-const groupOf = (view: NodeView): string =>
+const clusterIdOf = (view: NodeView): string =>
   genesisOf(view)?.group || (recover(view.local.disk).group?.group ?? '');
 
-const onlyOneGroup = (groups: readonly unknown[]): string | undefined => {
-  const founded = [...new Set(groups.filter((group) => group !== ''))];
-  return founded.length > 1
-    ? `two clusters were bootstrapped: ${founded.join(' and ')}`
+const atMostOneCluster = (clusterIds: readonly unknown[]): string | undefined => {
+  const distinctIds = [...new Set(clusterIds.filter((group) => group !== ''))];
+  return distinctIds.length > 1
+    ? `two clusters were bootstrapped: ${distinctIds.join(' and ')}`
     : undefined;
 };
 
 /** A persisted promise is never withdrawn (Paxos Made Simple, section 2.2, P1a). */
-const promisesStand = ({ before, after }: Transition): string | undefined => {
-  const [was, is] = [before, after].map(({ local }) => recover(local.disk).ballot?.promised);
-  if (compareBallots(is ?? null, was ?? null) >= 0) return undefined;
+const promisesAreNeverWithdrawn = ({ before, after }: Transition): string | undefined => {
+  const [previous, current] = [before, after].map(({ local }) => recover(local.disk).ballot?.promised);
+  if (compareBallots(current ?? null, previous ?? null) >= 0) return undefined;
   return `${after.local.node} withdraws a persisted promise`;
 };
 
 /** A node persists every promise and acceptance before sending it. */
-const wordsAreWritten = ({ after, envelopes }: Transition): string | undefined => {
+const ballotsArePersisted = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
   const { promised = null, accepted = null } = recover(disk).ballot ?? {};
   for (const { message } of envelopes) {
@@ -137,7 +137,7 @@ const sometimes: Model['sometimes'] = {
   'a node comes back with its promise': ({ stimulus, after }) =>
     stimulus.kind === 'start' && genesisOf(after)?.promised != null,
   'a node comes back with what it accepted, and takes it up in a ballot of its own':
-    takesUpAfterCrash,
+    reproposesAfterCrash,
   'a node comes back with its group': ({ stimulus, events }) =>
     stimulus.kind === 'start' && events.some(({ type }) => type === 'genesis.formed'),
 };
@@ -149,32 +149,32 @@ interface Options {
   /** For each node, the highest round in which it may start a ballot. */
   readonly rounds: Readonly<Record<string, number>>;
   readonly bounds: Bounds;
-  readonly counts?: Counts;
+  readonly counts?: StateSpaceSize;
 }
 
 export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
   ...rest,
-  setup: setupOf(nodes),
+  setup: createSetup(nodes),
   // Disable the reductions: the reachability analysis finds too many possible messages, although
   // few of them are actually sent.
   reachabilityStepsMax: 0,
   limits: [
-    ...Object.entries(rounds).map(([node, most]) => `${node} starts ballots up to round ${most}`),
+    ...Object.entries(rounds).map(([node, roundMax]) => `${node} starts ballots up to round ${roundMax}`),
     'no proposer retries a ballot',
     'all nodes keep seeing each other, and none discovers an existing cluster',
     'no node waits beyond its turn to propose',
   ],
-  isWithin: (view) => {
+  isWithinBounds: (view) => {
     const genesis = genesisOf(view);
     if (!genesis) return true;
-    const turn = nodes.indexOf(view.local.node);
-    const isRepeated = genesis.tries > 0 || genesis.waited > turn;
+    const rank = nodes.indexOf(view.local.node);
+    const isRepeated = genesis.retries > 0 || genesis.windowsWaited > rank;
     const { round = 0, node = '' } = genesis.promised ?? {};
     return !isRepeated && round <= (rounds[node] ?? 0);
   },
   mayFire: ({ local }, { id }) => !id.includes('.discovery.') || local.node in rounds,
-  stepProperties: [promisesStand, wordsAreWritten],
-  summary: groupOf,
-  invariant: onlyOneGroup,
+  stepProperties: [promisesAreNeverWithdrawn, ballotsArePersisted],
+  summary: clusterIdOf,
+  invariant: atMostOneCluster,
   sometimes,
 });

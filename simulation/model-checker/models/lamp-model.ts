@@ -4,56 +4,56 @@
  * modelled lamp driver accepts every sequence immediately, including sequences that a real driver
  * would reject, so the model over-approximates the real behaviour.
  */
-import type { BusEvent, Show } from '../../../protocol/cluster/event.ts';
+import type { BusEvent, ShowLampsRequest } from '../../../protocol/cluster/event.ts';
 import type { Environment } from '../node-model.ts';
 
 /**
  * The intervals, relative to the current time, in which a signal group shows a protected green or
  * the amber after it.
  */
-export type Lit = readonly (readonly [fromMs: number, untilMs: number])[];
-export type Lamps = Readonly<Record<string, Lit>>;
+export type LitIntervals = readonly (readonly [fromMs: number, untilMs: number])[];
+export type Lamps = Readonly<Record<string, LitIntervals>>;
 /**
  * Reserved key, used instead of a signal group id, for the intervals in which an operator override
  * makes all lamps flash amber or go dark.
  */
-const BY_ORDER = ' by order';
+const OVERRIDE_KEY = ' by order';
 
 /**
  * Creates the lamp environment. Each lamp driver's clock has a constant offset from its node's
  * clock.
  */
-export const lampEnvironment = (skewOf: Readonly<Record<string, number>>): Environment => ({
+export const createLampEnvironment = (skewMsByNode: Readonly<Record<string, number>>): Environment => ({
   receives: ['lamps.show'],
   initial: {},
   handle: (environment, event, node) => {
     if (event.type !== 'lamps.show') return { environment, emits: [] };
     const { ticket } = event;
     const emits = ticket === undefined ? [] : [{ type: 'lamps.accepted' as const, ticket }];
-    const skewMs = skewOf[node] ?? 0;
-    if (!event.flash) return { environment: litBy(event, skewMs), emits };
+    const skewMs = skewMsByNode[node] ?? 0;
+    if (!event.flash) return { environment: computeLitIntervals(event, skewMs), emits };
     const { lamps, untilMs } = event.flash;
-    const flashing: Lit = lamps === 'red' ? [] : [[Number.NEGATIVE_INFINITY, untilMs]];
-    const flash = moved({ [BY_ORDER]: flashing }, skewMs - event.at);
+    const flashing: LitIntervals = lamps === 'red' ? [] : [[Number.NEGATIVE_INFINITY, untilMs]];
+    const flash = shiftIntervals({ [OVERRIDE_KEY]: flashing }, skewMs - event.at);
     // Retain the lit intervals: a real driver completes the minimum green before it flashes, but
     // never extends a green.
-    const { [BY_ORDER]: _, ...lit } = environment as Lamps;
+    const { [OVERRIDE_KEY]: _, ...lit } = environment as Lamps;
     return { environment: { ...lit, ...flash }, emits };
   },
-  advance: (environment, by) => moved(environment as Lamps, -by),
+  advance: (environment, by) => shiftIntervals(environment as Lamps, -by),
 });
 
-const litBy = ({ timelines, at }: BusEvent & Show, skewMs: number): Lamps =>
-  moved(
+const computeLitIntervals = ({ timelines, at }: BusEvent & ShowLampsRequest, skewMs: number): Lamps =>
+  shiftIntervals(
     Object.fromEntries(
       Object.entries(timelines).map(([group, steps]) => {
         let fromMs = Number.NEGATIVE_INFINITY;
         const lit: [number, number][] = [];
-        let isYielding = false;
+        let isPermissive = false;
         for (const { lamp, untilMs } of steps) {
           // The amber after a permissive green is also permissive.
-          if (lamp !== 'amber') isYielding = lamp === 'greenPermissive';
-          if (lamp !== 'red' && !isYielding) lit.push([fromMs, untilMs]);
+          if (lamp !== 'amber') isPermissive = lamp === 'greenPermissive';
+          if (lamp !== 'red' && !isPermissive) lit.push([fromMs, untilMs]);
           fromMs = untilMs;
         }
         return [group, lit];
@@ -66,16 +66,16 @@ const litBy = ({ timelines, at }: BusEvent & Show, skewMs: number): Lamps =>
  * Shifts all intervals by `byMs`. Past intervals are removed, and current intervals are clipped to
  * start at zero.
  */
-const moved = (lamps: Lamps, byMs: number): Lamps =>
+const shiftIntervals = (lamps: Lamps, byMs: number): Lamps =>
   Object.fromEntries(
     Object.entries(lamps).flatMap(([group, lit]) => {
-      const rest = joined(lit.map(([fromMs, untilMs]) => [fromMs + byMs, untilMs + byMs]));
+      const rest = mergeIntervals(lit.map(([fromMs, untilMs]) => [fromMs + byMs, untilMs + byMs]));
       return rest.length === 0 ? [] : [[group, rest]];
     }),
   );
 
 /** Merges adjacent intervals, such as a green and the amber that follows it. */
-const joined = (lit: readonly (readonly [number, number])[]): Lit => {
+const mergeIntervals = (lit: readonly (readonly [number, number])[]): LitIntervals => {
   const result: [number, number][] = [];
   for (const [fromMs, untilMs] of lit) {
     const last = result.at(-1);
@@ -85,26 +85,26 @@ const joined = (lit: readonly (readonly [number, number])[]): Lit => {
   return result;
 };
 
-const within = (lit: Lit, ms: number): Lit =>
+const clipIntervals = (lit: LitIntervals, ms: number): LitIntervals =>
   lit
     .filter(([fromMs]) => fromMs < ms)
     .map(([fromMs, untilMs]) => [fromMs, Math.min(ms, untilMs)] as const);
 
 /** Returns the intervals within the next `ms` milliseconds in which any signal group is lit. */
-export const litWithin = ({ [BY_ORDER]: _, ...groups }: Lamps, ms: number): Lit =>
-  Object.values(groups).flatMap((lit) => within(lit, ms));
+export const litWithin = ({ [OVERRIDE_KEY]: _, ...groups }: Lamps, ms: number): LitIntervals =>
+  Object.values(groups).flatMap((lit) => clipIntervals(lit, ms));
 
 /**
  * Returns the intervals within the next `ms` milliseconds in which an operator override makes the
  * lamps flash amber or go dark.
  */
-export const restingWithin = (lamps: Lamps, ms: number): Lit => within(lamps[BY_ORDER] ?? [], ms);
+export const overrideWithin = (lamps: Lamps, ms: number): LitIntervals => clipIntervals(lamps[OVERRIDE_KEY] ?? [], ms);
 
 /**
  * Returns true if two lists of intervals overlap, given that the second list's clock runs `rate`
  * times as fast as the first's.
  */
-export const overlap = (some: Lit, others: Lit, rate: number): boolean =>
+export const intervalsOverlap = (some: LitIntervals, others: LitIntervals, rate: number): boolean =>
   some.some(([fromMs, untilMs]) =>
     others.some(([from, until]) => Math.max(fromMs, from / rate) < Math.min(untilMs, until / rate)),
   );

@@ -13,10 +13,10 @@ import { type Context as Lease, leaseMachine } from '../../../machines/consensus
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, Counts, Model, Transition } from '../model.ts';
+import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
-import { GROUP, isInTerm, votersOf } from './election.ts';
-import { votesAreWritten, votesStand } from './step-properties.ts';
+import { CLUSTER_ID, isWithinTermLimit, votersOf } from './election.ts';
+import { votesArePersisted, votesAreStable } from './step-properties.ts';
 
 /**
  * The amounts by which a clock may advance in one tick. If real time advances by 1.5, this is a
@@ -29,21 +29,21 @@ const LATENESS_MAX = 1;
 /** The initial term of all nodes. */
 const FIRST_TERM = 1;
 
-const self = (node: string) => ({ id: node, store: storeOf(node), timing });
+const createNodeInput = (node: string) => ({ id: node, store: storeOf(node), timing });
 
-const setupOf = (nodes: readonly string[]): NodeSetup => ({
-  concerns: { election: electionMachine, lease: leaseMachine },
+const createSetup = (nodes: readonly string[]): NodeSetup => ({
+  machines: { election: electionMachine, lease: leaseMachine },
   nodes,
   inputs: (node, disk) => ({
-    election: { ...self(node), stored: recover(disk).vote },
-    lease: self(node),
+    election: { ...createNodeInput(node), stored: recover(disk).vote },
+    lease: createNodeInput(node),
   }),
   startEvents: () => [
-    { type: 'genesis.formed', group: GROUP },
+    { type: 'genesis.formed', group: CLUSTER_ID },
     { type: 'replica.appended', index: 1, term: FIRST_TERM, matched: 0, commit: 0 },
     { type: 'replica.configured', voters: votersOf(nodes), index: 0 },
   ],
-  time: { concerns: ['lease'], advances: ADVANCES, latenessMax: LATENESS_MAX },
+  time: { timedMachines: ['lease'], advances: ADVANCES, latenessMax: LATENESS_MAX },
 });
 
 const leaseOf = (view: NodeView) => view.contextOf('lease') as Lease | undefined;
@@ -53,37 +53,37 @@ const termOf = (view: NodeView) => (view.contextOf('election') as Election | und
  * Creates the commit event for a leader's first entry, whose index is above all entries of earlier
  * terms.
  */
-const committed = (term: number, leader: string): Emitted => ({
+const commitEvent = (term: number, leader: string): Emitted => ({
   type: 'replica.committed',
   index: term,
   term,
   command: { kind: 'term.open', leader },
 });
-const read: Emitted = { type: 'lease.ask', owner: 'client', ticket: 1 };
+const readRequest: Emitted = { type: 'lease.ask', owner: 'client', ticket: 1 };
 
-const requestsOf = (view: NodeView): Emitted[] => {
+const enabledRequests = (view: NodeView): Emitted[] => {
   if (view.stateOf('election') !== 'leader') return [];
   const term = termOf(view);
-  const isOpen = leaseOf(view)?.commit.term === term;
-  return isOpen ? [read] : [read, committed(term, view.local.node)];
+  const hasCommittedInTerm = leaseOf(view)?.commit.term === term;
+  return hasCommittedInTerm ? [readRequest] : [readRequest, commitEvent(term, view.local.node)];
 };
 
 /** Returns true if the node would serve a read immediately. */
-const serves = (view: NodeView): boolean => {
+const canServeReads = (view: NodeView): boolean => {
   const lease = leaseOf(view);
   return (
     lease !== undefined &&
     view.stateOf('lease').startsWith('leading') &&
-    lease.barredUntilMs <= 0 &&
+    lease.blockedUntilMs <= 0 &&
     lease.commit.term === lease.term &&
     lease.untilMs !== null &&
     lease.untilMs > 0
   );
 };
 
-const answer = ({ events }: Transition) =>
+const findReply = ({ events }: Transition) =>
   events.flatMap((event) => (event.type === 'lease.answered' ? [event] : []))[0];
-const isServed = (transition: Transition) => answer(transition)?.index !== undefined;
+const isServed = (transition: Transition) => findReply(transition)?.index !== undefined;
 
 interface Options {
   readonly name: string;
@@ -93,14 +93,14 @@ interface Options {
   /** Maximum number of lease renewal rounds per node. */
   readonly roundsMax: number;
   /** Nodes that may become candidates after the first node has been elected. */
-  readonly standing: readonly string[];
+  readonly candidates: readonly string[];
   readonly bounds: Bounds;
-  readonly counts?: Counts;
+  readonly counts?: StateSpaceSize;
 }
 
-export const leaseModel = ({ nodes, termMax, roundsMax, standing, ...rest }: Options): Model => ({
+export const leaseModel = ({ nodes, termMax, roundsMax, candidates, ...rest }: Options): Model => ({
   ...rest,
-  setup: setupOf(nodes),
+  setup: createSetup(nodes),
   limits: [
     `terms ${FIRST_TERM + 1} to ${termMax}, with no pre-votes for later terms`,
     'each clock advances by 1 or 2 per tick (a drift of one third); ticks are unbounded',
@@ -108,18 +108,18 @@ export const leaseModel = ({ nodes, termMax, roundsMax, standing, ...rest }: Opt
       `a renewal round is retried after ${timing.retryMs}`,
     `timer lateness is at most ${LATENESS_MAX} unless the node is stalled`,
     `at most ${roundsMax} renewal rounds per node`,
-    `there are no leader heartbeats, so ${standing.join(' and ')} may start an election at any time`,
+    `there are no leader heartbeats, so ${candidates.join(' and ')} may start an election at any time`,
   ],
-  opening: [
+  initSteps: [
     { node: nodes[0] as string, fires: 'place' },
-    { node: nodes[0] as string, asks: committed(FIRST_TERM + 1, nodes[0] as string) },
+    { node: nodes[0] as string, asks: commitEvent(FIRST_TERM + 1, nodes[0] as string) },
   ],
   disks: () => ({ vote: { term: FIRST_TERM, votedFor: null } }),
-  isWithin: (view) => isInTerm(view, termMax) && (leaseOf(view)?.round ?? 0) <= roundsMax,
-  mayFire: ({ local }, { id }) => !id.includes('.place.') || standing.includes(local.node),
-  requests: requestsOf,
-  stepProperties: [votesAreWritten, votesStand],
-  summary: (view) => ({ serves: serves(view) }),
+  isWithinBounds: (view) => isWithinTermLimit(view, termMax) && (leaseOf(view)?.round ?? 0) <= roundsMax,
+  mayFire: ({ local }, { id }) => !id.includes('.place.') || candidates.includes(local.node),
+  requests: enabledRequests,
+  stepProperties: [votesArePersisted, votesAreStable],
+  summary: (view) => ({ serves: canServeReads(view) }),
   invariant: (summaries) => {
     const serving = nodes.filter((_, k) => (summaries[k] as { serves: boolean }).serves);
     return serving.length > 1 ? `${serving.join(' and ')} serve reads at the same time` : undefined;
@@ -130,9 +130,9 @@ export const leaseModel = ({ nodes, termMax, roundsMax, standing, ...rest }: Opt
     'a read is answered under a lease that runs': (transition) =>
       isServed(transition) && transition.before.stateOf('lease') === 'leading.quiet',
     'a new leader waits for the former lease': (transition) =>
-      answer(transition) !== undefined &&
+      findReply(transition) !== undefined &&
       !isServed(transition) &&
-      (leaseOf(transition.before)?.barredUntilMs ?? 0) > 0,
+      (leaseOf(transition.before)?.blockedUntilMs ?? 0) > 0,
     'a later leader answers a read': (transition) =>
       isServed(transition) && termOf(transition.after) === termMax,
     'a read is answered in a second round or after it': (transition) =>
@@ -151,7 +151,7 @@ export const lease = leaseModel({
   nodes: ['a', 'b', 'c'],
   termMax: 3,
   roundsMax: 2,
-  standing: ['b'],
+  candidates: ['b'],
   bounds: {
     crashes: 1,
     drops: 1,

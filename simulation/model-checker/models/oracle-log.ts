@@ -10,11 +10,11 @@
  * restart.
  */
 import { assign, setup } from 'xstate';
-import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
-import type { BusEvent, Emitted, FactAs } from '../../../protocol/cluster/event.ts';
+import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
+import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { canonicalText } from '../../canonical-text.ts';
-import type { AbstractLog, Offer, Outcome } from '../abstract-log.ts';
+import type { AbstractLog, LogOffer, LogOutcome } from '../abstract-log.ts';
 import type { NodeView } from '../node-model.ts';
 
 interface Request {
@@ -31,20 +31,20 @@ export interface OracleLog {
 }
 
 /** A node's position in the log: the last index, term and leader that it has learned. */
-export interface Known {
+export interface LogPosition {
   readonly index: number;
   readonly term: number;
   readonly leader: string | null;
 }
 
-type Events = FactAs<'election.elected' | 'replica.committed' | 'replica.restored'>;
+type Events = FactOf<'election.elected' | 'replica.committed' | 'replica.restored'>;
 
 /**
  * Stub that replaces the replica machine in a node. It emits no events and only tracks the node's
  * position in the log.
  */
 export const logMachine = setup({
-  types: {} as { context: Known; events: Events },
+  types: {} as { context: LogPosition; events: Events },
 }).createMachine({
   id: 'log',
   context: { index: 0, term: 0, leader: null },
@@ -59,8 +59,8 @@ export const logMachine = setup({
   },
 });
 
-export const knownOf = (view: NodeView): Known | undefined =>
-  view.contextOf('log') as Known | undefined;
+export const logPositionOf = (view: NodeView): LogPosition | undefined =>
+  view.contextOf('log') as LogPosition | undefined;
 
 interface Options {
   readonly leader: string;
@@ -71,21 +71,21 @@ interface Options {
   /** Maximum number of commands in flight. */
   readonly requestsMax: number;
   /** Nodes that may be elected. */
-  readonly standing: readonly string[];
+  readonly candidates: readonly string[];
 }
 
 const FIRST_TERM = 1;
 /** Returns true for commands that only the leader of a term proposes. */
-const isOfLeader = ({ kind }: Command) =>
+const isLeaderCommand = ({ kind }: Command) =>
   kind === 'right.grant' || kind === 'right.rest' || kind === 'timescale.open';
 /**
  * Returns true for commands from the holder of a right of way, which can also arrive late. Client
  * commands are either appended immediately or not sent.
  */
-const isOfHolder = ({ kind }: Command) =>
+const isHolderCommand = ({ kind }: Command) =>
   kind === 'right.enter' || kind === 'right.release' || kind === 'order.ready';
 
-export const oracleLog = (options: Options): AbstractLog => ({
+export const createOracleLog = (options: Options): AbstractLog => ({
   initial: {
     term: FIRST_TERM,
     leader: options.leader,
@@ -97,24 +97,24 @@ export const oracleLog = (options: Options): AbstractLog => ({
     (event.type === 'election.elected' && event.leader === node),
   outcomes: (log, { events, after }) => {
     const { node } = after.local;
-    const elected = events.reduce(
-      (before, event) => electedIn(before, event, node),
+    const afterElection = events.reduce(
+      (before, event) => applyElection(before, event, node),
       log as OracleLog,
     );
-    const asks = events.filter((event) => event.type === 'replica.request');
-    return outcomesOf(elected, { node, commands: asks.map(({ command }) => command) }, options);
+    const requests = events.filter((event) => event.type === 'replica.request');
+    return computeOutcomes(afterElection, { node, commands: requests.map(({ command }) => command) }, options);
   },
-  arrivals: (log) => arrivalsOf(log as OracleLog, options),
-  offers: (log, view) => offersOf(log as OracleLog, view, options),
+  arrivals: (log) => computeArrivals(log as OracleLog, options),
+  offers: (log, view) => computeOffers(log as OracleLog, view, options),
   positionOf: (view) => {
-    const known = knownOf(view);
-    return known ? `${known.index} ${known.term}` : 'down';
+    const position = logPositionOf(view);
+    return position ? `${position.index} ${position.term}` : 'down';
   },
 });
 
-const withoutFault = (log: OracleLog): Outcome => ({ log, fault: null });
+const withoutFault = (log: OracleLog): LogOutcome => ({ log, fault: null });
 
-const electedIn = (log: OracleLog, event: BusEvent, node: string): OracleLog =>
+const applyElection = (log: OracleLog, event: BusEvent, node: string): OracleLog =>
   event.type === 'election.elected' && event.leader === node && event.term > log.term
     ? { ...log, term: event.term, leader: node }
     : log;
@@ -123,30 +123,30 @@ const electedIn = (log: OracleLog, event: BusEvent, node: string): OracleLog =>
  * Returns up to three outcomes: all commands are appended, the leader's commands are lost, or the
  * commands of right-of-way holders are delayed.
  */
-const outcomesOf = (
+const computeOutcomes = (
   log: OracleLog,
   { node, commands }: { node: string; commands: readonly Command[] },
   options: Options,
-): readonly Outcome[] => {
-  const isOffice = (command: Command) =>
+): readonly LogOutcome[] => {
+  const isFromCurrentLeader = (command: Command) =>
     log.leader === node && 'term' in command && command.term === log.term;
-  const heeded = commands.filter((command) => !isOfLeader(command) || isOffice(command));
+  const accepted = commands.filter((command) => !isLeaderCommand(command) || isFromCurrentLeader(command));
   const append = (some: readonly Command[]): OracleLog =>
     some.reduce((before, command) => withEntry(before, command, options), log);
-  const well = append(heeded);
-  const outcomes: Outcome[] = [withoutFault(well)];
-  const withoutLeaders = append(heeded.filter((command) => !isOfLeader(command)));
-  if (withoutLeaders !== well) outcomes.push({ log: withoutLeaders, fault: 'drops' });
-  const late = heeded.filter(isOfHolder).map((command) => ({ node, command }));
-  if (late.length > 0 && log.requests.length + late.length <= options.requestsMax) {
-    const rest = append(heeded.filter((command) => !isOfHolder(command)));
-    outcomes.push(withoutFault(withRequests(rest, [...log.requests, ...late])));
+  const withAllCommands = append(accepted);
+  const outcomes: LogOutcome[] = [withoutFault(withAllCommands)];
+  const withoutLeaderCommands = append(accepted.filter((command) => !isLeaderCommand(command)));
+  if (withoutLeaderCommands !== withAllCommands) outcomes.push({ log: withoutLeaderCommands, fault: 'drops' });
+  const delayed = accepted.filter(isHolderCommand).map((command) => ({ node, command }));
+  if (delayed.length > 0 && log.requests.length + delayed.length <= options.requestsMax) {
+    const rest = append(accepted.filter((command) => !isHolderCommand(command)));
+    outcomes.push(withoutFault(withRequests(rest, [...log.requests, ...delayed])));
   }
   return outcomes;
 };
 
-const withRequests = (log: OracleLog, asked: readonly Request[]): OracleLog => {
-  const texts = new Map(asked.map((one) => [canonicalText(one), one]));
+const withRequests = (log: OracleLog, requests: readonly Request[]): OracleLog => {
+  const texts = new Map(requests.map((request) => [canonicalText(request), request]));
   const sorted = [...texts.keys()].sort().map((text) => texts.get(text) as Request);
   return { ...log, requests: sorted };
 };
@@ -157,43 +157,43 @@ const withRequests = (log: OracleLog, asked: readonly Request[]): OracleLog => {
 const withEntry = (log: OracleLog, command: Command, { base, entriesMax }: Options): OracleLog => {
   const { term, entries } = log;
   if (entries.length >= entriesMax) return log;
-  const state = stateOf(base, entries, entries.length);
-  const isVain =
-    problemsOf(state, command).length > 0 ||
+  const state = replayEntries(base, entries, entries.length);
+  const isNoOp =
+    validateCommand(state, command).length > 0 ||
     canonicalText(apply(state, command)) === canonicalText(state);
-  return isVain ? log : { ...log, entries: [...entries, { term, command }] };
+  return isNoOp ? log : { ...log, entries: [...entries, { term, command }] };
 };
 
-const stateOf = (base: State, entries: OracleLog['entries'], index: number): State =>
+const replayEntries = (base: State, entries: OracleLog['entries'], index: number): State =>
   entries.slice(0, index).reduce((state, { command }) => apply(state, command), base);
 
-const arrivalsOf = (log: OracleLog, options: Options): readonly Outcome[] =>
-  log.requests.flatMap(({ command }, k): Outcome[] => {
+const computeArrivals = (log: OracleLog, options: Options): readonly LogOutcome[] =>
+  log.requests.flatMap(({ command }, k): LogOutcome[] => {
     const next = withEntry(log, command, options);
     const rest = log.requests.filter((_, other) => other !== k);
     return [withoutFault(withRequests(next, rest)), { log: next, fault: 'duplicates' }];
   });
 
-const offersOf = (log: OracleLog, view: NodeView, options: Options): readonly Offer[] => {
-  const known = knownOf(view);
+const computeOffers = (log: OracleLog, view: NodeView, options: Options): readonly LogOffer[] => {
+  const position = logPositionOf(view);
   const { node } = view.local;
-  if (!known) return [];
-  const elected = (leader: string, term: number): Emitted => ({
+  if (!position) return [];
+  const electedEvent = (leader: string, term: number): Emitted => ({
     type: 'election.elected',
     leader,
     term,
   });
-  const offers: Offer[] = [];
-  const entry = log.entries[known.index];
+  const offers: LogOffer[] = [];
+  const entry = log.entries[position.index];
   if (entry) {
-    const event: Emitted = { type: 'replica.committed', index: known.index + 1, ...entry };
+    const event: Emitted = { type: 'replica.committed', index: position.index + 1, ...entry };
     offers.push({ event, fault: null });
   }
-  if (known.term < log.term && log.leader !== node) {
-    offers.push({ event: elected(log.leader, log.term), fault: null });
+  if (position.term < log.term && log.leader !== node) {
+    offers.push({ event: electedEvent(log.leader, log.term), fault: null });
   }
-  if (log.term < options.termMax && options.standing.includes(node)) {
-    offers.push({ event: elected(node, log.term + 1), fault: 'timeouts' });
+  if (log.term < options.termMax && options.candidates.includes(node)) {
+    offers.push({ event: electedEvent(node, log.term + 1), fault: 'timeouts' });
   }
   return offers;
 };

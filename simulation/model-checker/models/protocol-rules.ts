@@ -17,14 +17,14 @@ const electionOf = (view: NodeView) => view.contextOf('election') as Election | 
 const replicaOf = (view: NodeView) => view.contextOf('replica') as Replica | undefined;
 
 /** Raft section 5.1: a leader steps down when it receives a higher term. */
-export const leadersHeedTerms: StepProperty = ({ before, stimulus, after }) => {
+export const leadersStepDownOnHigherTerm: StepProperty = ({ before, stimulus, after }) => {
   if (stimulus.kind !== 'receive' || before.stateOf('election') !== 'leader') return undefined;
   const { message } = stimulus.envelope;
-  const led = electionOf(before)?.term ?? 0;
+  const leaderTerm = electionOf(before)?.term ?? 0;
   // Pre-vote messages carry a term that may never start, so they are exempt.
-  const isThere = 'term' in message && !['election.poll', 'election.lean'].includes(message.type);
-  if (!isThere || message.term <= led || after.stateOf('election') !== 'leader') return undefined;
-  return `${after.local.node} receives term ${message.term} but remains leader in term ${led}`;
+  const hasRealTerm = 'term' in message && !['election.poll', 'election.lean'].includes(message.type);
+  if (!hasRealTerm || message.term <= leaderTerm || after.stateOf('election') !== 'leader') return undefined;
+  return `${after.local.node} receives term ${message.term} but remains leader in term ${leaderTerm}`;
 };
 
 /**
@@ -32,32 +32,32 @@ export const leadersHeedTerms: StepProperty = ({ before, stimulus, after }) => {
  * as its own log at that time.
  */
 export const votesAreUpToDate: StepProperty = ({ before, after, envelopes }) => {
-  const claim = electionOf(before)?.claim;
+  const voteRequest = electionOf(before)?.pendingVote;
   const voter = electionOf(after);
-  const isCast = envelopes.some(
+  const isGranted = envelopes.some(
     ({ message }) => message.type === 'election.vote' && message.granted,
   );
-  if (!claim || !voter || !isCast || isUpToDate(claim, voter)) return undefined;
-  const [theirs, ours] = [claim, voter].map((end) => `${end.lastIndex}@${end.lastTerm}`);
-  return `${voter.id}, whose log ends at ${ours}, votes for ${claim.from}, whose log ends at ${theirs}`;
+  if (!voteRequest || !voter || !isGranted || isUpToDate(voteRequest, voter)) return undefined;
+  const [theirs, ours] = [voteRequest, voter].map((end) => `${end.lastIndex}@${end.lastTerm}`);
+  return `${voter.id}, whose log ends at ${ours}, votes for ${voteRequest.from}, whose log ends at ${theirs}`;
 };
 
 /**
  * Ongaro's thesis, section 4.2.3: a follower with a live leader ignores vote requests, except
  * during a leadership transfer.
  */
-export const followersHeedNoClaims: StepProperty = ({ before, stimulus, after }) => {
+export const followersIgnoreVoteRequests: StepProperty = ({ before, stimulus, after }) => {
   if (stimulus.kind !== 'receive' || before.stateOf('election') !== 'follower.following')
     return undefined;
   const { message } = stimulus.envelope;
-  const [was, is] = [electionOf(before), electionOf(after)];
-  if (message.type !== 'election.claim' || message.transfer || was?.term === is?.term)
+  const [previous, current] = [electionOf(before), electionOf(after)];
+  if (message.type !== 'election.claim' || message.transfer || previous?.term === current?.term)
     return undefined;
-  return `${after.local.node} follows ${was?.leader} but accepts a vote request from ${message.from}`;
+  return `${after.local.node} follows ${previous?.leader} but accepts a vote request from ${message.from}`;
 };
 
 /** A leader that has a quorum remains leader when another node rejoins the cluster. */
-export const keepsOffice =
+export const keepsLeadership =
   (leader: string): StepProperty =>
   ({ before, after }) => {
     const isLost =
@@ -86,15 +86,15 @@ export const commitsOwnTerm: StepProperty = ({ before, after, events }) => {
  * and none before it has committed an entry of its own term.
  */
 export const votersChangeOneByOne: StepProperty = ({ before, after }) => {
-  const [was, is] = [replicaOf(before), replicaOf(after)];
-  if (!was || !is || after.stateOf('replica') !== 'primary') return undefined;
-  const isNew = lastIndexOf(is.log) > lastIndexOf(was.log);
-  const pending = is.log.entries.slice(is.commit - is.log.offset);
+  const [previous, current] = [replicaOf(before), replicaOf(after)];
+  if (!previous || !current || after.stateOf('replica') !== 'primary') return undefined;
+  const isNew = lastIndexOf(current.log) > lastIndexOf(previous.log);
+  const pending = current.log.entries.slice(current.commit - current.log.offset);
   const changes = pending.filter(({ command }) => command.kind === 'voters.change').length;
   if (!isNew || changes === 0) return undefined;
-  if (changes > 1) return `${is.id} has two uncommitted voter changes`;
-  const committed = is.log.entries[is.commit - is.log.offset - 1]?.term ?? is.log.offsetTerm;
-  return committed === is.term
+  if (changes > 1) return `${current.id} has two uncommitted voter changes`;
+  const committed = current.log.entries[current.commit - current.log.offset - 1]?.term ?? current.log.offsetTerm;
+  return committed === current.term
     ? undefined
-    : `${is.id} changes the voters before committing an entry of its term ${is.term}`;
+    : `${current.id} changes the voters before committing an entry of its term ${current.term}`;
 };

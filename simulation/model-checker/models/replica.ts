@@ -12,29 +12,29 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Entry } from '../../../protocol/cluster/log-commands.ts';
 import { canonicalText } from '../../canonical-text.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, Counts, Model, OpeningStep, Transition } from '../model.ts';
+import type { Bounds, StateSpaceSize, Model, InitStep, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
-import { GROUP, isInTerm, self, votersOf } from './election.ts';
+import { CLUSTER_ID, isWithinTermLimit, createNodeInput, votersOf } from './election.ts';
 import {
-  acksAreWritten,
-  acksKeepPromises,
-  leadersLackNothing,
-  votesAreWritten,
-  votesStand,
+  acksArePersisted,
+  acksRespectVotes,
+  leadersAreComplete,
+  votesArePersisted,
+  votesAreStable,
 } from './step-properties.ts';
 
-const setupOf = (nodes: readonly string[], voters: readonly string[]): NodeSetup => ({
-  concerns: { detector: detectorMachine, election: electionMachine, replica: replicaMachine },
+const createSetup = (nodes: readonly string[], voters: readonly string[]): NodeSetup => ({
+  machines: { detector: detectorMachine, election: electionMachine, replica: replicaMachine },
   nodes,
   inputs: (node, disk) => {
     const { vote, log } = recover(disk);
     return {
-      detector: self(node),
-      election: { ...self(node), stored: vote },
-      replica: { ...self(node), stored: log },
+      detector: createNodeInput(node),
+      election: { ...createNodeInput(node), stored: vote },
+      replica: { ...createNodeInput(node), stored: log },
     };
   },
-  startEvents: () => [{ type: 'genesis.formed', group: GROUP, voters: votersOf(voters) }],
+  startEvents: () => [{ type: 'genesis.formed', group: CLUSTER_ID, voters: votersOf(voters) }],
   isCarried: ({ message }, from) => message.type !== 'detector.beat' || message.leader === from,
 });
 
@@ -57,17 +57,17 @@ const summary = (view: NodeView): Summary => {
  * identical up to that entry.
  */
 export const logsMatch = (summaries: readonly unknown[]): string | undefined => {
-  const logs = summaries.map((seen) => (seen as Summary).log).filter((log) => log !== null);
+  const logs = summaries.map((nodeSummary) => (nodeSummary as Summary).log).filter((log) => log !== null);
   for (const [k, log] of logs.entries()) {
     for (const other of logs.slice(k + 1)) {
-      const wrong = mismatch(log.entries, other.entries);
-      if (wrong !== undefined) return wrong;
+      const violation = findMismatch(log.entries, other.entries);
+      if (violation !== undefined) return violation;
     }
   }
   return undefined;
 };
 
-const mismatch = (mine: readonly Entry[], theirs: readonly Entry[]): string | undefined => {
+const findMismatch = (mine: readonly Entry[], theirs: readonly Entry[]): string | undefined => {
   let isSameAbove = false;
   for (let k = Math.min(mine.length, theirs.length) - 1; k >= 0; k -= 1) {
     const [a, b] = [mine[k] as Entry, theirs[k] as Entry];
@@ -79,14 +79,14 @@ const mismatch = (mine: readonly Entry[], theirs: readonly Entry[]): string | un
   return undefined;
 };
 
-export const admitOf = (node: string): Emitted => ({
+export const admitRequest = (node: string): Emitted => ({
   type: 'replica.request',
   owner: 'client',
   ticket: 1,
   command: { kind: 'district.admit', node, store: storeOf(node), links: [] },
 });
 
-const hears = ({ stimulus }: Transition, type: string): boolean =>
+const receives = ({ stimulus }: Transition, type: string): boolean =>
   stimulus.kind === 'receive' && stimulus.envelope.message.type === type;
 
 export const replicaSometimes: Model['sometimes'] = {
@@ -94,11 +94,11 @@ export const replicaSometimes: Model['sometimes'] = {
     events.some((event) => event.type === 'election.elected' && event.leader === after.local.node),
   'an entry is committed': ({ events }) => events.some(({ type }) => type === 'replica.committed'),
   'a repair happens': (transition) =>
-    hears(transition, 'replica.nack') &&
+    receives(transition, 'replica.nack') &&
     transition.envelopes.some(({ message }) => message.type === 'replica.prepare'),
   'entries of a former leader are replaced': ({ before, after }) => {
-    const [was, is] = [replicaOf(before)?.log.entries, replicaOf(after)?.log.entries];
-    return was?.some((entry, k) => is?.[k] !== undefined && is[k].term !== entry.term) ?? false;
+    const [previous, current] = [replicaOf(before)?.log.entries, replicaOf(after)?.log.entries];
+    return previous?.some((entry, k) => current?.[k] !== undefined && current[k].term !== entry.term) ?? false;
   },
   'an entry of a former term is committed': ({ events, after }) =>
     events.some(
@@ -121,10 +121,10 @@ interface Options {
   /** Description of the heartbeats that the model delivers, printed with its `limits`. */
   readonly heartbeatLimit?: string;
   /** Nodes that may become candidates. */
-  readonly standing: readonly string[];
+  readonly candidates: readonly string[];
   readonly bounds: Bounds;
-  readonly opening?: readonly OpeningStep[];
-  readonly counts?: Counts;
+  readonly initSteps?: readonly InitStep[];
+  readonly counts?: StateSpaceSize;
   /** The initial voters. Defaults to all nodes. */
   readonly voters?: readonly string[];
 }
@@ -132,29 +132,29 @@ interface Options {
 export const replicaModel = ({ name, title, nodes, bounds, ...options }: Options): Model => ({
   name,
   title,
-  setup: setupOf(nodes, options.voters ?? nodes),
+  setup: createSetup(nodes, options.voters ?? nodes),
   bounds,
   ...(options.counts && { counts: options.counts }),
   limits: [
     `terms 1 to ${options.termMax}, with no pre-votes for later terms`,
     `at most ${options.entriesMax} log entries`,
     `at most ${options.writesMax} pending writes`,
-    `only ${options.standing.join(' and ')} may start an election`,
+    `only ${options.candidates.join(' and ')} may start an election`,
     options.heartbeatLimit ?? 'only leaders send heartbeats',
   ],
-  opening: options.opening ?? [{ node: nodes[0] as string, fires: 'place' }],
-  isWithin: (view) =>
-    isInTerm(view, options.termMax) &&
+  initSteps: options.initSteps ?? [{ node: nodes[0] as string, fires: 'place' }],
+  isWithinBounds: (view) =>
+    isWithinTermLimit(view, options.termMax) &&
     (replicaOf(view)?.log.entries.length ?? 0) <= options.entriesMax &&
     view.local.writes.length <= options.writesMax,
-  mayFire: ({ local }, { id }) => !id.includes('.place.') || options.standing.includes(local.node),
-  requests: (view) => (view.stateOf('replica') === 'primary' ? [admitOf('x')] : []),
+  mayFire: ({ local }, { id }) => !id.includes('.place.') || options.candidates.includes(local.node),
+  requests: (view) => (view.stateOf('replica') === 'primary' ? [admitRequest('x')] : []),
   stepProperties: [
-    votesAreWritten,
-    votesStand,
-    acksAreWritten,
-    acksKeepPromises,
-    leadersLackNothing,
+    votesArePersisted,
+    votesAreStable,
+    acksArePersisted,
+    acksRespectVotes,
+    leadersAreComplete,
   ],
   summary,
   invariant: logsMatch,

@@ -26,18 +26,18 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { Bounds, Counts, Model } from '../model.ts';
+import type { Bounds, StateSpaceSize, Model } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
-import { GROUP, votersOf } from './election.ts';
+import { CLUSTER_ID, votersOf } from './election.ts';
 import {
   type Lamps,
-  type Lit,
-  lampEnvironment,
+  type LitIntervals,
+  createLampEnvironment,
   litWithin,
-  overlap,
-  restingWithin,
+  intervalsOverlap,
+  overrideWithin,
 } from './lamp-model.ts';
-import { logMachine, oracleLog } from './oracle-log.ts';
+import { logMachine, createOracleLog } from './oracle-log.ts';
 
 const TICK_MS = 2000;
 const LATENESS_MAX_MS = 0;
@@ -46,20 +46,20 @@ const LATENESS_MAX_MS = 0;
  * follows the initial red even if node `b` sends no further messages.
  */
 const HORIZON_MS = 8500;
-const BOUND_MS = 1000;
+const CLOCK_BOUND_MS = 1000;
 /**
  * Offset of each lamp driver's clock from its node's clock. The two drivers are offset in opposite
  * directions.
  */
 const SKEW_MS = 500;
 /** Maximum number of commands in flight at the same time. */
-const ASKED_MAX = 1;
+const REQUESTS_IN_FLIGHT_MAX = 1;
 const timing = {
   ...lan(),
   heartbeatTimeoutMs: 1000,
   electionTimeoutMs: 1000,
   retryMs: 2000,
-  clockBoundMsMax: BOUND_MS,
+  clockBoundMsMax: CLOCK_BOUND_MS,
   rightHorizonMs: HORIZON_MS,
   clockDriftPpmMax: 26_000,
 };
@@ -71,7 +71,7 @@ const [WEST, NORTH] = ['west', 'north'];
  * Creates an intersection at which the west and north signal groups conflict. With `turns`, west is
  * a turn that is protected in its own stage and yields to north in the next stage.
  */
-const crossingOf = ({ maxGreenS, turns = false }: Options): Intersection => {
+const createIntersection = ({ maxGreenS, turns = false }: Options): Intersection => {
   const group = (id: string): Group => ({
     id,
     kind: 'vehicle',
@@ -94,14 +94,14 @@ const crossingOf = ({ maxGreenS, turns = false }: Options): Intersection => {
   };
 };
 
-const STANDING: Order = {
+const ACTIVE_OVERRIDE: Order = {
   intersection: 'x',
   order: 'flash',
   ready: nodes.map((node) => ({ node, incarnation: 1 })),
 };
 
-const baseOf = (intersection: Intersection, { orders }: Options): State => ({
-  ...(orders === 'standing' && { orders: [STANDING] }),
+const createBaseState = (intersection: Intersection, { orders }: Options): State => ({
+  ...(orders === 'standing' && { orders: [ACTIVE_OVERRIDE] }),
   voters: votersOf(nodes),
   members: nodes.map((node) => ({ node, store: storeOf(node), links: [], intersection })),
   entered: nodes.map((node) => ({ node, incarnation: 1 })),
@@ -109,7 +109,7 @@ const baseOf = (intersection: Intersection, { orders }: Options): State => ({
     {
       term: 1,
       startMs: 0,
-      clockBoundMs: BOUND_MS,
+      clockBoundMs: CLOCK_BOUND_MS,
       horizonMs: HORIZON_MS,
       driftPpm: timing.clockDriftPpmMax,
       related: [],
@@ -121,8 +121,8 @@ const incarnationOf = (disk: Readonly<Record<string, unknown>>): number =>
   (disk['life'] as number | undefined) ?? 1;
 const peerOf = (node: string) => (node === 'a' ? 'b' : 'a');
 
-const setupOf = ({ gains, timeSyncMs }: Options, base: State): NodeSetup => ({
-  concerns: {
+const createSetup = ({ gains, timeSyncMs }: Options, base: State): NodeSetup => ({
+  machines: {
     log: logMachine,
     timekeeper: timekeeperMachine,
     schedule: scheduleMachine,
@@ -135,7 +135,7 @@ const setupOf = ({ gains, timeSyncMs }: Options, base: State): NodeSetup => ({
     return {
       timekeeper: { id, incarnation, timing: { ...timing, timeSyncMs } },
       schedule: { id, timing },
-      holder: { id, incarnation, timing, filed: timing, intersection, settled: GROUP },
+      holder: { id, incarnation, timing, filed: timing, intersection, settled: CLUSTER_ID },
     };
   },
   startEvents: (node) => [
@@ -149,25 +149,25 @@ const setupOf = ({ gains, timeSyncMs }: Options, base: State): NodeSetup => ({
     },
     { type: 'replica.restored', index: 0, term: 1, state: base },
     { type: 'lamps.ready', boundMs: SKEW_MS },
-    { type: 'genesis.formed', group: GROUP },
+    { type: 'genesis.formed', group: CLUSTER_ID },
   ],
   time: {
-    concerns: ['timekeeper', 'schedule', 'holder'],
+    timedMachines: ['timekeeper', 'schedule', 'holder'],
     advances: [TICK_MS],
-    advancesOf: { b: gains },
+    advancesByNode: { b: gains },
     latenessMax: LATENESS_MAX_MS,
-    runs: true,
+    hasAbsoluteClocks: true,
   },
   markCrash: (disk) => ({ ...disk, life: incarnationOf(disk) + 1 }),
   incarnationOf,
-  environment: lampEnvironment({ a: SKEW_MS, b: -SKEW_MS }),
+  environment: createLampEnvironment({ a: SKEW_MS, b: -SKEW_MS }),
 });
 
 const holderOf = (view: NodeView) => view.contextOf('holder') as Holder | undefined;
-const lampsAt = ({ local }: NodeView) => local.environment as Lamps;
-const isLit = (view: NodeView) => litWithin(lampsAt(view), 1).length > 0;
+const lampsOf = ({ local }: NodeView) => local.environment as Lamps;
+const isLit = (view: NodeView) => litWithin(lampsOf(view), 1).length > 0;
 
-const elected = (leader: string, term: number): Emitted => ({
+const electedEvent = (leader: string, term: number): Emitted => ({
   type: 'election.elected',
   leader,
   term,
@@ -180,18 +180,18 @@ const sometimes: Model['sometimes'] = {
   'a lights its group': ({ after }) => after.local.node === 'a' && isLit(after),
 };
 
-const sometimesInTurn: Model['sometimes'] = {
+const sometimesSecondNodeLit: Model['sometimes'] = {
   'b lights its group': ({ after }) => after.local.node === 'b' && isLit(after),
 };
 
-const sometimesLater: Model['sometimes'] = {
+const sometimesAfterLeaderChange: Model['sometimes'] = {
   'a green of an older timescale stands beside a right on the newer one': ({ after }) =>
     rightsOf(after).some(({ term }) => term > 1) &&
     isLit(after) &&
     rightsOf(after).some(({ term }) => term === 1),
 };
 
-const sometimesAgain: Model['sometimes'] = {
+const sometimesAfterCrash: Model['sometimes'] = {
   'a node that came back is red until it has entered': ({ after }) =>
     after.stateOf('holder').includes('entering') && incarnationOf(after.local.disk) > 1,
   'lamps go on while their node is down': ({ after }) => !after.local.isUp && isLit(after),
@@ -201,17 +201,17 @@ const sometimesAgain: Model['sometimes'] = {
  * Reachability property for models with both a crash and a leader change. Either the restarted
  * node's own clock defined the timescale, or the node must learn the new timescale.
  */
-const sometimesLitAgain: Model['sometimes'] = {
+const sometimesLitAfterRestart: Model['sometimes'] = {
   'a node that came back lights its group': ({ before, after }) =>
     incarnationOf(after.local.disk) > 1 && !isLit(before) && isLit(after),
 };
 
-const sometimesCalled: Model['sometimes'] = {
+const sometimesWithPreemption: Model['sometimes'] = {
   'a right is extended': ({ before, after }) =>
     rightsOf(before).some(({ group, fromMs, term, untilMs }) =>
       rightsOf(after).some(
-        (is) =>
-          is.group === group && is.fromMs === fromMs && is.term === term && is.untilMs > untilMs,
+        (current) =>
+          current.group === group && current.fromMs === fromMs && current.term === term && current.untilMs > untilMs,
       ),
     ),
   'time that was given up is granted to who calls': ({ after }) =>
@@ -220,7 +220,7 @@ const sometimesCalled: Model['sometimes'] = {
 };
 
 /** Creates a preemption request, such as one for a fire engine. */
-const callOf = (group: string): Emitted => ({
+const preemptionRequest = (group: string): Emitted => ({
   type: 'replica.request',
   owner: 'client',
   ticket: 1,
@@ -231,19 +231,19 @@ const callOf = (group: string): Emitted => ({
  * Returns the next operator request: an override to flashing amber, or the end of the active
  * override.
  */
-const ordersOf = (state: State | undefined): Emitted[] => {
-  const isOrdered = (state?.orders?.length ?? 0) > 0;
-  const command: Command = isOrdered
+const overrideRequests = (state: State | undefined): Emitted[] => {
+  const hasOverride = (state?.orders?.length ?? 0) > 0;
+  const command: Command = hasOverride
     ? { kind: 'order.end', intersection: 'x' }
     : { kind: 'order.give', intersection: 'x', order: 'flash' };
   return [{ type: 'replica.request', owner: 'client', ticket: 1, command }];
 };
 
-const isResting = (view: NodeView) => restingWithin(lampsAt(view), 1).length > 0;
+const isOverridden = (view: NodeView) => overrideWithin(lampsOf(view), 1).length > 0;
 
-const sometimesOrdered: Model['sometimes'] = {
-  'a flashes amber': ({ after }) => after.local.node === 'a' && isResting(after),
-  'b flashes amber': ({ after }) => after.local.node === 'b' && isResting(after),
+const sometimesWithOverride: Model['sometimes'] = {
+  'a flashes amber': ({ after }) => after.local.node === 'a' && isOverridden(after),
+  'b flashes amber': ({ after }) => after.local.node === 'b' && isOverridden(after),
   'a green is granted after flashing': ({ after }) =>
     rightsOf(after).some(
       ({ byOrder, fromMs }) =>
@@ -251,9 +251,9 @@ const sometimesOrdered: Model['sometimes'] = {
     ),
 };
 
-const sometimesAsked = ({ orders, bounds }: Options): Model['sometimes'] => {
-  if (orders) return sometimesOrdered;
-  return bounds.requests > 0 ? sometimesCalled : sometimesInTurn;
+const selectRequestProperties = ({ orders, bounds }: Options): Model['sometimes'] => {
+  if (orders) return sometimesWithOverride;
+  return bounds.requests > 0 ? sometimesWithPreemption : sometimesSecondNodeLit;
 };
 
 interface Options {
@@ -262,7 +262,7 @@ interface Options {
   readonly bounds: Bounds;
   readonly termMax: number;
   readonly entriesMax: number;
-  readonly standing: readonly string[];
+  readonly candidates: readonly string[];
   /** The amounts by which the clock of node `b` may advance in one tick, in milliseconds. */
   readonly gains: readonly number[];
   readonly timeSyncMs: number;
@@ -277,24 +277,24 @@ interface Options {
    * operation.
    */
   readonly orders?: 'given' | 'standing';
-  readonly counts?: Counts;
+  readonly counts?: StateSpaceSize;
 }
 
 interface Summary {
-  readonly lit: Lit;
-  readonly resting: Lit;
+  readonly lit: LitIntervals;
+  readonly overridden: LitIntervals;
 }
 
-const seconds = (ms: number) => `${ms / 1000} s`;
+const formatSeconds = (ms: number) => `${ms / 1000} s`;
 
-const limitsOf = ({ gains, maxGreenS, called, turns, ...options }: Options) => [
-  `${options.termMax === 1 ? 'term 1 only' : `terms 1 to ${options.termMax}; only ${options.standing.join(' and ')} may be elected`}`,
-  `at most ${options.entriesMax} log entries after node a is elected, and ${ASKED_MAX} command in flight`,
-  `each tick advances node a's clock by ${seconds(TICK_MS)} ` +
-    `and node b's clock by ${gains.map(seconds).join(' or ')}`,
-  `greens last 1 to ${seconds(maxGreenS * 1000)}, the grant horizon is ${seconds(HORIZON_MS)}, ` +
-    `and the clock error bound is ${seconds(BOUND_MS)}`,
-  `node a's lamps are always ${seconds(SKEW_MS)} late, and node b's are equally early; ` +
+const describeLimits = ({ gains, maxGreenS, called, turns, ...options }: Options) => [
+  `${options.termMax === 1 ? 'term 1 only' : `terms 1 to ${options.termMax}; only ${options.candidates.join(' and ')} may be elected`}`,
+  `at most ${options.entriesMax} log entries after node a is elected, and ${REQUESTS_IN_FLIGHT_MAX} command in flight`,
+  `each tick advances node a's clock by ${formatSeconds(TICK_MS)} ` +
+    `and node b's clock by ${gains.map(formatSeconds).join(' or ')}`,
+  `greens last 1 to ${formatSeconds(maxGreenS * 1000)}, the grant horizon is ${formatSeconds(HORIZON_MS)}, ` +
+    `and the clock error bound is ${formatSeconds(CLOCK_BOUND_MS)}`,
+  `node a's lamps are always ${formatSeconds(SKEW_MS)} late, and node b's are equally early; ` +
     'lamp sequences are accepted immediately',
   'a node counts as stalled if it has a pending message, log event or due timer at a tick',
   `preemptions, if any, request signal group ${called}`,
@@ -304,48 +304,48 @@ const limitsOf = ({ gains, maxGreenS, called, turns, ...options }: Options) => [
 
 export const rightsModel = (options: Options): Model => {
   const { gains, called } = options;
-  const base = baseOf(crossingOf(options), options);
+  const base = createBaseState(createIntersection(options), options);
   const { name, title, bounds, counts } = options;
   return {
     name,
     title,
     bounds,
     ...(counts && { counts }),
-    setup: setupOf(options, base),
-    abstractLog: oracleLog({ leader: 'a', base, requestsMax: ASKED_MAX, ...options }),
-    limits: limitsOf(options),
-    opening: [
-      { node: 'a', asks: elected('a', 1) },
+    setup: createSetup(options, base),
+    abstractLog: createOracleLog({ leader: 'a', base, requestsMax: REQUESTS_IN_FLIGHT_MAX, ...options }),
+    limits: describeLimits(options),
+    initSteps: [
+      { node: 'a', asks: electedEvent('a', 1) },
       { node: 'a', asks: { type: 'timekeeper.present', peer: 'b', term: 1, sinceMs: 0 } },
-      { node: 'b', asks: elected('a', 1) },
+      { node: 'b', asks: electedEvent('a', 1) },
     ],
     requests: (view) => {
       if (view.local.node !== (called === WEST ? 'a' : 'b')) return [];
-      return options.orders ? ordersOf(holderOf(view)?.state) : [callOf(called)];
+      return options.orders ? overrideRequests(holderOf(view)?.state) : [preemptionRequest(called)];
     },
     stepProperties: [],
     summary: (view): Summary => {
-      const most = view.local.node === 'a' ? TICK_MS : Math.max(...gains);
-      const lamps = lampsAt(view);
-      return { lit: litWithin(lamps, most), resting: restingWithin(lamps, most) };
+      const tickMs = view.local.node === 'a' ? TICK_MS : Math.max(...gains);
+      const lamps = lampsOf(view);
+      return { lit: litWithin(lamps, tickMs), overridden: overrideWithin(lamps, tickMs) };
     },
     // No transition has to occur before the next tick, so the lamps may follow their last sequences
     // for the whole tick.
     invariant: (summaries) => {
       const [a, b] = summaries as [Summary, Summary];
-      const isAtOnce = (some: Lit, others: Lit) =>
-        gains.some((gain) => overlap(some, others, gain / TICK_MS));
-      if (isAtOnce(a.lit, b.lit)) return 'west and north are lit at the same time';
-      return isAtOnce(a.lit, b.resting) || isAtOnce(a.resting, b.lit)
+      const canOverlap = (some: LitIntervals, others: LitIntervals) =>
+        gains.some((gain) => intervalsOverlap(some, others, gain / TICK_MS));
+      if (canOverlap(a.lit, b.lit)) return 'west and north are lit at the same time';
+      return canOverlap(a.lit, b.overridden) || canOverlap(a.overridden, b.lit)
         ? 'one cabinet shows green while the other flashes under an operator override'
         : undefined;
     },
     sometimes: {
       ...(options.orders !== 'standing' && sometimes),
-      ...(options.termMax > 1 && sometimesLater),
-      ...(bounds.crashes > 0 && sometimesAgain),
-      ...(bounds.crashes > 0 && options.termMax > 1 && sometimesLitAgain),
-      ...sometimesAsked(options),
+      ...(options.termMax > 1 && sometimesAfterLeaderChange),
+      ...(bounds.crashes > 0 && sometimesAfterCrash),
+      ...(bounds.crashes > 0 && options.termMax > 1 && sometimesLitAfterRestart),
+      ...selectRequestProperties(options),
     },
   };
 };

@@ -19,15 +19,15 @@ interface Vote {
   readonly votedFor: string | null;
 }
 
-const voteOn = (disk: Disk): Vote =>
+const readVote = (disk: Disk): Vote =>
   (disk['vote'] as Vote | undefined) ?? { term: 0, votedFor: null };
 
 /**
  * Raft section 5.2: a vote is persisted before it is sent, including a candidate's vote for itself.
  */
-export const votesAreWritten = ({ after, envelopes }: Transition): string | undefined => {
+export const votesArePersisted = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
-  const { term, votedFor } = voteOn(disk);
+  const { term, votedFor } = readVote(disk);
   for (const { to, message } of envelopes) {
     if (
       message.type === 'election.vote' &&
@@ -50,20 +50,20 @@ export const votesAreWritten = ({ after, envelopes }: Transition): string | unde
 };
 
 /** A persisted vote does not change until a later term. */
-export const votesStand = ({ before, after }: Transition): string | undefined => {
-  const [was, is] = [voteOn(before.local.disk), voteOn(after.local.disk)];
-  if (is.term > was.term) return undefined;
-  if (is.term === was.term && (was.votedFor === null || was.votedFor === is.votedFor)) {
+export const votesAreStable = ({ before, after }: Transition): string | undefined => {
+  const [previous, current] = [readVote(before.local.disk), readVote(after.local.disk)];
+  if (current.term > previous.term) return undefined;
+  if (current.term === previous.term && (previous.votedFor === null || previous.votedFor === current.votedFor)) {
     return undefined;
   }
   return (
-    `${after.local.node} had persisted a vote for ${was.votedFor} in term ${was.term}, ` +
-    `but now has a vote for ${is.votedFor} in term ${is.term}`
+    `${after.local.node} had persisted a vote for ${previous.votedFor} in term ${previous.term}, ` +
+    `but now has a vote for ${current.votedFor} in term ${current.term}`
   );
 };
 
 /** Every entry that a node acknowledges is on its disk and equals the entry in its memory. */
-export const acksAreWritten = ({ after, envelopes }: Transition): string | undefined => {
+export const acksArePersisted = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
   const replica = after.contextOf('replica') as Replica | undefined;
   if (!replica) return undefined;
@@ -71,8 +71,8 @@ export const acksAreWritten = ({ after, envelopes }: Transition): string | undef
     if (message.type !== 'replica.ack') continue;
     for (let index = replica.log.offset + 1; index <= message.index; index += 1) {
       const entry = disk[logKey(index)] as Entry | undefined;
-      const held = replica.log.entries[index - replica.log.offset - 1];
-      if (!entry || canonicalText(entry) !== canonicalText(held)) {
+      const inMemory = replica.log.entries[index - replica.log.offset - 1];
+      if (!entry || canonicalText(entry) !== canonicalText(inMemory)) {
         return `${node} acknowledges entry ${index} of term ${message.term}, which is not on its disk`;
       }
     }
@@ -84,9 +84,9 @@ export const acksAreWritten = ({ after, envelopes }: Transition): string | undef
  * A node never acknowledges entries to a leader whose term is lower than the term of its persisted
  * vote.
  */
-export const acksKeepPromises = ({ after, envelopes }: Transition): string | undefined => {
+export const acksRespectVotes = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
-  const { term, votedFor } = voteOn(disk);
+  const { term, votedFor } = readVote(disk);
   for (const { to, message } of envelopes) {
     if (message.type === 'replica.ack' && message.term < term) {
       return (
@@ -102,7 +102,7 @@ export const acksKeepPromises = ({ after, envelopes }: Transition): string | und
  * Raft section 5.4.3: a leader has all committed entries. Therefore no follower reports that the
  * leader is missing entries, provided that disks never lose confirmed writes.
  */
-export const leadersLackNothing = ({ events }: Transition): string | undefined => {
+export const leadersAreComplete = ({ events }: Transition): string | undefined => {
   const report = events.find((event) => event.type === 'replica.refused');
   return report && `${report.peer}: ${report.reason}`;
 };

@@ -12,15 +12,15 @@
  * entry of its own term on three of the four voters.
  */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Bounds, Counts, Model, OpeningStep, Transition } from '../model.ts';
+import type { Bounds, StateSpaceSize, Model, InitStep, Transition } from '../model.ts';
 import type { NodeView } from '../node-model.ts';
 import { votersOf } from './election.ts';
-import { admitOf, electionOf, replicaModel, replicaOf } from './replica.ts';
+import { admitRequest, electionOf, replicaModel, replicaOf } from './replica.ts';
 
-const four = ['a', 'b', 'c', 'd'];
+const fourNodes = ['a', 'b', 'c', 'd'];
 const LEARNER = 'e';
 
-export const changeTo = (nodes: readonly string[]): Emitted => ({
+export const voterChangeRequest = (nodes: readonly string[]): Emitted => ({
   type: 'replica.request',
   owner: 'electorate',
   ticket: 1,
@@ -31,17 +31,17 @@ export const changeTo = (nodes: readonly string[]): Emitted => ({
  * A partition scenario: the change that the first leader makes, and the node that is missing the
  * second leader's entries.
  */
-interface Split {
+interface PartitionScenario {
   /** Initialisation steps before the partition. */
-  readonly shared: readonly OpeningStep[];
+  readonly beforePartition: readonly InitStep[];
   /** The nodes on the same side of the partition as `a`. */
   readonly cutOff: readonly string[];
-  readonly first: Emitted;
+  readonly firstChange: Emitted;
   /**
    * Initialisation steps between the first leader's change and the election of the second leader.
    */
-  readonly meanwhile: readonly OpeningStep[];
-  readonly late: string;
+  readonly beforeElection: readonly InitStep[];
+  readonly laggingNode: string;
 }
 
 /**
@@ -49,42 +49,42 @@ interface Split {
  * change, while `b` is leader in term 2. `laggingNode` has voted for `b` but has not received its
  * entries.
  */
-const splitOpening = ({ shared, cutOff, first, meanwhile, late }: Split): OpeningStep[] => [
+const createInitSteps = ({ beforePartition, cutOff, firstChange, beforeElection, laggingNode }: PartitionScenario): InitStep[] => [
   { node: 'a', fires: 'place' },
-  ...shared,
+  ...beforePartition,
   ...cutOff.map((node) => ({ cutsOff: node })),
-  { node: 'a', asks: first },
-  ...meanwhile,
-  { delays: 'replica.prepare', to: late },
+  { node: 'a', asks: firstChange },
+  ...beforeElection,
+  { delays: 'replica.prepare', to: laggingNode },
   { node: 'b', fires: 'leaderSilence' },
   { node: 'c', fires: 'leaderSilence' },
   { node: 'd', fires: 'leaderSilence' },
   { node: 'b', fires: 'place' },
 ];
 
-const removal: Split = {
-  shared: [],
+const removal: PartitionScenario = {
+  beforePartition: [],
   cutOff: ['a'],
-  first: changeTo(['a', 'b', 'c']),
-  meanwhile: [],
-  late: 'c',
+  firstChange: voterChangeRequest(['a', 'b', 'c']),
+  beforeElection: [],
+  laggingNode: 'c',
 };
 /**
  * The learner has received the change that promotes it. A message with the higher term is in flight
  * to `a`.
  */
-const addition: Split = {
-  shared: [{ node: 'a', asks: admitOf(LEARNER) }],
+const addition: PartitionScenario = {
+  beforePartition: [{ node: 'a', asks: admitRequest(LEARNER) }],
   cutOff: ['a', LEARNER],
-  first: changeTo([...four, LEARNER]),
-  meanwhile: [
+  firstChange: voterChangeRequest([...fourNodes, LEARNER]),
+  beforeElection: [
     { delays: 'election.claim', to: 'a' },
     { node: LEARNER, fires: 'leaderSilence' },
   ],
-  late: 'd',
+  laggingNode: 'd',
 };
 
-const hasCommitted = ({ events }: Transition): boolean =>
+const commitsVoterChange = ({ events }: Transition): boolean =>
   events.some(
     (event) => event.type === 'replica.committed' && event.command.kind === 'voters.change',
   );
@@ -95,22 +95,22 @@ const sometimes: Model['sometimes'] = {
       ({ type, ...event }) =>
         type === 'replica.answered' && 'transient' in event && event.transient,
     ),
-  'a change is committed': hasCommitted,
+  'a change is committed': commitsVoterChange,
   'a leader is elected in a third term': ({ events, after }) =>
     events.some(
       (event) => event.type === 'election.elected' && event.leader === after.local.node,
     ) && electionOf(after)?.term === 3,
   'a change of a former leader is replaced': ({ before, after }) => {
-    const [was, is] = [replicaOf(before)?.log.entries, replicaOf(after)?.log.entries];
+    const [previous, current] = [replicaOf(before)?.log.entries, replicaOf(after)?.log.entries];
     return (
-      was?.some(
+      previous?.some(
         ({ command, term }, k) =>
-          command.kind === 'voters.change' && is?.[k] !== undefined && is[k].term !== term,
+          command.kind === 'voters.change' && current?.[k] !== undefined && current[k].term !== term,
       ) ?? false
     );
   },
   'a change of a former leader is committed by the next': (transition) =>
-    hasCommitted(transition) &&
+    commitsVoterChange(transition) &&
     transition.events.some(
       (event) =>
         event.type === 'replica.committed' &&
@@ -123,41 +123,41 @@ interface Options {
   readonly name: string;
   readonly title: string;
   readonly bounds: Bounds;
-  readonly standing: readonly string[];
-  readonly counts?: Counts;
+  readonly candidates: readonly string[];
+  readonly counts?: StateSpaceSize;
   /** If true, the first leader promotes a learner to voter. Otherwise it removes a voter. */
-  readonly adds?: boolean;
+  readonly promotesLearner?: boolean;
 }
 
-const isStanding = ({ local }: NodeView, standing: readonly string[]) =>
-  standing.includes(local.node);
+const isCandidate = ({ local }: NodeView, candidates: readonly string[]) =>
+  candidates.includes(local.node);
 
-export const votersModel = ({ standing, adds = false, ...options }: Options): Model => {
+export const votersModel = ({ candidates, promotesLearner = false, ...options }: Options): Model => {
   const model = replicaModel({
     ...options,
-    nodes: adds ? [...four, LEARNER] : four,
-    voters: four,
+    nodes: promotesLearner ? [...fourNodes, LEARNER] : fourNodes,
+    voters: fourNodes,
     termMax: 3,
-    entriesMax: adds ? 5 : 4,
+    entriesMax: promotesLearner ? 5 : 4,
     writesMax: 2,
     heartbeatLimit: 'no heartbeats',
-    standing,
-    opening: splitOpening(adds ? addition : removal),
+    candidates,
+    initSteps: createInitSteps(promotesLearner ? addition : removal),
   });
   return {
     ...model,
     limits: [
       ...model.limits,
-      `timeouts and crashes occur only on ${standing.join(' and ')}`,
+      `timeouts and crashes occur only on ${candidates.join(' and ')}`,
       'only node b receives a request to change the voters, to b, c and d',
     ],
     setup: { ...model.setup, isCarried: ({ message }) => message.type !== 'detector.beat' },
-    mayFire: (view) => isStanding(view, standing),
-    mayCrash: (view) => isStanding(view, standing),
-    mayRing: (view) => isStanding(view, standing),
+    mayFire: (view) => isCandidate(view, candidates),
+    mayCrash: (view) => isCandidate(view, candidates),
+    mayFireClockTimer: (view) => isCandidate(view, candidates),
     requests: (view) =>
       view.local.node === 'b' && view.stateOf('replica') === 'primary'
-        ? [changeTo(['b', 'c', 'd'])]
+        ? [voterChangeRequest(['b', 'c', 'd'])]
         : [],
     sometimes,
   };

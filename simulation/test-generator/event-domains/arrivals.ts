@@ -3,7 +3,7 @@
  * changes.
  */
 import type { EventDomain } from '../event-domain.ts';
-import { hear, soleIntersection, stall } from './shared-values.ts';
+import { receive, soleIntersection, stall } from './shared-values.ts';
 
 const vehicle = {
   kind: 'vehicle',
@@ -14,8 +14,8 @@ const vehicle = {
   speedMps: 0,
 };
 
-const read = hear({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [] });
-const elected = (leader: string) => hear({ type: 'election.elected', leader, term: 1 });
+const sensorReading = receive({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [] });
+const electLeader = (leader: string) => receive({ type: 'election.elected', leader, term: 1 });
 const MINUTE_MS = 60_000;
 
 export const arrivals: EventDomain = {
@@ -43,5 +43,5 @@ export const arrivals: EventDomain = {
   },
   // After one minute the machine reports traffic flows: locally if this node is the leader,
   // otherwise to the leader.
-  openings: ['b', 'a'].map((leader) => [elected(leader), read, stall(MINUTE_MS), read]),
+  openings: ['b', 'a'].map((leader) => [electLeader(leader), sensorReading, stall(MINUTE_MS), sensorReading]),
 };

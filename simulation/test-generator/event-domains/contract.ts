@@ -4,10 +4,10 @@
  */
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { EventDomain } from '../event-domain.ts';
-import { committed, member, restored, self, timing } from './shared-values.ts';
+import { committedEvent, member, restoredEvent, self, timing } from './shared-values.ts';
 
-const to = { ...timing, retryMs: 500 };
-const next = contractDigest({ timing: to, discovery: discoveryDefault });
+const newTiming = { ...timing, retryMs: 500 };
+const nextDigest = contractDigest({ timing: newTiming, discovery: discoveryDefault });
 const members = ['a', 'b'].map((node) => member(node));
 
 export const contract: EventDomain = {
@@ -23,12 +23,12 @@ export const contract: EventDomain = {
     peer: ['a'],
   },
   events: [
-    restored({ members }),
-    restored({ members, contract: { timing: to, former: [timing] } as never }),
-    committed({ kind: 'contract.prepare', from: timing, to }, 1),
-    committed({ kind: 'contract.ready', next, node: 'a', store: 'sa' }, 2),
-    committed({ kind: 'contract.ready', next, node: 'b', store: 'sb' }, 3),
-    committed({ kind: 'contract.switch', next, absent: [] }, 4),
-    committed({ kind: 'contract.withdraw', next }, 5),
+    restoredEvent({ members }),
+    restoredEvent({ members, contract: { timing: newTiming, former: [timing] } as never }),
+    committedEvent({ kind: 'contract.prepare', from: timing, to: newTiming }, 1),
+    committedEvent({ kind: 'contract.ready', next: nextDigest, node: 'a', store: 'sa' }, 2),
+    committedEvent({ kind: 'contract.ready', next: nextDigest, node: 'b', store: 'sb' }, 3),
+    committedEvent({ kind: 'contract.switch', next: nextDigest, absent: [] }, 4),
+    committedEvent({ kind: 'contract.withdraw', next: nextDigest }, 5),
   ],
 };

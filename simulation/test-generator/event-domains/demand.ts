@@ -4,8 +4,8 @@
  */
 import type { EventDomain } from '../event-domain.ts';
 import {
-  committed,
-  hear,
+  committedEvent,
+  receive,
   self,
   sharedIntersection,
   soleIntersection,
@@ -13,7 +13,7 @@ import {
   wait,
 } from './shared-values.ts';
 
-const input = (kind: string, group: string, active: boolean) => ({
+const lampInput = (kind: string, group: string, active: boolean) => ({
   type: 'lamps.input',
   input: kind,
   group,
@@ -21,18 +21,18 @@ const input = (kind: string, group: string, active: boolean) => ({
 });
 
 /** A shared intersection at which pedestrians can call signal group `p`. */
-const walked = {
+const onCallIntersection = {
   ...sharedIntersection,
   groups: sharedIntersection.groups.map((group) =>
     group.id === 'p' ? { ...group, onCall: true } : group,
   ),
 };
-const ready = hear({ type: 'lamps.ready' });
-const refused = hear({ type: 'lamps.refused', reason: 'a reason' });
+const lampsReady = receive({ type: 'lamps.ready' });
+const lampsRefused = receive({ type: 'lamps.refused', reason: 'a reason' });
 
 export const demand: EventDomain = {
   starts: {
-    'a node': { id: 'b', timing: self.timing, intersection: walked },
+    'a node': { id: 'b', timing: self.timing, intersection: onCallIntersection },
     'a node with an unshared intersection': {
       id: 'b',
       timing: self.timing,
@@ -43,20 +43,20 @@ export const demand: EventDomain = {
   values: { 'election.elected leader': ['b', 'a'], 'replica.answered ticket': [1, 2, 0] },
   events: [
     ...[true, false].flatMap((active) => [
-      input('preempt', 'p', active),
-      input('call', 'p', active),
+      lampInput('preempt', 'p', active),
+      lampInput('call', 'p', active),
     ]),
     { type: 'lamps.shown', lamps: { p: 'green', q: 'red' } },
     { type: 'lamps.shown', lamps: { p: 'red', q: 'red' } },
-    committed({ kind: 'term.open', leader: 'a' }),
-    committed({ kind: 'preempt.clear', id: 'local:x/p' }),
+    committedEvent({ kind: 'term.open', leader: 'a' }),
+    committedEvent({ kind: 'preempt.clear', id: 'local:x/p' }),
   ],
   openings: [
-    [ready, refused, wait],
-    [ready, refused, wait, stall(61_000), wait, wait],
-    [ready, hear(input('call', 'p', true)), refused, stall(61_000), wait, wait, wait],
-    [ready, hear(input('call', 'p', true))],
-    [ready, refused, hear(input('call', 'p', true))],
-    [ready, hear(input('preempt', 'p', true)), hear(input('preempt', 'p', false))],
+    [lampsReady, lampsRefused, wait],
+    [lampsReady, lampsRefused, wait, stall(61_000), wait, wait],
+    [lampsReady, receive(lampInput('call', 'p', true)), lampsRefused, stall(61_000), wait, wait, wait],
+    [lampsReady, receive(lampInput('call', 'p', true))],
+    [lampsReady, lampsRefused, receive(lampInput('call', 'p', true))],
+    [lampsReady, receive(lampInput('preempt', 'p', true)), receive(lampInput('preempt', 'p', false))],
   ],
 };

@@ -3,24 +3,24 @@
  * unresponsive for different durations.
  */
 import type { Context, EventDomain } from '../event-domain.ts';
-import { hear, messageFrom, self, voters, wait } from './shared-values.ts';
+import { receive, messageFrom, self, voters, wait } from './shared-values.ts';
 
-const joined = (peer: string, k = 1) => ({
+const joinedEvent = (peer: string, peerIncarnation = 1) => ({
   type: 'membership.joined',
   peer,
-  peerIncarnation: k,
+  peerIncarnation,
   store: `s${peer}`,
   host: '127.0.0.1',
   port: 6000,
 });
-const manyPeers = Array.from({ length: 20 }, (_, k) => hear(joined(`n${k}`)));
-const formed = hear({ type: 'genesis.formed', group: 'g' });
-const term = ({ term: own }: Context): number[] => [Number(own) || 1];
+const manyPeers = Array.from({ length: 20 }, (_, k) => receive(joinedEvent(`n${k}`)));
+const clusterFormed = receive({ type: 'genesis.formed', group: 'g' });
+const ownTerm = ({ term: own }: Context): number[] => [Number(own) || 1];
 
 export const detector: EventDomain = {
   starts: { 'a node': self },
   values: {
-    term,
+    term: ownTerm,
     peer: ['a', 'c'],
     incarnation: [1, 0],
     'detector.beat leader': [undefined, 'a'],
@@ -42,28 +42,28 @@ export const detector: EventDomain = {
   contextsMax: 12,
   openings: [
     [
-      formed,
-      hear(joined('a')),
-      hear(messageFrom('a', beatOf())),
+      clusterFormed,
+      receive(joinedEvent('a')),
+      receive(messageFrom('a', leaderHeartbeat())),
       ...Array.from({ length: 6 }, () => wait),
     ],
     [
-      formed,
+      clusterFormed,
       ...manyPeers,
-      hear(joined('a')),
-      hear({ type: 'election.elected', leader: 'b', term: 1 }),
+      receive(joinedEvent('a')),
+      receive({ type: 'election.elected', leader: 'b', term: 1 }),
     ],
     [
-      formed,
+      clusterFormed,
       ...manyPeers,
-      hear(joined('a')),
-      hear({ type: 'replica.configured', voters, index: 0 }),
-      hear({ type: 'election.elected', leader: 'a', term: 1 }),
+      receive(joinedEvent('a')),
+      receive({ type: 'replica.configured', voters, index: 0 }),
+      receive({ type: 'election.elected', leader: 'a', term: 1 }),
     ],
   ],
   stallsMs: [4_000],
 };
 
-function beatOf() {
+function leaderHeartbeat() {
   return { type: 'detector.beat', term: 1, leader: 'a', store: 'sa', index: 1, commit: 1 };
 }

@@ -1,74 +1,74 @@
 /** Event domain of leader election: terms and log positions equal or adjacent to the node's own. */
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
-import { hear, messageFrom, self, voters, wait } from './shared-values.ts';
+import { receive, messageFrom, self, voters, wait } from './shared-values.ts';
 
-const end = ({ lastTerm, lastIndex }: Context): [number, number] => [
+const logEndOf = ({ lastTerm, lastIndex }: Context): [number, number] => [
   Number(lastTerm),
   Number(lastIndex),
 ];
-const term = ({ term: own }: Context): number => Number(own);
+const termOf = ({ term: own }: Context): number => Number(own);
 
-const none = { matched: 0, commit: 0 };
-const log = { lastTerm: 0, lastIndex: 0 };
-const configured = hear({ type: 'replica.configured', voters, index: 0 });
-const claimed = hear(
-  messageFrom('a', { type: 'election.claim', term: 2, transfer: false, ...log }),
+const noProgress = { matched: 0, commit: 0 };
+const emptyLog = { lastTerm: 0, lastIndex: 0 };
+const votersConfigured = receive({ type: 'replica.configured', voters, index: 0 });
+const voteRequested = receive(
+  messageFrom('a', { type: 'election.claim', term: 2, transfer: false, ...emptyLog }),
 );
-const written = hear({ type: 'storage.written', owner: 'election', ticket: 1 });
-const answer = { term: 2, store: 'sa', granted: true, ...log };
-const leans = { type: 'election.lean', ...answer };
-const votes = { type: 'election.vote', ...answer };
-const lean = hear(messageFrom('a', leans));
-const vote = hear(messageFrom('a', votes));
-const beat = (from: string, leader?: string, of = 2): MachineEvent =>
+const voteStored = receive({ type: 'storage.written', owner: 'election', ticket: 1 });
+const grantFields = { term: 2, store: 'sa', granted: true, ...emptyLog };
+const preVoteResponse = { type: 'election.lean', ...grantFields };
+const voteResponse = { type: 'election.vote', ...grantFields };
+const preVoteGranted = receive(messageFrom('a', preVoteResponse));
+const voteGranted = receive(messageFrom('a', voteResponse));
+const heartbeat = (from: string, leader?: string, messageTerm = 2): MachineEvent =>
   messageFrom(from, {
     type: 'detector.beat',
-    term: of,
+    term: messageTerm,
     store: `s${from}`,
     index: 0,
     commit: 0,
     ...(leader !== undefined && { leader }),
   });
 /** Grants the node a pre-vote and a vote in term 3, in which it is a candidate. */
-const stands: readonly Move[] = [
-  hear(messageFrom('a', { ...leans, term: 3 })),
-  written,
-  hear(messageFrom('a', { ...votes, term: 3 })),
+const winsTerm3: readonly Move[] = [
+  receive(messageFrom('a', { ...preVoteResponse, term: 3 })),
+  voteStored,
+  receive(messageFrom('a', { ...voteResponse, term: 3 })),
 ];
-const led: readonly Move[] = [configured, wait, lean, written, vote];
+const becomesLeader: readonly Move[] = [votersConfigured, wait, preVoteGranted, voteStored, voteGranted];
 /**
  * Configures a voter set in which node `b` has a different store id, or its store id belongs to
  * another node.
  */
-const renamed = (node: string, store: string) =>
-  hear({
+const replaceOwnVoter = (node: string, store: string) =>
+  receive({
     type: 'replica.configured',
     index: 0,
-    voters: voters.map((one) => (one.node === 'b' ? { node, store } : one)),
+    voters: voters.map((voter) => (voter.node === 'b' ? { node, store } : voter)),
   });
 
 export const election: EventDomain = {
   starts: { 'a node': { ...self, stored: { term: 1, votedFor: null } } },
   values: {
-    term: (context) => [term(context), term(context) + 1, Math.max(0, term(context) - 1)],
-    'election.poll term': (context) => [term(context) + 1, term(context)],
-    'election.lean term': (context) => [term(context) + 1, term(context), term(context) + 2],
-    'election.claim term': (context) => [term(context) + 1, term(context), term(context) - 1],
+    term: (context) => [termOf(context), termOf(context) + 1, Math.max(0, termOf(context) - 1)],
+    'election.poll term': (context) => [termOf(context) + 1, termOf(context)],
+    'election.lean term': (context) => [termOf(context) + 1, termOf(context), termOf(context) + 2],
+    'election.claim term': (context) => [termOf(context) + 1, termOf(context), termOf(context) - 1],
     'election.claim transfer': [false, true],
     'election.claim from': ({ id, votedFor }) => [
       votedFor === 'a' ? 'c' : 'a',
       votedFor ?? 'c',
       id,
     ],
-    lastTerm: (context) => [end(context)[0], end(context)[0] + 1],
+    lastTerm: (context) => [logEndOf(context)[0], logEndOf(context)[0] + 1],
     lastIndex: (context) => [
-      end(context)[1],
-      end(context)[1] + 1,
-      ...(end(context)[1] > 0 ? [end(context)[1] - 1] : []),
+      logEndOf(context)[1],
+      logEndOf(context)[1] + 1,
+      ...(logEndOf(context)[1] > 0 ? [logEndOf(context)[1] - 1] : []),
     ],
-    'replica.appended term': (context) => [end(context)[0], term(context), term(context) + 1],
-    'replica.appended index': (context) => [end(context)[1] + 1],
+    'replica.appended term': (context) => [logEndOf(context)[0], termOf(context), termOf(context) + 1],
+    'replica.appended index': (context) => [logEndOf(context)[1] + 1],
     'replica.configured voters': [voters, voters.filter(({ node }) => node !== 'b')],
     'replica.configured former': [undefined, voters],
     'replica.configured index': [0],
@@ -76,7 +76,7 @@ export const election: EventDomain = {
     'detector.beat leader': ({ id }, { from }) => [from, id, undefined],
     'detector.beat view': [undefined],
     'detector.beat commit': [0],
-    'detector.beat index': (context) => [end(context)[1], end(context)[1] + 1],
+    'detector.beat index': (context) => [logEndOf(context)[1], logEndOf(context)[1] + 1],
     'replica.prepare entries': [[]],
     'replica.prepare prevIndex': [0],
     'replica.prepare prevTerm': [0],
@@ -86,18 +86,18 @@ export const election: EventDomain = {
     'membership.left how': ['goodbye'],
   },
   events: (context) => {
-    const [lastTerm, lastIndex] = end(context);
-    const claim = (from: string, of: number, transfer: boolean) =>
-      messageFrom(from, { type: 'election.claim', term: of, transfer, lastTerm, lastIndex });
+    const [lastTerm, lastIndex] = logEndOf(context);
+    const voteRequest = (from: string, messageTerm: number, transfer: boolean) =>
+      messageFrom(from, { type: 'election.claim', term: messageTerm, transfer, lastTerm, lastIndex });
     return [
-      claim(String(context['id']), term(context) + 1, true),
-      claim('a', term(context) - 1, true),
-      claim('c', term(context) + 1, true),
-      claim(String(context['votedFor'] ?? 'a'), term(context), false),
+      voteRequest(String(context['id']), termOf(context) + 1, true),
+      voteRequest('a', termOf(context) - 1, true),
+      voteRequest('c', termOf(context) + 1, true),
+      voteRequest(String(context['votedFor'] ?? 'a'), termOf(context), false),
       ...[lastIndex, lastIndex + 1].map((index) =>
         messageFrom('a', {
           type: 'election.lean',
-          term: term(context),
+          term: termOf(context),
           store: 'sa',
           granted: false,
           lastTerm,
@@ -105,34 +105,34 @@ export const election: EventDomain = {
         }),
       ),
       // Responses from node `c` that carry the store id of node `a`.
-      messageFrom('c', { ...leans, term: term(context) + 1 }),
-      messageFrom('c', { ...votes, term: term(context) }),
-      ...[term(context) - 1, term(context) + 1].map((of) =>
-        beat(String(context['leader'] ?? 'a'), undefined, of),
+      messageFrom('c', { ...preVoteResponse, term: termOf(context) + 1 }),
+      messageFrom('c', { ...voteResponse, term: termOf(context) }),
+      ...[termOf(context) - 1, termOf(context) + 1].map((messageTerm) =>
+        heartbeat(String(context['leader'] ?? 'a'), undefined, messageTerm),
       ),
     ];
   },
   openings: [
-    [configured, claimed, hear({ type: 'replica.appended', index: 1, term: 1, ...none })],
-    [configured, claimed, written, hear(beat('a', 'a'))],
-    [configured, wait, lean],
-    led,
-    [...led, hear(beat('a', 'b'))],
-    [...led, renamed('b', 'other'), hear(beat('a', 'b')), wait],
-    [...led, renamed('z', 'sb'), hear(beat('a', 'b')), wait],
+    [votersConfigured, voteRequested, receive({ type: 'replica.appended', index: 1, term: 1, ...noProgress })],
+    [votersConfigured, voteRequested, voteStored, receive(heartbeat('a', 'a'))],
+    [votersConfigured, wait, preVoteGranted],
+    becomesLeader,
+    [...becomesLeader, receive(heartbeat('a', 'b'))],
+    [...becomesLeader, replaceOwnVoter('b', 'other'), receive(heartbeat('a', 'b')), wait],
+    [...becomesLeader, replaceOwnVoter('z', 'sb'), receive(heartbeat('a', 'b')), wait],
     [
-      configured,
-      hear(beat('a', 'a')),
-      hear(messageFrom('a', { type: 'election.handover', term: 9 })),
+      votersConfigured,
+      receive(heartbeat('a', 'a')),
+      receive(messageFrom('a', { type: 'election.handover', term: 9 })),
     ],
-    [configured, hear(beat('a', 'a')), wait, wait, wait, wait],
-    [configured, hear(beat('a', 'a')), wait, wait, wait, wait, ...stands],
+    [votersConfigured, receive(heartbeat('a', 'a')), wait, wait, wait, wait],
+    [votersConfigured, receive(heartbeat('a', 'a')), wait, wait, wait, wait, ...winsTerm3],
     [
-      configured,
-      hear(beat('a', 'a')),
-      hear(messageFrom('c', { type: 'election.poll', term: 3, ...log })),
-      hear(messageFrom('a', { type: 'election.handover', term: 2 })),
-      ...stands.slice(1),
+      votersConfigured,
+      receive(heartbeat('a', 'a')),
+      receive(messageFrom('c', { type: 'election.poll', term: 3, ...emptyLog })),
+      receive(messageFrom('a', { type: 'election.handover', term: 2 })),
+      ...winsTerm3.slice(1),
     ],
   ],
 };

@@ -3,7 +3,7 @@
  * effect.
  */
 import type { EventDomain } from '../event-domain.ts';
-import { admit, committed, member, restored, self, state, voters } from './shared-values.ts';
+import { admit, committedEvent, member, restoredEvent, self, state, voters } from './shared-values.ts';
 
 const members = ['a', 'b', 'c', 'd'].map((node) => member(node));
 
@@ -19,11 +19,11 @@ export const electorate: EventDomain = {
     'replica.answered ticket': ({ ticket }) => [ticket, 0],
   },
   events: ({ term }) => [
-    restored({ members: [] }),
-    restored({ voters: state.voters, members }),
-    committed({ kind: 'term.open', leader: 'b' }, 1, Number(term ?? 1)),
-    committed({ kind: 'voters.change', voters: voters.slice(0, 2) }, 2),
-    committed(admit('d'), 3),
-    committed({ kind: 'district.dismiss', node: 'a' }, 4),
+    restoredEvent({ members: [] }),
+    restoredEvent({ voters: state.voters, members }),
+    committedEvent({ kind: 'term.open', leader: 'b' }, 1, Number(term ?? 1)),
+    committedEvent({ kind: 'voters.change', voters: voters.slice(0, 2) }, 2),
+    committedEvent(admit('d'), 3),
+    committedEvent({ kind: 'district.dismiss', node: 'a' }, 4),
   ],
 };

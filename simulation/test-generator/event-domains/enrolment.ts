@@ -3,7 +3,7 @@
  * record is current, outdated or missing.
  */
 import type { EventDomain } from '../event-domain.ts';
-import { admit, committed, member, restored, self, soleIntersection } from './shared-values.ts';
+import { admit, committedEvent, member, restoredEvent, self, soleIntersection } from './shared-values.ts';
 
 export const enrolment: EventDomain = {
   starts: {
@@ -16,13 +16,13 @@ export const enrolment: EventDomain = {
     'replica.answered index': [undefined, 1],
   },
   events: [
-    restored(),
-    restored({ members: [member('b', soleIntersection)] }),
-    restored({ members: [member('b')] }),
-    committed(admit('b', soleIntersection)),
-    committed(admit('b')),
-    committed(admit('a')),
-    committed({ kind: 'district.dismiss', node: 'b' }),
+    restoredEvent(),
+    restoredEvent({ members: [member('b', soleIntersection)] }),
+    restoredEvent({ members: [member('b')] }),
+    committedEvent(admit('b', soleIntersection)),
+    committedEvent(admit('b')),
+    committedEvent(admit('a')),
+    committedEvent({ kind: 'district.dismiss', node: 'b' }),
     {
       type: 'replica.answered',
       owner: 'enrolment',

@@ -3,14 +3,14 @@
  * known and unknown peers.
  */
 import { type Context, type EventDomain, voter } from '../event-domain.ts';
-import { hear, messageFrom, self, timing, wait } from './shared-values.ts';
+import { receive, messageFrom, self, timing, wait } from './shared-values.ts';
 
 interface Ballot {
   readonly round: number;
   readonly node: string;
   readonly store: string;
 }
-const node = {
+const input = {
   id: 'b',
   store: self.store,
   district: 'd',
@@ -20,21 +20,21 @@ const node = {
   stored: null,
   ballot: null,
 };
-const promised = ({ promised: ballot }: Context): Ballot =>
+const promisedBallotOf = ({ promised: ballot }: Context): Ballot =>
   (ballot as Ballot | null) ?? { round: 1, node: 'a', store: 'sa' };
 const ballots = (context: Context): Ballot[] => {
-  const { round } = promised(context);
+  const { round } = promisedBallotOf(context);
   return [
-    promised(context),
+    promisedBallotOf(context),
     { round: round + 1, node: 'a', store: 'sa' },
     { round: round - 1, node: 'a', store: 'sa' },
   ];
 };
 const voters = ['a', 'b'].map(voter);
 
-const own: Ballot = { round: 1, node: 'b', store: 'sb' };
-const settled = hear({ type: 'membership.settled' });
-const met = hear({
+const ownBallot: Ballot = { round: 1, node: 'b', store: 'sb' };
+const settled = receive({ type: 'membership.settled' });
+const peerDiscovered = receive({
   type: 'membership.sighted',
   peer: 'a',
   store: 'sa',
@@ -43,16 +43,16 @@ const met = hear({
   host: '127.0.0.1',
   port: 6000,
 });
-const written = (ticket: number) => hear({ type: 'storage.written', owner: 'genesis', ticket });
+const storageWritten = (ticket: number) => receive({ type: 'storage.written', owner: 'genesis', ticket });
 /**
  * Reaches the state in which the node has persisted its own ballot and requested promises from its
  * peers.
  */
-const prepared = [settled, met, wait, wait, written(1)];
-const said = { district: 'd', store: 'sa', ballot: own };
-const promise = hear(messageFrom('a', { type: 'genesis.promise', ...said }));
-const accept = hear(messageFrom('a', { type: 'genesis.accept', ...said }));
-const accepting = hear(
+const startsBallot = [settled, peerDiscovered, wait, wait, storageWritten(1)];
+const responseFields = { district: 'd', store: 'sa', ballot: ownBallot };
+const promiseReceived = receive(messageFrom('a', { type: 'genesis.promise', ...responseFields }));
+const acceptReceived = receive(messageFrom('a', { type: 'genesis.accept', ...responseFields }));
+const proposalReceived = receive(
   messageFrom('a', {
     type: 'genesis.propose',
     district: 'd',
@@ -65,17 +65,17 @@ const accepting = hear(
 
 export const genesis: EventDomain = {
   starts: {
-    'a node': node,
-    'an observer': { ...node, isObserver: true },
-    'a node with a stored cluster': { ...node, stored: { group: 'g', voters } },
+    'a node': input,
+    'an observer': { ...input, isObserver: true },
+    'a node with a stored cluster': { ...input, stored: { group: 'g', voters } },
   },
   values: {
     ballot: ballots,
-    'genesis.prepare ballot': (context) => ballots(context).slice(1).concat(promised(context)),
+    'genesis.prepare ballot': (context) => ballots(context).slice(1).concat(promisedBallotOf(context)),
     'genesis.promise accepted': (context) => [
       undefined,
       { ballot: { round: 1, node: 'a', store: 'sa' }, genesis: 'other', voters, quorum: 2 },
-      { ballot: promised(context), genesis: 'own', voters, quorum: 2 },
+      { ballot: promisedBallotOf(context), genesis: 'own', voters, quorum: 2 },
     ],
     'genesis.propose genesis': ['n'],
     'genesis.propose voters': [voters],
@@ -93,13 +93,13 @@ export const genesis: EventDomain = {
       : [];
   },
   openings: [
-    prepared,
-    [...prepared, promise],
-    [...prepared, promise, wait, wait, wait, wait],
-    [...prepared, wait, wait, wait],
-    [...prepared, promise, written(2)],
-    [...prepared, promise, written(2), wait, wait, wait],
-    [...prepared, promise, written(2), accept],
-    [settled, accepting, written(1)],
+    startsBallot,
+    [...startsBallot, promiseReceived],
+    [...startsBallot, promiseReceived, wait, wait, wait, wait],
+    [...startsBallot, wait, wait, wait],
+    [...startsBallot, promiseReceived, storageWritten(2)],
+    [...startsBallot, promiseReceived, storageWritten(2), wait, wait, wait],
+    [...startsBallot, promiseReceived, storageWritten(2), acceptReceived],
+    [settled, proposalReceived, storageWritten(1)],
   ],
 };

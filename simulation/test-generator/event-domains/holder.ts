@@ -5,27 +5,27 @@
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { EventDomain } from '../event-domain.ts';
 import {
-  called,
-  cleared,
-  entered,
-  flash,
-  granted,
-  left,
-  opened,
-  rested,
-  signalsAgain,
-  up,
+  callPreemption,
+  clearPreemption,
+  registerNode,
+  flashOrder,
+  grantRight,
+  reportReadyToFlash,
+  openTimescale,
+  grantOrderedFlash,
+  endOrder,
+  startupCommands,
 } from './rights.ts';
 import {
-  committed,
-  hear,
-  restored,
+  committedEvent,
+  receive,
+  restoredEvent,
   sharedIntersection,
   soleIntersection,
   timing,
 } from './shared-values.ts';
 
-const node = {
+const input = {
   id: 'b',
   incarnation: 1,
   timing,
@@ -33,14 +33,14 @@ const node = {
   intersection: sharedIntersection,
   settled: null,
 };
-const committedUp = up.map((command, k) => hear(committed(command, k + 1)));
+const committedStartup = startupCommands.map((command, k) => receive(committedEvent(command, k + 1)));
 const synced = { type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: false };
 
 export const holder: EventDomain = {
   starts: {
-    'a node': { ...node, settled: 'g' },
-    'a node that is new to the cluster': node,
-    'a node with an unshared intersection': { ...node, intersection: soleIntersection },
+    'a node': { ...input, settled: 'g' },
+    'a node that is new to the cluster': input,
+    'a node with an unshared intersection': { ...input, intersection: soleIntersection },
   },
   leaves: ['replica.committed', 'replica.restored'],
   values: {
@@ -53,42 +53,42 @@ export const holder: EventDomain = {
     'genesis.formed voters': [undefined],
   },
   events: [
-    restored(),
-    committed(entered('b'), 4),
-    committed(entered('b', 9), 5),
-    committed(opened(), 6),
-    committed(granted('p', 2_000, 20_000), 7),
-    committed(called('q'), 8),
-    committed({ ...called('q'), afterS: 5 } as Command, 8),
-    committed(cleared, 9),
-    committed(flash, 10),
-    committed(left('b'), 11),
-    committed(signalsAgain, 14),
+    restoredEvent(),
+    committedEvent(registerNode('b'), 4),
+    committedEvent(registerNode('b', 9), 5),
+    committedEvent(openTimescale(), 6),
+    committedEvent(grantRight('p', 2_000, 20_000), 7),
+    committedEvent(callPreemption('q'), 8),
+    committedEvent({ ...callPreemption('q'), afterS: 5 } as Command, 8),
+    committedEvent(clearPreemption, 9),
+    committedEvent(flashOrder, 10),
+    committedEvent(reportReadyToFlash('b'), 11),
+    committedEvent(endOrder, 14),
   ],
   openings: [
     [
-      ...committedUp,
-      hear({ type: 'genesis.formed', group: 'g' }),
-      hear(synced),
-      hear({ type: 'lamps.ready' }),
+      ...committedStartup,
+      receive({ type: 'genesis.formed', group: 'g' }),
+      receive(synced),
+      receive({ type: 'lamps.ready' }),
     ],
     [
-      ...committedUp,
-      hear({ type: 'genesis.formed', group: 'g' }),
-      hear(synced),
-      hear({ type: 'lamps.ready' }),
-      hear(committed(granted('p', 2_000, 20_000), 7)),
-      hear(committed(called('q'), 8)),
+      ...committedStartup,
+      receive({ type: 'genesis.formed', group: 'g' }),
+      receive(synced),
+      receive({ type: 'lamps.ready' }),
+      receive(committedEvent(grantRight('p', 2_000, 20_000), 7)),
+      receive(committedEvent(callPreemption('q'), 8)),
     ],
     // Reaches the state in which all cabinets flash amber.
     [
-      ...committedUp,
-      ...[flash, left('a'), left('b'), rested(2_000, 30_000)].map((command, k) =>
-        hear(committed(command, k + 10)),
+      ...committedStartup,
+      ...[flashOrder, reportReadyToFlash('a'), reportReadyToFlash('b'), grantOrderedFlash(2_000, 30_000)].map((command, k) =>
+        receive(committedEvent(command, k + 10)),
       ),
-      hear({ type: 'genesis.formed', group: 'g' }),
-      hear(synced),
-      hear({ type: 'lamps.ready' }),
+      receive({ type: 'genesis.formed', group: 'g' }),
+      receive(synced),
+      receive({ type: 'lamps.ready' }),
     ],
   ],
 };

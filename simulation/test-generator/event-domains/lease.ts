@@ -1,10 +1,10 @@
 /** Event domain of lease-based reads. */
 import type { EventDomain } from '../event-domain.ts';
 import {
-  committed,
-  hear,
+  committedEvent,
+  receive,
   messageFrom,
-  restored,
+  restoredEvent,
   self,
   stall,
   voters,
@@ -15,13 +15,13 @@ import {
  * Reaches a leader that has committed an entry in its own term and has waited for all earlier
  * leases to expire.
  */
-const office = [
-  hear({ type: 'replica.configured', voters, index: 0 }),
-  hear({ type: 'election.elected', leader: 'b', term: 1 }),
-  hear(committed({ kind: 'term.open', leader: 'b' })),
+const becomesLeader = [
+  receive({ type: 'replica.configured', voters, index: 0 }),
+  receive({ type: 'election.elected', leader: 'b', term: 1 }),
+  receive(committedEvent({ kind: 'term.open', leader: 'b' })),
   stall(1_100),
 ];
-const ask = hear({ type: 'lease.ask', owner: 'x', ticket: 1 });
+const readRequest = receive({ type: 'lease.ask', owner: 'x', ticket: 1 });
 
 export const lease: EventDomain = {
   starts: { 'a node': self },
@@ -37,8 +37,8 @@ export const lease: EventDomain = {
   },
   events: ({ term, timing }) => [
     { type: 'lease.ask', owner: 'x', ticket: 1 },
-    restored(),
-    committed(
+    restoredEvent(),
+    committedEvent(
       {
         kind: 'contract.prepare',
         from: timing as never,
@@ -49,14 +49,14 @@ export const lease: EventDomain = {
     ),
   ],
   openings: [
-    [...office, ask],
+    [...becomesLeader, readRequest],
     [
-      ...office,
-      ask,
-      hear(messageFrom('a', { type: 'lease.grant', term: 1, round: 1, store: 'sa' })),
+      ...becomesLeader,
+      readRequest,
+      receive(messageFrom('a', { type: 'lease.grant', term: 1, round: 1, store: 'sa' })),
     ],
-    [...office, ask, wait, wait],
-    [...office, ...Array.from({ length: 64 }, () => ask)],
+    [...becomesLeader, readRequest, wait, wait],
+    [...becomesLeader, ...Array.from({ length: 64 }, () => readRequest)],
   ],
   stallsMs: [1_100],
 };

@@ -4,10 +4,10 @@
  */
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { Context, EventDomain } from '../event-domain.ts';
-import { hear, messageFrom, self, timing, wait } from './shared-values.ts';
+import { receive, messageFrom, self, timing, wait } from './shared-values.ts';
 
 const contract = { timing, discovery: discoveryDefault };
-const node = {
+const input = {
   id: 'b',
   incarnation: 2,
   outbids: 0,
@@ -19,10 +19,10 @@ const node = {
   versions: [1, 1],
   isObserver: false,
 };
-const group = ({ group: own }: Context) => [own || 'g', ''];
+const clusterNames = ({ group: own }: Context) => [own || 'g', ''];
 const digest = contractDigest(contract);
-const stay = (value: unknown) => [value];
-const announced = (from: string, rest: object = {}) =>
+const only = (value: unknown) => [value];
+const announcementFrom = (from: string, overrides: object = {}) =>
   messageFrom(from, {
     type: 'membership.announce',
     district: 'd',
@@ -34,13 +34,13 @@ const announced = (from: string, rest: object = {}) =>
     versions: [1, 1],
     contract: digest,
     term: 1,
-    ...rest,
+    ...overrides,
   });
-const opened = hear({ type: 'wire.opened', host: '127.0.0.1', port: 6000 });
+const transportOpened = receive({ type: 'wire.opened', host: '127.0.0.1', port: 6000 });
 /** Reaches the state in which the node is a settled member of its cluster. */
-const settled = [opened, wait, wait, hear({ type: 'genesis.formed', group: 'g' }), wait];
+const becomesMember = [transportOpened, wait, wait, receive({ type: 'genesis.formed', group: 'g' }), wait];
 /** A peer declares this incarnation dead. The node responds after a delay. */
-const declaredFailed = hear(
+const declaredFailed = receive(
   messageFrom('a', {
     type: 'detector.obituary',
     peer: 'b',
@@ -49,26 +49,26 @@ const declaredFailed = hear(
   }),
 );
 /** A challenge from another node that has the same id and has been running for an hour. */
-const challengedBySenior = messageFrom('b', {
+const challengeFromOlderNode = messageFrom('b', {
   type: 'membership.challenge',
   district: 'd',
   store: 'sz',
   presentMs: 3_600_000,
   reply: { host: '127.0.0.1', port: 6000 },
 });
-const manyPeers = Array.from({ length: 40 }, (_, k) => hear(announced(`n${k}`)));
+const manyPeers = Array.from({ length: 40 }, (_, k) => receive(announcementFrom(`n${k}`)));
 
 export const membership: EventDomain = {
   starts: {
-    'a node': node,
-    'an observer': { ...node, isObserver: true },
-    'a node that was superseded too often': { ...node, outbids: 99 },
+    'a node': input,
+    'an observer': { ...input, isObserver: true },
+    'a node that was superseded too often': { ...input, outbids: 99 },
   },
   values: {
     incarnation: (_, { from }) => (from === 'b' ? [3, 1] : [1, 2]),
     'membership.announce from': ['a', 'c', 'b'],
     'membership.announce store': (_, { from }) => [from === 'b' ? 'sa' : `s${from}`, 'sz'],
-    'membership.announce group': group,
+    'membership.announce group': clusterNames,
     'membership.announce phase': ['member', 'joining', 'observer'],
     'membership.announce versions': [
       [1, 1],
@@ -112,21 +112,21 @@ export const membership: EventDomain = {
     'contract.changed former': [[]],
     'contract.changed next': [undefined],
     'contract.changed changes': [[]],
-    'genesis.formed voters': stay(undefined),
+    'genesis.formed voters': only(undefined),
   },
-  events: [announced('b', { store: 'sz', phase: 'joining' }), challengedBySenior],
+  events: [announcementFrom('b', { store: 'sz', phase: 'joining' }), challengeFromOlderNode],
   openings: [
-    [opened, hear({ type: 'lamps.outlived', by: 3 }), wait, wait],
-    [opened, ...manyPeers.slice(0, 34)],
-    [...settled, hear(announced('a'))],
-    [...settled, hear(announced('a')), hear({ type: 'election.elected', leader: 'a', term: 1 })],
+    [transportOpened, receive({ type: 'lamps.outlived', by: 3 }), wait, wait],
+    [transportOpened, ...manyPeers.slice(0, 34)],
+    [...becomesMember, receive(announcementFrom('a'))],
+    [...becomesMember, receive(announcementFrom('a')), receive({ type: 'election.elected', leader: 'a', term: 1 })],
     [
-      ...settled,
-      hear(announced('a')),
-      hear({ type: 'election.elected', leader: 'a', term: 1 }),
+      ...becomesMember,
+      receive(announcementFrom('a')),
+      receive({ type: 'election.elected', leader: 'a', term: 1 }),
       declaredFailed,
     ],
-    [...settled, ...manyPeers],
-    [...settled, hear({ type: 'lamps.outlived', by: 3 })],
+    [...becomesMember, ...manyPeers],
+    [...becomesMember, receive({ type: 'lamps.outlived', by: 3 })],
   ],
 };

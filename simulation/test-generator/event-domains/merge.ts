@@ -4,13 +4,13 @@
 import type { EventDomain } from '../event-domain.ts';
 import { self } from './shared-values.ts';
 
-const groups = ['m', 'a', 'z'];
+const clusterNames = ['m', 'a', 'z'];
 
 export const merge: EventDomain = {
   starts: { 'a node': { id: 'b', district: 'd', timing: self.timing } },
   values: {
     'genesis.formed group': ['m'],
-    'membership.sighted group': [...groups, ''],
+    'membership.sighted group': [...clusterNames, ''],
     'merge.ask wanted': ({ group }) => [group || 'm', 'z'],
     'merge.ask group': ['z', 'm'],
     'merge.welcome group': ({ wanted }) => [wanted || 'a', 'q'],

@@ -4,18 +4,18 @@
  */
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { EventDomain } from '../event-domain.ts';
-import { committed, hear, restored, soleIntersection, wait } from './shared-values.ts';
+import { committedEvent, receive, restoredEvent, soleIntersection, wait } from './shared-values.ts';
 
 const flash: Order = { intersection: 'x', order: 'flash' };
-const short = { ...flash, untilMs: 150_000 };
-const state = (...orders: readonly Order[]) => ({ voters: [], members: [], orders });
-const ordered = (order: Order, index: number) => ({
-  ...committed({ kind: 'order.give', ...order }, index),
-  state: state(order),
+const expiringFlash = { ...flash, untilMs: 150_000 };
+const stateWith = (...orders: readonly Order[]) => ({ voters: [], members: [], orders });
+const orderCommitted = (order: Order, index: number) => ({
+  ...committedEvent({ kind: 'order.give', ...order }, index),
+  state: stateWith(order),
 });
-const ended = { ...committed({ kind: 'order.end', intersection: 'x' }, 4), state: state() };
-const told = (wallMs: number) => ({ type: 'clock.told', minute: 0, wallMs });
-const settled = hear({ type: 'membership.settled' });
+const orderEnded = { ...committedEvent({ kind: 'order.end', intersection: 'x' }, 4), state: stateWith() };
+const wallClockEvent = (wallMs: number) => ({ type: 'clock.told', minute: 0, wallMs });
+const settled = receive({ type: 'membership.settled' });
 
 export const orders: EventDomain = {
   starts: {
@@ -28,16 +28,16 @@ export const orders: EventDomain = {
   },
   leaves: ['replica.committed', 'replica.restored', 'clock.told'],
   events: [
-    ordered(flash, 3),
-    ordered(short, 3),
-    ended,
-    { ...committed({ kind: 'term.open', leader: 'b' }, 5), state: state() },
-    restored({ orders: [flash] }),
-    told(100_000),
-    told(200_000),
+    orderCommitted(flash, 3),
+    orderCommitted(expiringFlash, 3),
+    orderEnded,
+    { ...committedEvent({ kind: 'term.open', leader: 'b' }, 5), state: stateWith() },
+    restoredEvent({ orders: [flash] }),
+    wallClockEvent(100_000),
+    wallClockEvent(200_000),
   ],
   openings: [
-    [settled, hear(ordered(short, 3)), hear(told(100_000))],
-    [settled, hear(ordered(short, 3)), hear(told(100_000)), wait, hear(told(200_000))],
+    [settled, receive(orderCommitted(expiringFlash, 3)), receive(wallClockEvent(100_000))],
+    [settled, receive(orderCommitted(expiringFlash, 3)), receive(wallClockEvent(100_000)), wait, receive(wallClockEvent(200_000))],
   ],
 };

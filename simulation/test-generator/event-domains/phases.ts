@@ -7,11 +7,11 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 import {
-  committed,
-  hear,
+  committedEvent,
+  receive,
   messageFrom,
   plan,
-  restored,
+  restoredEvent,
   sharedIntersection,
   soleIntersection,
   stall,
@@ -19,10 +19,10 @@ import {
   wait,
 } from './shared-values.ts';
 
-const node = { id: 'b', timing };
-const lamps = (p: string, q: string): MachineEvent => ({ type: 'lamps.shown', lamps: { p, q } });
-const timed: Intersection = { ...soleIntersection, control: 'fixed' };
-const expected = (rest: object): MachineEvent => ({
+const input = { id: 'b', timing };
+const lampsShown = (p: string, q: string): MachineEvent => ({ type: 'lamps.shown', lamps: { p, q } });
+const fixedTimeIntersection: Intersection = { ...soleIntersection, control: 'fixed' };
+const arrivalsExpected = (overrides: object): MachineEvent => ({
   type: 'arrivals.expected',
   sensing: 'vehicles',
   stepS: 1,
@@ -32,41 +32,41 @@ const expected = (rest: object): MachineEvent => ({
   stuck: [],
   barred: [],
   overdue: [],
-  ...rest,
+  ...overrides,
 });
-const coming = (group: string) => ({
+const approachingTraffic = (group: string) => ({
   lanes: [{ lane: 'l', vehicles: [{ groups: [group], etaS: 1, waitedS: 5 }] }],
   flows: [{ group, perS: 0.2 }],
 });
 const preempt = (group: string) =>
-  committed({ kind: 'preempt.call', id: 'fire', intersection: 'x', group, forS: 30 }, 5);
-const cleared = committed({ kind: 'preempt.clear', id: 'fire' }, 7);
-const transit = (group: string, forS: number) =>
-  committed({ kind: 'priority.call', id: 'bus', intersection: 'x', group, forS }, 6);
+  committedEvent({ kind: 'preempt.call', id: 'fire', intersection: 'x', group, forS: 30 }, 5);
+const preemptionCleared = committedEvent({ kind: 'preempt.clear', id: 'fire' }, 7);
+const transitPriority = (group: string, forS: number) =>
+  committedEvent({ kind: 'priority.call', id: 'bus', intersection: 'x', group, forS }, 6);
 
-const ordered = (...orders: readonly Pick<Order, 'order' | 'of'>[]): MachineEvent => ({
+const ordersChanged = (...orders: readonly Pick<Order, 'order' | 'of'>[]): MachineEvent => ({
   type: 'orders.changed',
   orders: orders.map((order) => ({ intersection: 'x', ...order })),
 });
 
-const ready = hear({ type: 'lamps.ready' });
-const dark = hear(lamps('red', 'red'));
-const early: readonly Move[] = [ready, dark, wait, wait];
+const lampsReady = receive({ type: 'lamps.ready' });
+const allRed = receive(lampsShown('red', 'red'));
+const beforeFirstGreen: readonly Move[] = [lampsReady, allRed, wait, wait];
 /** Reaches the state in which the first green is lit. */
-const green: readonly Move[] = [...early, hear(lamps('green', 'red'))];
-const asked = hear(
+const firstGreen: readonly Move[] = [...beforeFirstGreen, receive(lampsShown('green', 'red'))];
+const statusRequested = receive(
   messageFrom('a', { type: 'phases.ask', reply: { host: '127.0.0.1', port: 7000 }, forMs: 60_000 }),
 );
 
-const sensing: readonly Move[] = [...green, hear(expected(coming('p')))];
-const amber: readonly Move[] = [...green, wait, wait, hear(lamps('amber', 'red'))];
+const greenWithTraffic: readonly Move[] = [...firstGreen, receive(arrivalsExpected(approachingTraffic('p')))];
+const firstAmber: readonly Move[] = [...firstGreen, wait, wait, receive(lampsShown('amber', 'red'))];
 
 export const phases: EventDomain = {
   starts: {
-    'a node': { ...node, intersection: soleIntersection },
-    'a node with fixed-time control': { ...node, intersection: timed },
-    'a node with a shared intersection': { ...node, intersection: sharedIntersection },
-    'a node without lamps': { ...node, intersection: null },
+    'a node': { ...input, intersection: soleIntersection },
+    'a node with fixed-time control': { ...input, intersection: fixedTimeIntersection },
+    'a node with a shared intersection': { ...input, intersection: sharedIntersection },
+    'a node without lamps': { ...input, intersection: null },
   },
   leaves: [
     'replica.committed',
@@ -88,66 +88,66 @@ export const phases: EventDomain = {
     'phases.ask reply': [{ host: '127.0.0.1', port: 7000 }],
   },
   events: [
-    lamps('red', 'red'),
-    lamps('green', 'red'),
-    lamps('red', 'green'),
-    committed({ kind: 'plan.adopt', plan }, 3),
-    restored({ plan }),
+    lampsShown('red', 'red'),
+    lampsShown('green', 'red'),
+    lampsShown('red', 'green'),
+    committedEvent({ kind: 'plan.adopt', plan }, 3),
+    restoredEvent({ plan }),
     preempt('p'),
     preempt('q'),
     preempt('r'),
-    cleared,
-    transit('p', 20),
-    transit('q', 20),
-    expected(coming('p')),
-    expected(coming('q')),
-    expected({ ...coming('q'), inside: 1 }),
-    expected({ sensing: 'loops' }),
-    ordered(),
-    ordered({ order: 'flash' }),
-    ordered({ order: 'fixed' }),
+    preemptionCleared,
+    transitPriority('p', 20),
+    transitPriority('q', 20),
+    arrivalsExpected(approachingTraffic('p')),
+    arrivalsExpected(approachingTraffic('q')),
+    arrivalsExpected({ ...approachingTraffic('q'), inside: 1 }),
+    arrivalsExpected({ sensing: 'loops' }),
+    ordersChanged(),
+    ordersChanged({ order: 'flash' }),
+    ordersChanged({ order: 'fixed' }),
   ],
   openings: [
-    green,
-    [...green, hear(preempt('p')), wait],
-    [...green, hear(transit('p', 20)), wait],
-    sensing,
-    [...sensing, hear(preempt('p'))],
-    [...sensing, hear(preempt('p')), wait],
-    [...sensing, hear(preempt('q')), wait],
-    [...sensing, hear(transit('p', 20)), wait],
-    [...green, hear(preempt('p')), wait, hear(preempt('q')), wait],
-    [...green, hear(preempt('p')), wait, hear(cleared), wait, wait],
-    [...green, wait, hear(preempt('p')), wait],
-    [...sensing, stall(5_100), hear(expected(coming('q')))],
-    [...sensing, stall(5_100), hear(expected(coming('q'))), hear(preempt('r'))],
-    [...green, wait],
-    [...green, wait, hear(preempt('r'))],
-    amber,
-    [...amber, hear(preempt('r')), wait],
-    [...amber, stall(4_200)],
-    [...amber, wait],
-    [...amber, wait, stall(1_200)],
-    [...amber, wait, hear(preempt('r'))],
+    firstGreen,
+    [...firstGreen, receive(preempt('p')), wait],
+    [...firstGreen, receive(transitPriority('p', 20)), wait],
+    greenWithTraffic,
+    [...greenWithTraffic, receive(preempt('p'))],
+    [...greenWithTraffic, receive(preempt('p')), wait],
+    [...greenWithTraffic, receive(preempt('q')), wait],
+    [...greenWithTraffic, receive(transitPriority('p', 20)), wait],
+    [...firstGreen, receive(preempt('p')), wait, receive(preempt('q')), wait],
+    [...firstGreen, receive(preempt('p')), wait, receive(preemptionCleared), wait, wait],
+    [...firstGreen, wait, receive(preempt('p')), wait],
+    [...greenWithTraffic, stall(5_100), receive(arrivalsExpected(approachingTraffic('q')))],
+    [...greenWithTraffic, stall(5_100), receive(arrivalsExpected(approachingTraffic('q'))), receive(preempt('r'))],
+    [...firstGreen, wait],
+    [...firstGreen, wait, receive(preempt('r'))],
+    firstAmber,
+    [...firstAmber, receive(preempt('r')), wait],
+    [...firstAmber, stall(4_200)],
+    [...firstAmber, wait],
+    [...firstAmber, wait, stall(1_200)],
+    [...firstAmber, wait, receive(preempt('r'))],
     // The preemption arrives too late to replace the lamp sequence that was already sent.
     ...['p', 'r'].map((group) => [
-      ...sensing,
+      ...greenWithTraffic,
       stall(5_100),
-      hear(expected(coming('q'))),
-      hear(preempt(group)),
+      receive(arrivalsExpected(approachingTraffic('q'))),
+      receive(preempt(group)),
       stall(5_000),
       wait,
     ]),
-    [...sensing, hear(transit('q', 20)), wait, hear(expected(coming('p')))],
-    [...green, hear(transit('q', 20)), wait, wait, wait, wait],
-    [ready, hear(lamps('flashingAmber', 'flashingAmber')), wait],
+    [...greenWithTraffic, receive(transitPriority('q', 20)), wait, receive(arrivalsExpected(approachingTraffic('p')))],
+    [...firstGreen, receive(transitPriority('q', 20)), wait, wait, wait, wait],
+    [lampsReady, receive(lampsShown('flashingAmber', 'flashingAmber')), wait],
     // The lamp driver switches to green late.
-    [...early, stall(2_000), hear(lamps('green', 'red'))],
-    [...green, hear({ type: 'lamps.lost', reason: 'a reason' }), ready, dark, wait],
+    [...beforeFirstGreen, stall(2_000), receive(lampsShown('green', 'red'))],
+    [...firstGreen, receive({ type: 'lamps.lost', reason: 'a reason' }), lampsReady, allRed, wait],
     // The preemption call expires before the node serves it.
-    [ready, hear(preempt('p')), stall(31_000), wait],
-    [...green, asked, hear(preempt('p')), wait],
-    [...green, hear(ordered({ order: 'dark' })), wait],
-    [...green, hear(ordered({ order: 'stage', of: 'Q' })), wait],
+    [lampsReady, receive(preempt('p')), stall(31_000), wait],
+    [...firstGreen, statusRequested, receive(preempt('p')), wait],
+    [...firstGreen, receive(ordersChanged({ order: 'dark' })), wait],
+    [...firstGreen, receive(ordersChanged({ order: 'stage', of: 'Q' })), wait],
   ],
 };

@@ -5,7 +5,7 @@
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent } from '../machine-run.ts';
 import type { Fields } from '../schema-examples.ts';
-import { admit, hear, messageFrom, self, state, voters, wait } from './shared-values.ts';
+import { admit, receive, messageFrom, self, state, voters, wait } from './shared-values.ts';
 
 const entry = (term: number) => ({ term, command: { kind: 'term.open', leader: 'a' } });
 interface Log {
@@ -13,25 +13,25 @@ interface Log {
   readonly offsetTerm: number;
   readonly entries: readonly { readonly term: number }[];
 }
-const log = (context: Context) => context['log'] as Log;
-const lastOf = (context: Context): number => log(context).offset + log(context).entries.length;
+const logOf = (context: Context) => context['log'] as Log;
+const lastIndexOf = (context: Context): number => logOf(context).offset + logOf(context).entries.length;
 const lastTermOf = (context: Context): number =>
-  log(context).entries.at(-1)?.term ?? log(context).offsetTerm;
-const number = (context: Context, key: string): number => Number(context[key]);
-const atEnd = (context: Context): number[] => {
-  const last = lastOf(context);
+  logOf(context).entries.at(-1)?.term ?? logOf(context).offsetTerm;
+const numberOf = (context: Context, key: string): number => Number(context[key]);
+const indicesNearEnd = (context: Context): number[] => {
+  const last = lastIndexOf(context);
   return last > 0 ? [last, last + 1, last - 1] : [last, last + 1];
 };
 
-const formed = hear({ type: 'genesis.formed', group: 'g', voters });
-const elected = (leader: string, term: number) => hear({ type: 'election.elected', leader, term });
+const clusterFormed = receive({ type: 'genesis.formed', group: 'g', voters });
+const electLeader = (leader: string, term: number) => receive({ type: 'election.elected', leader, term });
 const request: MachineEvent = {
   type: 'replica.request',
   owner: 'x',
   ticket: 1,
   command: admit('z'),
 };
-const text = JSON.stringify(state);
+const snapshotJson = JSON.stringify(state);
 
 export const replica: EventDomain = {
   starts: {
@@ -46,48 +46,48 @@ export const replica: EventDomain = {
     'genesis.formed voters': [voters, undefined],
     'election.elected leader': ['b', 'a'],
     'election.elected term': (context) => [
-      number(context, 'term') + 1,
-      number(context, 'term'),
-      number(context, 'term') - 1,
+      numberOf(context, 'term') + 1,
+      numberOf(context, 'term'),
+      numberOf(context, 'term') - 1,
     ],
-    'election.advanced term': (context) => [number(context, 'term') + 1, number(context, 'term')],
-    'replica.prepare prevIndex': atEnd,
+    'election.advanced term': (context) => [numberOf(context, 'term') + 1, numberOf(context, 'term')],
+    'replica.prepare prevIndex': indicesNearEnd,
     'replica.prepare prevTerm': (context) => [lastTermOf(context), lastTermOf(context) + 1],
     'replica.prepare entries': (context) => [
-      [entry(number(context, 'term'))],
+      [entry(numberOf(context, 'term'))],
       [],
-      [entry(number(context, 'term')), entry(number(context, 'term'))],
+      [entry(numberOf(context, 'term')), entry(numberOf(context, 'term'))],
     ],
-    'replica.prepare commit': (context) => [lastOf(context), lastOf(context) + 1, 0],
-    'replica.ack index': atEnd,
-    'replica.nack index': (context) => [0, lastOf(context)],
+    'replica.prepare commit': (context) => [lastIndexOf(context), lastIndexOf(context) + 1, 0],
+    'replica.ack index': indicesNearEnd,
+    'replica.nack index': (context) => [0, lastIndexOf(context)],
     'replica.nack lost': [undefined, 1],
-    'replica.fetch index': (context) => [0, lastOf(context)],
+    'replica.fetch index': (context) => [0, lastIndexOf(context)],
     'replica.fetch offset': [0, 5],
     'replica.propose command': [
       { kind: 'preempt.clear', id: 'k' },
       { kind: 'district.dismiss', node: 'z' },
     ],
     'detector.beat leader': (_: Context, { from }: Fields) => [from, undefined],
-    'detector.beat index': atEnd,
-    'detector.beat commit': (context) => [lastOf(context), 0],
+    'detector.beat index': indicesNearEnd,
+    'detector.beat commit': (context) => [lastIndexOf(context), 0],
     'detector.beat view': [undefined],
-    'storage.written ticket': (context) => [number(context, 'ticket'), 0],
+    'storage.written ticket': (context) => [numberOf(context, 'ticket'), 0],
   },
   events: (context) => [
     request,
     ...[
-      { index: lastOf(context) + 1, offset: 0, data: text },
-      { index: lastOf(context) + 1, offset: 0, data: text.slice(0, 20) },
-      { index: lastOf(context) + 1, offset: 20, data: text.slice(20) },
-      { index: 0, offset: 0, data: text },
-    ].map((part) =>
+      { index: lastIndexOf(context) + 1, offset: 0, data: snapshotJson },
+      { index: lastIndexOf(context) + 1, offset: 0, data: snapshotJson.slice(0, 20) },
+      { index: lastIndexOf(context) + 1, offset: 20, data: snapshotJson.slice(20) },
+      { index: 0, offset: 0, data: snapshotJson },
+    ].map((chunk) =>
       messageFrom('a', {
         type: 'replica.chunk',
-        term: number(context, 'term'),
+        term: numberOf(context, 'term'),
         indexTerm: 1,
-        ...part,
-        total: text.length,
+        ...chunk,
+        total: snapshotJson.length,
       }),
     ),
     ...[1, 2].map((ticket) =>
@@ -101,18 +101,18 @@ export const replica: EventDomain = {
     ),
   ],
   openings: [
-    [formed, elected('b', 1)],
+    [clusterFormed, electLeader('b', 1)],
     // Appends entries while an earlier disk write is still pending.
-    [formed, elected('b', 1), hear(request), hear(request), hear(request)],
-    [formed, elected('a', 1)],
-    [formed, elected('a', 1), hear(request)],
-    [hear({ type: 'genesis.formed', group: 'g' }), elected('a', 1), wait],
-    [formed, elected('b', 1), hear({ type: 'node.stopping' })],
+    [clusterFormed, electLeader('b', 1), receive(request), receive(request), receive(request)],
+    [clusterFormed, electLeader('a', 1)],
+    [clusterFormed, electLeader('a', 1), receive(request)],
+    [receive({ type: 'genesis.formed', group: 'g' }), electLeader('a', 1), wait],
+    [clusterFormed, electLeader('b', 1), receive({ type: 'node.stopping' })],
     [
-      formed,
-      elected('b', 1),
-      hear({ type: 'storage.written', owner: 'replica', ticket: 1 }),
-      hear(messageFrom('a', { type: 'replica.ack', term: 1, store: 'sa', index: 1 })),
+      clusterFormed,
+      electLeader('b', 1),
+      receive({ type: 'storage.written', owner: 'replica', ticket: 1 }),
+      receive(messageFrom('a', { type: 'replica.ack', term: 1, store: 'sa', index: 1 })),
     ],
   ],
 };

@@ -5,7 +5,7 @@
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { admit, sharedIntersection, timing } from './shared-values.ts';
 
-export const opened = (term = 1, startMs = 0): Command => ({
+export const openTimescale = (term = 1, startMs = 0): Command => ({
   kind: 'timescale.open',
   term,
   startMs,
@@ -13,12 +13,12 @@ export const opened = (term = 1, startMs = 0): Command => ({
   horizonMs: timing.rightHorizonMs,
   driftPpm: timing.clockDriftPpmMax,
 });
-export const entered = (node: string, incarnation = 1): Command => ({
+export const registerNode = (node: string, incarnation = 1): Command => ({
   kind: 'right.enter',
   node,
   incarnation,
 });
-export const granted = (group: string, fromMs: number, untilMs: number): Command => ({
+export const grantRight = (group: string, fromMs: number, untilMs: number): Command => ({
   kind: 'right.grant',
   intersection: 'x',
   term: 1,
@@ -32,27 +32,27 @@ export const granted = (group: string, fromMs: number, untilMs: number): Command
   },
   grants: [{ group, permissive: false, fromMs, untilMs }],
 });
-export const called = (group: string): Command => ({
+export const callPreemption = (group: string): Command => ({
   kind: 'preempt.call',
   id: 'fire',
   intersection: 'x',
   group,
   forS: 30,
 });
-export const cleared: Command = { kind: 'preempt.clear', id: 'fire' };
+export const clearPreemption: Command = { kind: 'preempt.clear', id: 'fire' };
 /**
  * Commands that start an operator order for flashing amber, end it, and report that a node is ready
  * to flash.
  */
-export const flash: Command = { kind: 'order.give', intersection: 'x', order: 'flash' };
-export const signalsAgain: Command = { kind: 'order.end', intersection: 'x' };
-export const left = (node: string): Command => ({
+export const flashOrder: Command = { kind: 'order.give', intersection: 'x', order: 'flash' };
+export const endOrder: Command = { kind: 'order.end', intersection: 'x' };
+export const reportReadyToFlash = (node: string): Command => ({
   kind: 'order.ready',
   intersection: 'x',
   node,
   incarnation: 1,
 });
-export const rested = (fromMs: number, untilMs: number): Command => ({
+export const grantOrderedFlash = (fromMs: number, untilMs: number): Command => ({
   kind: 'right.rest',
   intersection: 'x',
   term: 1,
@@ -62,10 +62,10 @@ export const rested = (fromMs: number, untilMs: number): Command => ({
   untilMs,
 });
 /** Commands that admit both nodes of the shared intersection and bring them into service. */
-export const up: readonly Command[] = [
+export const startupCommands: readonly Command[] = [
   admit('a', sharedIntersection),
   admit('b', sharedIntersection),
-  entered('a'),
-  entered('b'),
-  opened(),
+  registerNode('a'),
+  registerNode('b'),
+  openTimescale(),
 ];

@@ -1,9 +1,9 @@
 /** Event domain of the right-of-way scheduler: a leader's term and the grants in its log. */
 import type { EventDomain } from '../event-domain.ts';
-import { called, cleared, flash, granted, left, opened, up } from './rights.ts';
-import { admit, committed, hear, restored, self, sharedIntersection } from './shared-values.ts';
+import { callPreemption, clearPreemption, flashOrder, grantRight, reportReadyToFlash, openTimescale, startupCommands } from './rights.ts';
+import { admit, committedEvent, receive, restoredEvent, self, sharedIntersection } from './shared-values.ts';
 
-const kept = { type: 'timekeeper.kept', term: 1, offsetMs: 0, related: [] };
+const timescaleKept = { type: 'timekeeper.kept', term: 1, offsetMs: 0, related: [] };
 
 export const schedule: EventDomain = {
   starts: { 'a node': { id: 'b', timing: self.timing } },
@@ -24,14 +24,14 @@ export const schedule: EventDomain = {
     'replica.answered index': [undefined],
   },
   events: [
-    restored(),
-    committed(admit('a', sharedIntersection), 1),
-    committed(admit('b', sharedIntersection), 2),
-    committed(opened(), 3),
-    committed(granted('p', 2_000, 20_000), 4),
-    committed(called('q'), 5),
-    committed(cleared, 6),
-    committed(flash, 7),
+    restoredEvent(),
+    committedEvent(admit('a', sharedIntersection), 1),
+    committedEvent(admit('b', sharedIntersection), 2),
+    committedEvent(openTimescale(), 3),
+    committedEvent(grantRight('p', 2_000, 20_000), 4),
+    committedEvent(callPreemption('q'), 5),
+    committedEvent(clearPreemption, 6),
+    committedEvent(flashOrder, 7),
     ...[true, false].map((isDark) => ({
       type: 'demand.changed',
       intersection: 'x',
@@ -40,11 +40,11 @@ export const schedule: EventDomain = {
     })),
   ],
   openings: [
-    [...up.map((command, k) => hear(committed(command, k + 1))), hear(kept)],
+    [...startupCommands.map((command, k) => receive(committedEvent(command, k + 1))), receive(timescaleKept)],
     // Reaches the state in which both cabinets are ready to flash on an operator's order.
     [
-      ...[...up, flash, left('a'), left('b')].map((command, k) => hear(committed(command, k + 1))),
-      hear(kept),
+      ...[...startupCommands, flashOrder, reportReadyToFlash('a'), reportReadyToFlash('b')].map((command, k) => receive(committedEvent(command, k + 1))),
+      receive(timescaleKept),
     ],
   ],
 };

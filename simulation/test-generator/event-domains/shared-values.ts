@@ -15,7 +15,7 @@ export const self = { id: 'b', store: 'sb', timing };
 export const voters = ['a', 'b', 'c'].map(voter);
 export const state: State = initialState(voters);
 
-export const hear = (event: MachineEvent): Move => ({ type: 'hear', event });
+export const receive = (event: MachineEvent): Move => ({ type: 'hear', event });
 export const wait: Move = { type: 'wait' };
 export const stall = (ms: number): Move => ({ type: 'stall', ms });
 
@@ -28,13 +28,13 @@ export const messageFrom = (from: string, message: MachineEvent): MachineEvent =
   bytes: 100,
 });
 
-const group = (id: string) =>
+const signalGroup = (id: string) =>
   ({ id, kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 }) as const;
 
 const commonFields = {
   id: 'x',
   position: [0, 0] as [number, number],
-  groups: ['p', 'q', 'r'].map(group),
+  groups: ['p', 'q', 'r'].map(signalGroup),
   conflicts: ['pq', 'pr', 'qr'].map(([a = '', b = '']) => [a, b] as [string, string]),
   yields: [],
   stages: [
@@ -67,17 +67,17 @@ export const plan = {
   ],
 };
 
-export const committed = (command: Command, index = 1, term = 1): MachineEvent => ({
+export const committedEvent = (command: Command, index = 1, term = 1): MachineEvent => ({
   type: 'replica.committed',
   index,
   term,
   command,
 });
-export const restored = (rest: Partial<State> = {}, index = 0): MachineEvent => ({
+export const restoredEvent = (overrides: Partial<State> = {}, index = 0): MachineEvent => ({
   type: 'replica.restored',
   index,
   term: 0,
-  state: { ...state, ...rest },
+  state: { ...state, ...overrides },
 });
 /** Builds the log command that admits a node and its intersection. */
 export const admit = (node: string, intersection?: Intersection): Command => ({

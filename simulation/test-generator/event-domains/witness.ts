@@ -3,8 +3,8 @@
  * and lamp driver reports.
  */
 import type { EventDomain } from '../event-domain.ts';
-import { called, granted } from './rights.ts';
-import { committed, sharedIntersection, soleIntersection } from './shared-values.ts';
+import { callPreemption, grantRight } from './rights.ts';
+import { committedEvent, sharedIntersection, soleIntersection } from './shared-values.ts';
 
 export const witness: EventDomain = {
   contextsMax: 24,
@@ -27,9 +27,9 @@ export const witness: EventDomain = {
     ],
   },
   events: [
-    committed(granted('p', 2_000, 20_000), 4),
-    committed(granted('q', 2_000, 20_000), 4),
-    committed(called('p'), 5),
-    committed({ kind: 'term.open', leader: 'a' }, 6),
+    committedEvent(grantRight('p', 2_000, 20_000), 4),
+    committedEvent(grantRight('q', 2_000, 20_000), 4),
+    committedEvent(callPreemption('p'), 5),
+    committedEvent({ kind: 'term.open', leader: 'a' }, 6),
   ],
 };

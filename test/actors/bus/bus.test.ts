@@ -4,44 +4,44 @@ import {
   createBusQueue,
   createQueue,
   receiversOf,
-  routingTableOf,
+  createRoutingTable,
 } from '../../../actors/bus/bus.ts';
 import { concerns } from '../../../machines/node.ts';
-import { Town } from '../town.ts';
+import { TestDistrict } from '../town.ts';
 
 describe('the event queue', () => {
   test('delivers an event to all receivers before any event that was emitted in response', () => {
-    const heard: string[] = [];
+    const received: string[] = [];
     const answers: Record<string, string[]> = { a: ['b', 'c'], b: ['d'] };
     const put = createQueue<string>((event) => {
-      for (const hearer of ['first', 'second']) {
-        heard.push(`${hearer} ${event}`);
-        if (hearer === 'first') for (const answer of answers[event] ?? []) put(answer);
+      for (const receiver of ['first', 'second']) {
+        received.push(`${receiver} ${event}`);
+        if (receiver === 'first') for (const answer of answers[event] ?? []) put(answer);
       }
     });
     put('a');
-    expect(heard).toEqual(['a', 'b', 'c', 'd'].flatMap((e) => [`first ${e}`, `second ${e}`]));
+    expect(received).toEqual(['a', 'b', 'c', 'd'].flatMap((e) => [`first ${e}`, `second ${e}`]));
   });
 
   test('delivers later events after a receiver has thrown', () => {
-    const heard: string[] = [];
+    const received: string[] = [];
     const put = createQueue<string>((event) => {
       if (event === 'bad') throw new Error('bad');
-      heard.push(event);
+      received.push(event);
     });
     expect(() => put('bad')).toThrow('bad');
     put('good');
-    expect(heard).toEqual(['good']);
+    expect(received).toEqual(['good']);
   });
 });
 
 test('the stopwatch starts before an event is delivered and stops after the last receiver, even if a receiver throws', () => {
-  const told: string[] = [];
+  const calls: string[] = [];
   const put = createBusQueue({
-    audience: new Map(['a', 'b'].map((type) => [type, ['first', 'second']])),
+    routes: new Map(['a', 'b'].map((type) => [type, ['first', 'second']])),
     receiver: (id) => ({
       send: ({ type }) => {
-        told.push(`${id} ${type}`);
+        calls.push(`${id} ${type}`);
         if (type === 'a' && id === 'first') put({ type: 'b' });
         if (type === 'b') throw new Error('bad');
       },
@@ -49,12 +49,12 @@ test('the stopwatch starts before an event is delivered and stops after the last
     now: () => 7,
     observe: () => {},
     stopwatch: {
-      begin: ({ type, at }) => told.push(`begin ${type} ${at}`),
-      end: ({ type }) => told.push(`end ${type}`),
+      begin: ({ type, at }) => calls.push(`begin ${type} ${at}`),
+      end: ({ type }) => calls.push(`end ${type}`),
     },
   });
   expect(() => put({ type: 'a' })).toThrow('bad');
-  expect(told).toEqual([
+  expect(calls).toEqual([
     'begin a 7',
     'first a',
     'second a',
@@ -67,7 +67,7 @@ test('the stopwatch starts before an event is delivered and stops after the last
 
 describe('the routing table', () => {
   const effects = { wire: ['wire.send', 'genesis.formed'], clock: ['clock.wake'] };
-  const audience = routingTableOf(concerns, effects);
+  const audience = createRoutingTable(concerns, effects);
 
   test('lists all machines that handle an event, in order, followed by the I/O actors', () => {
     expect(audience.get('genesis.formed')).toEqual([
@@ -89,7 +89,7 @@ describe('the routing table', () => {
 });
 
 describe('a response that identifies its requester', () => {
-  const audience = routingTableOf(concerns, {});
+  const audience = createRoutingTable(concerns, {});
 
   test.each([
     ['detector:n2', ['detector']],
@@ -98,8 +98,8 @@ describe('a response that identifies its requester', () => {
   ])('is delivered to no other machine: timer %s', (id, expected) => {
     expect(receiversOf(audience, { type: 'clock.due', id })).toEqual(expected);
     const [owner = ''] = id.split(':');
-    const hearers = receiversOf(audience, { type: 'storage.written', owner });
-    expect(hearers.every((hearer) => hearer === owner)).toBe(true);
+    const receivers = receiversOf(audience, { type: 'storage.written', owner });
+    expect(receivers.every((receiver) => receiver === owner)).toBe(true);
   });
 
   test('is routed by its owner, while other events use the routing table', () => {
@@ -113,12 +113,12 @@ describe('a response that identifies its requester', () => {
 });
 
 test('every event on a node’s bus has a monotonic timestamp from the node’s clock', async () => {
-  const town = new Town(2);
+  const town = new TestDistrict(2);
   const { node } = await town.open('n1');
   await town.open('n2');
   const stamps: number[] = [];
   node.watch(({ at }) => stamps.push(at));
-  await town.walk(10_000);
+  await town.advance(10_000);
   expect(stamps.length).toBeGreaterThan(100);
   expect(stamps.every((at) => Number.isFinite(at))).toBe(true);
   expect(stamps).toEqual([...stamps].sort((a, b) => a - b));

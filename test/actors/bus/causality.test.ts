@@ -1,33 +1,33 @@
 /** Tests that the journal records the id, cause and payload of each message. */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { Town } from '../town.ts';
+import { TestDistrict } from '../town.ts';
 
-type Said = Extract<JournalLine, { kind: 'said' }>;
-type Heard = Extract<JournalLine, { kind: 'heard' }>;
+type SentLine = Extract<JournalLine, { kind: 'said' }>;
+type ReceivedLine = Extract<JournalLine, { kind: 'heard' }>;
 
 /** Bootstraps a three-node cluster and returns all journal lines. Only n1 records payloads. */
-const founded = async () => {
-  const town = new Town(3);
-  const places = [
+const bootstrapCluster = async () => {
+  const town = new TestDistrict(3);
+  const nodes = [
     await town.open('n1', { hasContents: true }),
     await town.open('n2'),
     await town.open('n3'),
   ];
-  await town.walk(20_000);
-  return places.flatMap(({ lines }) => lines);
+  await town.advance(20_000);
+  return nodes.flatMap(({ lines }) => lines);
 };
 
-const lines = await founded();
-const said = lines.filter((line): line is Said => line.kind === 'said');
-const heard = lines.filter((line): line is Heard => line.kind === 'heard');
+const lines = await bootstrapCluster();
+const sent = lines.filter((line): line is SentLine => line.kind === 'said');
+const received = lines.filter((line): line is ReceivedLine => line.kind === 'heard');
 const causeOf = (line: JournalLine) => ('cause' in line ? line.cause : undefined);
 
 test('message ids are unique, and the sender and the receiver record the same id', () => {
-  const ids = said.map(({ node, id, type }) => `${node} ${id} ${type}`);
+  const ids = sent.map(({ node, id, type }) => `${node} ${id} ${type}`);
   expect(new Set(ids).size).toBe(ids.length);
   const known = new Set(ids);
-  expect(heard.filter(({ peer, id, type }) => !known.has(`${peer} ${id} ${type}`))).toEqual([]);
+  expect(received.filter(({ peer, id, type }) => !known.has(`${peer} ${id} ${type}`))).toEqual([]);
 });
 
 test('every recorded cause is a message that the node received earlier', () => {
@@ -46,10 +46,10 @@ test('every recorded cause is a message that the node received earlier', () => {
 });
 
 test('the cause of a vote is the vote request, although a disk write lies between them', () => {
-  const votes = said.filter(({ type }) => type === 'election.vote');
+  const votes = sent.filter(({ type }) => type === 'election.vote');
   expect(votes.length).toBeGreaterThan(0);
   for (const { cause } of votes) {
-    const claim = said.find(({ node, id }) => `${node} ${id}` === cause);
+    const claim = sent.find(({ node, id }) => `${node} ${id}` === cause);
     expect(claim?.type).toBe('election.claim');
   }
 });
@@ -61,21 +61,21 @@ test('the cause of winning an election is the vote that completed the majority',
       line.event.type === 'election.elected' &&
       line.event.leader === line.node,
   );
-  const vote = said.find(({ node, id }) => elected && `${node} ${id}` === causeOf(elected));
+  const vote = sent.find(({ node, id }) => elected && `${node} ${id}` === causeOf(elected));
   expect(vote?.type).toBe('election.vote');
 });
 
 test('messages triggered by a timer have no recorded cause', () => {
-  const beats = said.filter(({ type }) => type === 'detector.beat');
+  const beats = sent.filter(({ type }) => type === 'detector.beat');
   expect(beats.length).toBeGreaterThan(50);
   const free = beats.filter(({ cause }) => cause === undefined);
   expect(free.length).toBeGreaterThan(beats.length / 2);
 });
 
 test('only a node that is configured to record message payloads records them', () => {
-  expect(said.filter(({ node, contents }) => (node === 'n1') !== (contents !== undefined))).toEqual(
+  expect(sent.filter(({ node, contents }) => (node === 'n1') !== (contents !== undefined))).toEqual(
     [],
   );
-  const beat = said.find(({ node, type }) => node === 'n1' && type === 'detector.beat');
+  const beat = sent.find(({ node, type }) => node === 'n1' && type === 'detector.beat');
   expect(beat?.contents).toMatchObject({ term: expect.any(Number), store: 's-n1-1' });
 });

@@ -1,27 +1,27 @@
 /** Tests that each alarm is active from the event that raises it until the event that clears it. */
 import { expect, test } from 'vitest';
-import { AlarmWatch } from '../../../actors/observability/alarm-watch.ts';
-import { lossReport } from '../../../machines/consensus/lost-entries.ts';
-import { alarmRows, alarmText } from '../../../protocol/alarm-rows.ts';
+import { AlarmTracker } from '../../../actors/observability/alarm-watch.ts';
+import { buildLossReport } from '../../../machines/consensus/lost-entries.ts';
+import { mergeAlarms, formatAlarm } from '../../../protocol/alarm-rows.ts';
 import {
   ALARMS_MAX,
   type AlarmChange,
-  alarmsAfter,
+  applyAlarmChange,
   alarmTable,
   type DistrictAlarm,
 } from '../../../protocol/alarms.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 
-const watch = () => {
+const createTracker = () => {
   const emitted: AlarmChange[] = [];
-  const alarms = new AlarmWatch({
+  const alarms = new AlarmTracker({
     node: 'n1',
     intersection: 'x1',
     wall: () => 1000 + emitted.length,
-    changed: (change) => emitted.push(change),
+    onChange: (change) => emitted.push(change),
   });
   const see = (...events: readonly Fact[]) => {
-    for (const event of events) alarms.see({ ...event, at: 0 });
+    for (const event of events) alarms.onEvent({ ...event, at: 0 });
   };
   return { alarms, emitted, see };
 };
@@ -76,7 +76,7 @@ const rows: readonly (readonly [
 ];
 
 test.each(rows)('%s is raised once and cleared once', (alarm, about, raise, end) => {
-  const { alarms, emitted, see } = watch();
+  const { alarms, emitted, see } = createTracker();
   see(end);
   expect(emitted).toEqual([]);
   see(raise, raise);
@@ -94,7 +94,7 @@ test.each<[alarm: string, event: Fact]>([
     { type: 'replica.refused', peer: 'n2', reason: 'any wording', code: 'entriesLost' },
   ],
 ])('%s is raised by its code, regardless of the reason text', (alarm, event) => {
-  const { alarms, see } = watch();
+  const { alarms, see } = createTracker();
   see(event);
   expect(alarms.standing()).toMatchObject([{ alarm, reason: 'any wording' }]);
 });
@@ -102,14 +102,14 @@ test.each<[alarm: string, event: Fact]>([
 test.each([{}, { code: 'latched' }] as const)(
   'the latch prefix raises lampsLatched and is removed from the reason, given %o',
   (code) => {
-    const { alarms, see } = watch();
+    const { alarms, see } = createTracker();
     see({ type: 'lamps.refused', reason: 'latched to flashing: a bulb failed', ...code });
     expect(alarms.standing()).toMatchObject([{ alarm: 'lampsLatched', reason: 'a bulb failed' }]);
   },
 );
 
 test('the reason text alone raises neither lampsMismatched nor entriesLost', () => {
-  const { alarms, see } = watch();
+  const { alarms, see } = createTracker();
   see(
     { type: 'lamps.lost', reason: 'the lamp driver has a different description' },
     { type: 'replica.refused', peer: 'n2', reason: 'the leader lacks entries up to index 7' },
@@ -118,7 +118,7 @@ test('the reason text alone raises neither lampsMismatched nor entriesLost', () 
 });
 
 test('an acknowledgement is retained until the alarm is cleared', () => {
-  const { alarms, emitted, see } = watch();
+  const { alarms, emitted, see } = createTracker();
   see(left('failed'), { type: 'election.lost', term: 1, reason: 'r' });
   expect(alarms.acknowledge('n3', 'ann')).toBe(false);
   expect(alarms.acknowledge('n2', 'ann')).toBe(true);
@@ -135,21 +135,21 @@ test('an acknowledgement is retained until the alarm is cleared', () => {
 });
 
 test('lampsMismatched replaces lampsLost when the lamp driver reconnects with a different description', () => {
-  const { alarms, see } = watch();
+  const { alarms, see } = createTracker();
   const lost = { type: 'lamps.lost', reason: 'r' } as const;
   see(lost, { ...lost, code: 'descriptionMismatch' });
   expect(alarms.standing()).toMatchObject([{ alarm: 'lampsMismatched' }]);
 });
 
 test('nodeLost is cleared when the node is removed from the district', () => {
-  const { alarms, see } = watch();
+  const { alarms, see } = createTracker();
   const command = { kind: 'district.dismiss', node: 'n2' } as const;
   see(left('failed'), { type: 'replica.committed', index: 1, term: 1, command });
   expect(alarms.standing()).toEqual([]);
 });
 
 test('lampsLatched stays active while the lamps flash', () => {
-  const { alarms, see } = watch();
+  const { alarms, see } = createTracker();
   see(
     { type: 'lamps.refused', reason: 'latched to flashing: r' },
     { type: 'lamps.shown', lamps: { NS: 'flashingRed', walk: 'dark' } },
@@ -158,21 +158,21 @@ test('lampsLatched stays active while the lamps flash', () => {
 });
 
 test('other lamp driver rejections and graceful departures raise no alarm', () => {
-  const { emitted, see } = watch();
+  const { emitted, see } = createTracker();
   see({ type: 'lamps.refused', reason: 'the driver is shutting down' }, left('goodbye'));
   expect(emitted).toEqual([]);
 });
 
 test('entriesLost is raised by the node that still has the entries, not by the leader', () => {
-  const { alarms, see } = watch();
-  see(lossReport(7, 'n3', 'n1') as Fact);
+  const { alarms, see } = createTracker();
+  see(buildLossReport(7, 'n3', 'n1') as Fact);
   expect(alarms.standing()).toEqual([]);
-  see(lossReport(7, 'n1', 'n2') as Fact);
+  see(buildLossReport(7, 'n1', 'n2') as Fact);
   expect(alarms.standing()).toMatchObject([{ alarm: 'entriesLost' }]);
 });
 
 test('the number of active alarms is limited', () => {
-  const { alarms, see } = watch();
+  const { alarms, see } = createTracker();
   const fault = 'noActivity' as const;
   for (let k = 0; k < 2 * ALARMS_MAX; k += 1) {
     see({ type: 'sensors.failed', sensor: `loop ${k}`, fault, groups: [] });
@@ -196,14 +196,14 @@ test('the district’s alarm list shows urgent alarms first and merges the same 
     { node: 'n3', standing: 'ended', alarm: 'leaderless', about: 'x3' },
   ] as const;
   const alarms = changes.reduce<readonly DistrictAlarm[]>(
-    (list, change, t) => alarmsAfter(list, change, t),
+    (list, change, t) => applyAlarmChange(list, change, t),
     [],
   );
-  expect(alarmRows(alarms).map(alarmText)).toEqual([
+  expect(mergeAlarms(alarms).map(formatAlarm)).toEqual([
     'x3 is flashing red after a fault',
     'n4 has failed',
   ]);
-  expect(alarmRows(alarms)).toEqual([
+  expect(mergeAlarms(alarms)).toEqual([
     { alarm: 'lampsLatched', about: 'x3', sinceMs: 2, nodes: ['n3'] },
     { alarm: 'nodeLost', about: 'n4', sinceMs: 0, by: 'ann', nodes: ['n1', 'n2'] },
   ]);

@@ -1,16 +1,16 @@
 /** Tests that nodes send signal forecasts only to observers that request them. */
 import { describe, expect, test } from 'vitest';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { HeardAs } from '../../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { ExpectedChange } from '../../../protocol/signal-forecast.ts';
-import { createCity } from '../../../simulation/district/city.ts';
-import { Town } from '../town.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
+import { TestDistrict } from '../town.ts';
 
-type Told = HeardAs<'node.forecast'>;
+type ForecastMessage = InboundMessageOf<'node.forecast'>;
 
 /** Starts two nodes and an observer, and records all green changes and received forecasts. */
-const watchedTown = async () => {
-  const town = new Town(2);
+const startObservedDistrict = async () => {
+  const town = new TestDistrict(2);
   const changes: { intersection: string; group: string; isOn: boolean; atMs: number }[] = [];
   for (const id of ['n1', 'n2']) {
     const { node } = await town.open(id);
@@ -26,12 +26,12 @@ const watchedTown = async () => {
     });
   }
   const { node: observer } = await town.open('watcher', { isObserver: true });
-  const received: Told[] = [];
+  const received: ForecastMessage[] = [];
   observer.watch((event) => {
     if ((event as { type: string }).type === 'node.forecast')
-      received.push(event as unknown as Told);
+      received.push(event as unknown as ForecastMessage);
   });
-  await town.walk(30_000);
+  await town.advance(30_000);
   return { town, observer, received, changes };
 };
 
@@ -40,9 +40,9 @@ const isWithin = ({ earliestMs, latestMs = Infinity }: ExpectedChange, inMs: num
 
 describe('an observer that requests forecasts', () => {
   test('receives a forecast of every signal change before it occurs', async () => {
-    const { town, observer, received, changes } = await watchedTown();
+    const { town, observer, received, changes } = await startObservedDistrict();
     observer.survey(60_000, { forecasts: true });
-    await town.walk(60_000);
+    await town.advance(60_000);
     expect(new Set(received.map(({ intersection }) => intersection))).toEqual(
       new Set(['x1', 'x2']),
     );
@@ -67,20 +67,20 @@ describe('an observer that requests forecasts', () => {
   });
 
   test('receives no forecasts after the requested period has expired', async () => {
-    const { town, observer, received } = await watchedTown();
+    const { town, observer, received } = await startObservedDistrict();
     observer.survey(5_000, { forecasts: true });
-    await town.walk(6_000);
+    await town.advance(6_000);
     const { length } = received;
-    await town.walk(60_000);
+    await town.advance(60_000);
     expect(length).toBeGreaterThan(1);
     expect(received).toHaveLength(length);
   });
 });
 
 test('an observer that requests only alarms receives no forecasts', async () => {
-  const { town, observer, received } = await watchedTown();
+  const { town, observer, received } = await startObservedDistrict();
   observer.survey(60_000, { alarms: true });
-  await town.walk(60_000);
+  await town.advance(60_000);
   expect(received).toEqual([]);
 });
 
@@ -90,9 +90,9 @@ test.each([
   { alarms: false, forecasts: true },
   { alarms: true, forecasts: true },
 ])('both forms of `survey` request %o', async (options) => {
-  const town = new Town(1);
+  const town = new TestDistrict(1);
   const { node } = await town.open('watcher', { isObserver: true });
-  await town.walk(100);
+  await town.advance(100);
   const requests: object[] = [];
   node.watch((event) => {
     if (event.type !== 'wire.send' || event.message.type !== 'phases.ask') return;
@@ -105,7 +105,7 @@ test.each([
 });
 
 test('a simulated node forecasts its signals while it runs', async () => {
-  const city = createCity({ seed: 1, district: 1 });
+  const city = createSimulation({ seed: 1, district: 1 });
   city.start();
   await city.run(30_000);
   const groups = city.district.intersections[0]?.groups.map(({ id }) => id);

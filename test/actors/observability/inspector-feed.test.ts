@@ -15,32 +15,32 @@ import {
 } from 'xstate';
 import { InspectorFeed } from '../../../actors/observability/inspector-feed.ts';
 import { concerns, nodeMachine } from '../../../machines/node.ts';
-import { Eye, InspectedTown, type Told, type ToldOf } from './inspected-town.ts';
+import { RecordingViewer, InspectedDistrict, type InspectorMessage, type InspectorMessageOf } from './inspected-town.ts';
 
 const EFFECTS = ['bus', 'clock', 'storage', 'lamps', 'sensors', 'wire'];
 const ACTORS = ['node', ...EFFECTS, ...Object.keys(concerns)];
 
 /** Bootstraps a five-node cluster, then kills the leader and stops another node. */
-const eventful = async () => {
-  const town = new InspectedTown(5);
-  const places = [];
-  for (const id of ['n1', 'n2', 'n3', 'n4', 'n5']) places.push(await town.inspect(id));
-  await town.walk(20_000);
-  places[0]?.node.kill();
+const runScenario = async () => {
+  const town = new InspectedDistrict(5);
+  const nodes = [];
+  for (const id of ['n1', 'n2', 'n3', 'n4', 'n5']) nodes.push(await town.inspect(id));
+  await town.advance(20_000);
+  nodes[0]?.node.kill();
   town.network.crash('n1');
-  await town.walk(6000);
-  void places[1]?.node.stop();
-  await town.walk(3000);
-  for (const { inspector } of places) inspector.flush();
-  return places;
+  await town.advance(6000);
+  void nodes[1]?.node.stop();
+  await town.advance(3000);
+  for (const { inspector } of nodes) inspector.flush();
+  return nodes;
 };
-const places = await eventful();
+const nodes = await runScenario();
 const machineOf = (sessionId: string) =>
   ({ node: nodeMachine, ...concerns })[sessionId.split('/').at(-1) as keyof typeof concerns];
 
 describe('a viewer', () => {
   test('receives every actor of five nodes, each with a unique id', () => {
-    const ids = places.map(({ eye }) => eye.toldOf('@xstate.actor').map((a) => a.sessionId));
+    const ids = nodes.map(({ viewer }) => viewer.messagesOf('@xstate.actor').map((a) => a.sessionId));
     for (const [k, own] of ids.entries()) {
       expect(own.toSorted()).toEqual(ACTORS.map((name) => `town/n${k + 1}/${name}`).toSorted());
     }
@@ -48,8 +48,8 @@ describe('a viewer', () => {
   });
 
   test('can rebuild every machine from its definition, with all its states and events', () => {
-    for (const { eye } of places) {
-      for (const { definition = '', sessionId } of eye.toldOf('@xstate.actor')) {
+    for (const { viewer } of nodes) {
+      for (const { definition = '', sessionId } of viewer.messagesOf('@xstate.actor')) {
         const machine = machineOf(sessionId);
         const rebuilt = createMachine(JSON.parse(definition));
         if (!machine) continue;
@@ -60,15 +60,15 @@ describe('a viewer', () => {
   });
 
   test('receives every state that the journal records, in the same order', () => {
-    for (const { eye, lines } of places) {
+    for (const { viewer, lines } of nodes) {
       const seen = new Map<string, string[]>();
-      for (const { sessionId, snapshot } of eye.toldOf('@xstate.snapshot')) {
+      for (const { sessionId, snapshot } of viewer.messagesOf('@xstate.snapshot')) {
         const name = sessionId.split('/').at(-1) ?? '';
-        if (machineOf(sessionId)) note(seen, name, JSON.stringify(stateIn(snapshot)));
+        if (machineOf(sessionId)) appendIfChanged(seen, name, JSON.stringify(stateIn(snapshot)));
       }
       const written = new Map<string, string[]>();
       for (const line of lines) {
-        if (line.kind === 'state') note(written, line.machine, JSON.stringify(line.value));
+        if (line.kind === 'state') appendIfChanged(written, line.machine, JSON.stringify(line.value));
       }
       expect(written.size).toBe(Object.keys(concerns).length + 1);
       expect(Object.fromEntries(seen)).toEqual(Object.fromEntries(written));
@@ -76,14 +76,14 @@ describe('a viewer', () => {
   });
 
   test('receives snapshots that the rebuilt machines can resolve', () => {
-    const { eye, node } = places[2] as (typeof places)[number];
+    const { viewer, node } = nodes[2] as (typeof nodes)[number];
     for (const name of Object.keys(concerns) as (keyof typeof concerns)[]) {
       const id = `town/n3/${name}`;
       const { definition = '' } =
-        eye.toldOf('@xstate.actor').find(({ sessionId }) => sessionId === id) ?? {};
+        viewer.messagesOf('@xstate.actor').find(({ sessionId }) => sessionId === id) ?? {};
       const rebuilt = createMachine(JSON.parse(definition));
-      const last = eye.toldOf('@xstate.snapshot').findLast(({ sessionId }) => sessionId === id);
-      const { value, context } = (last as ToldOf<'@xstate.snapshot'>)
+      const last = viewer.messagesOf('@xstate.snapshot').findLast(({ sessionId }) => sessionId === id);
+      const { value, context } = (last as InspectorMessageOf<'@xstate.snapshot'>)
         .snapshot as AnyMachineSnapshot;
       expect(rebuilt.resolveState({ value, context }).value).toEqual(node.stateOf(name)?.value);
       expect(context).toEqual(node.stateOf(name)?.context);
@@ -92,9 +92,9 @@ describe('a viewer', () => {
 
   test('receives the sender of an event: a machine, an I/O actor or another node’s wire actor', () => {
     const arrows = new Set(
-      places.flatMap(({ eye }) =>
-        eye
-          .toldOf('@xstate.event')
+      nodes.flatMap(({ viewer }) =>
+        viewer
+          .messagesOf('@xstate.event')
           .map(({ sourceId, sessionId, event }) => `${sourceId} ${event.type} ${sessionId}`),
       ),
     );
@@ -117,9 +117,9 @@ describe('a viewer', () => {
   });
 
   test('receives a sender for every event that originates from an actor', () => {
-    const unknown = places.flatMap(({ eye }) =>
-      eye
-        .toldOf('@xstate.event')
+    const unknown = nodes.flatMap(({ viewer }) =>
+      viewer
+        .messagesOf('@xstate.event')
         .filter(({ sourceId }) => sourceId === undefined)
         .map(({ event }) => event.type),
     );
@@ -136,14 +136,14 @@ const statesOf = ({ id, states }: AnyStateNode): string[] => [
 const stateIn = (snapshot: unknown) => (snapshot as AnyMachineSnapshot).value;
 
 /** Appends `text` to the list for `key`, unless it equals the last item. */
-const note = (lists: Map<string, string[]>, key: string, text: string) => {
+const appendIfChanged = (lists: Map<string, string[]>, key: string, text: string) => {
   const list = lists.get(key) ?? [];
   if (list.at(-1) !== text) lists.set(key, [...list, text]);
 };
 
 test('a viewer that connects late receives all definitions, then the current state of each actor', () => {
-  const { inspector, node } = places[2] as (typeof places)[number];
-  const present = inspector.describeAll().map((text) => JSON.parse(text) as Told);
+  const { inspector, node } = nodes[2] as (typeof nodes)[number];
+  const present = inspector.describeAll().map((text) => JSON.parse(text) as InspectorMessage);
   const kinds = present.map(({ type }) => type);
   const count = ACTORS.length;
   expect(kinds).toEqual([
@@ -158,14 +158,14 @@ test('a viewer that connects late receives all definitions, then the current sta
 });
 
 test('each message equals the message that @statelyai/inspect sends for the same step, except for the ids', async () => {
-  const own: Told[] = [];
+  const own: InspectorMessage[] = [];
   const official = createInspector(
     { send: (message) => own.push(message) },
     // The default depth limit of 10 would truncate the machine definitions.
     { serializationDepthLimit: 100 },
   );
-  const eye = new Eye();
-  const inspector = new InspectorFeed({ district: 'd', node: 'n', outlet: eye });
+  const viewer = new RecordingViewer();
+  const inspector = new InspectorFeed({ district: 'd', node: 'n', output: viewer });
   const machine = createMachine({
     id: 'door',
     context: { opened: 0, inner: { deep: [1, null, 'é"'] } },
@@ -179,7 +179,7 @@ test('each message equals the message that @statelyai/inspect sends for the same
   }).provide({ actors: { bell: createMachine({ id: 'bell', on: { ring: {} } }) } });
   const inspect = (event: InspectionEvent) => {
     official.inspect.next?.(event);
-    inspector.step(event);
+    inspector.inspect(event);
     // Flush after every step, so that no snapshot is superseded by a later one.
     inspector.flush();
   };
@@ -195,7 +195,7 @@ test('each message equals the message that @statelyai/inspect sends for the same
   await new Promise((resolve) => setTimeout(resolve, 0));
   const names = ['d/n/node', 'd/n/bell'];
   const sessions = [...new Set(own.map(({ sessionId }) => sessionId))];
-  const rename = (message: Told): unknown => {
+  const rename = (message: InspectorMessage): unknown => {
     const text = JSON.stringify(message);
     const renamed = sessions.reduce(
       (all, id, k) => all.replaceAll(`"${id}"`, `"${names[k]}"`),
@@ -206,36 +206,36 @@ test('each message equals the message that @statelyai/inspect sends for the same
     // compare the parsed values.
     return 'definition' in rest ? { ...rest, definition: JSON.parse(rest.definition) } : rest;
   };
-  const told = eye.told();
-  const isNews = (message: Told, k: number, all: Told[]) =>
+  const received = viewer.messages();
+  const isRelevant = (message: InspectorMessage, k: number, all: InspectorMessage[]) =>
     message.type !== '@xstate.snapshot' || isChange(message, all.slice(0, k));
-  const events = (all: Told[]) => all.filter(({ type }) => type !== '@xstate.actor').map(rename);
-  expect(events(told)).toEqual(events(own.filter(isNews)));
-  const actors = (all: Told[]) =>
+  const events = (all: InspectorMessage[]) => all.filter(({ type }) => type !== '@xstate.actor').map(rename);
+  expect(events(received)).toEqual(events(own.filter(isRelevant)));
+  const actors = (all: InspectorMessage[]) =>
     all
-      .filter((message): message is ToldOf<'@xstate.actor'> => message.type === '@xstate.actor')
-      .map(({ snapshot: _, ...message }) => rename(message as Told));
-  expect(actors(told)).toEqual(actors(own));
-  expect(told.map(({ _version }) => _version)).toEqual(told.map(() => own[0]?._version));
+      .filter((message): message is InspectorMessageOf<'@xstate.actor'> => message.type === '@xstate.actor')
+      .map(({ snapshot: _, ...message }) => rename(message as InspectorMessage));
+  expect(actors(received)).toEqual(actors(own));
+  expect(received.map(({ _version }) => _version)).toEqual(received.map(() => own[0]?._version));
 });
 
 /**
  * True if a snapshot differs from its actor's previous snapshot. `@statelyai/inspect` also sends
  * unchanged snapshots.
  */
-const isChange = ({ sessionId, snapshot }: ToldOf<'@xstate.snapshot'>, before: Told[]) => {
+const isChange = ({ sessionId, snapshot }: InspectorMessageOf<'@xstate.snapshot'>, before: InspectorMessage[]) => {
   const last = before.findLast(
     (message) => message.type === '@xstate.snapshot' && message.sessionId === sessionId,
-  ) as ToldOf<'@xstate.snapshot'> | undefined;
+  ) as InspectorMessageOf<'@xstate.snapshot'> | undefined;
   return JSON.stringify(last?.snapshot) !== JSON.stringify(snapshot);
 };
 
 test('inspection does not change the behaviour of a node', async () => {
   const run = async (isInspected: boolean) => {
-    const town = new InspectedTown(3, 5);
+    const town = new InspectedDistrict(3, 5);
     const open = isInspected ? town.inspect.bind(town) : town.open.bind(town);
     const all = [await open('n1'), await open('n2'), await open('n3')];
-    await town.walk(15_000);
+    await town.advance(15_000);
     return all.map(({ lines }) => lines);
   };
   expect(await run(true)).toEqual(await run(false));
@@ -243,77 +243,77 @@ test('inspection does not change the behaviour of a node', async () => {
 
 describe('backpressure', () => {
   test('a slow viewer receives the complete current state and the number of dropped messages', async () => {
-    const town = new InspectedTown(3);
-    const { eye } = await town.inspect('n1');
+    const town = new InspectedDistrict(3);
+    const { viewer } = await town.inspect('n1');
     await town.open('n2');
-    await town.walk(5000);
-    eye.state = 'full';
-    await town.walk(5000);
-    const before = eye.texts.length;
-    await town.walk(1000);
-    expect(eye.texts).toHaveLength(before);
-    eye.state = 'open';
-    await town.walk(1000);
-    const told = eye.told().slice(before);
-    const at = told.findIndex((message) => 'event' in message && message.event.type === DROPPED);
-    const { event } = told[at] as ToldOf<'@xstate.event'>;
+    await town.advance(5000);
+    viewer.state = 'full';
+    await town.advance(5000);
+    const before = viewer.texts.length;
+    await town.advance(1000);
+    expect(viewer.texts).toHaveLength(before);
+    viewer.state = 'open';
+    await town.advance(1000);
+    const received = viewer.messages().slice(before);
+    const at = received.findIndex((message) => 'event' in message && message.event.type === DROPPED);
+    const { event } = received[at] as InspectorMessageOf<'@xstate.event'>;
     expect(event).toEqual({ type: DROPPED, count: expect.any(Number) });
     expect(event['count']).toBeGreaterThan(50);
-    expect(told.slice(at - 2 * ACTORS.length, at).map(({ type }) => type)).toEqual([
+    expect(received.slice(at - 2 * ACTORS.length, at).map(({ type }) => type)).toEqual([
       ...Array(ACTORS.length).fill('@xstate.actor'),
       ...Array(ACTORS.length).fill('@xstate.snapshot'),
     ]);
-    expect(told.length).toBeGreaterThan(at + 1);
+    expect(received.length).toBeGreaterThan(at + 1);
   });
 
   test('a disconnected viewer receives nothing, and is treated as a new viewer when it reconnects', async () => {
-    const town = new InspectedTown(3);
-    const { eye, inspector } = await town.inspect('n1');
-    eye.state = 'shut';
-    await town.walk(5000);
-    expect(eye.texts).toEqual([]);
-    eye.state = 'open';
-    eye.send(inspector.describeAll());
-    await town.walk(1000);
-    const told = eye.told();
-    expect(told[0]).toMatchObject({ type: '@xstate.actor', sessionId: 'town/n1/node' });
-    expect(told.some((message) => 'event' in message && message.event.type === DROPPED)).toBe(
+    const town = new InspectedDistrict(3);
+    const { viewer, inspector } = await town.inspect('n1');
+    viewer.state = 'shut';
+    await town.advance(5000);
+    expect(viewer.texts).toEqual([]);
+    viewer.state = 'open';
+    viewer.send(inspector.describeAll());
+    await town.advance(1000);
+    const received = viewer.messages();
+    expect(received[0]).toMatchObject({ type: '@xstate.actor', sessionId: 'town/n1/node' });
+    expect(received.some((message) => 'event' in message && message.event.type === DROPPED)).toBe(
       false,
     );
   });
 
   test('the size of a batch is limited, regardless of the number of events', () => {
-    const { eye, actor } = busyActor();
+    const { viewer, actor } = createTickActor();
     for (let k = 0; k < 10_000; k += 1) actor.send({ type: 'tick', k });
-    eye.flush();
-    expect(eye.texts.length).toBeLessThan(2100);
-    const last = eye.told().at(-1) as ToldOf<'@xstate.event'>;
+    viewer.flush();
+    expect(viewer.texts.length).toBeLessThan(2100);
+    const last = viewer.messages().at(-1) as InspectorMessageOf<'@xstate.event'>;
     expect(last.event.type).toBe(DROPPED);
-    const events = eye.toldOf('@xstate.event').filter(({ event }) => event.type === 'tick');
+    const events = viewer.messagesOf('@xstate.event').filter(({ event }) => event.type === 'tick');
     // Each tick produces two records, an event and a snapshot. The first record registers the
     // actor.
     expect(2 * events.length + (last.event['count'] as number)).toBeGreaterThanOrEqual(20_000);
-    const state = eye.toldOf('@xstate.snapshot').at(-1)?.snapshot as AnyMachineSnapshot;
+    const state = viewer.messagesOf('@xstate.snapshot').at(-1)?.snapshot as AnyMachineSnapshot;
     expect(state.context).toEqual({ ticks: 10_000 });
   });
 
   test('oversized payloads are omitted', () => {
-    const { eye, actor } = busyActor();
+    const { viewer, actor } = createTickActor();
     actor.send({ type: 'tick', burden: 'x'.repeat(300_000) });
-    eye.flush();
-    const found = eye.toldOf('@xstate.event').find(({ event }) => event.type === 'tick');
+    viewer.flush();
+    const found = viewer.messagesOf('@xstate.event').find(({ event }) => event.type === 'tick');
     expect(found?.event).toEqual({ type: 'tick', omitted: expect.stringMatching(/^3\d+ char/) });
   });
 
   test('payloads that cannot be serialised are omitted and do not affect the node', () => {
-    const { eye, actor } = busyActor();
+    const { viewer, actor } = createTickActor();
     const ring: { self?: unknown } = {};
     ring.self = ring;
     actor.send({ type: 'tick', ring });
     actor.send({ type: 'tick', big: 1n });
-    eye.flush();
-    const told = eye.toldOf('@xstate.event').filter(({ event }) => event.type === 'tick');
-    expect(told.map(({ event }) => String(event['omitted']))).toEqual([
+    viewer.flush();
+    const received = viewer.messagesOf('@xstate.event').filter(({ event }) => event.type === 'tick');
+    expect(received.map(({ event }) => String(event['omitted']))).toEqual([
       expect.stringMatching(/circular/),
       expect.stringMatching(/BigInt/),
     ]);
@@ -322,14 +322,14 @@ describe('backpressure', () => {
 
 const DROPPED = 'inspector.dropped';
 
-const busyActor = () => {
-  const eye = new Eye();
-  const inspector = new InspectorFeed({ district: 'd', node: 'n', outlet: eye });
+const createTickActor = () => {
+  const viewer = new RecordingViewer();
+  const inspector = new InspectorFeed({ district: 'd', node: 'n', output: viewer });
   const machine = setup({ types: {} as { context: { ticks: number } } }).createMachine({
     id: 'node',
     context: { ticks: 0 },
     on: { tick: { actions: assign({ ticks: ({ context }) => context.ticks + 1 }) } },
   });
-  const actor = createActor(machine, { inspect: inspector.step }).start();
-  return { actor, eye: Object.assign(eye, { flush: () => inspector.flush() }) };
+  const actor = createActor(machine, { inspect: inspector.inspect }).start();
+  return { actor, viewer: Object.assign(viewer, { flush: () => inspector.flush() }) };
 };

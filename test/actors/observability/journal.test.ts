@@ -8,26 +8,26 @@ import { Trace } from '../../../actors/bus/causality.ts';
 import { createJournal } from '../../../actors/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
 import { type Fact, facts } from '../../../protocol/cluster/event.ts';
-import { type JournalLine, journalSchema, UNTOLD } from '../../../protocol/journal/journal.ts';
-import { Town } from '../town.ts';
+import { type JournalLine, journalSchema, UNJOURNALED_FACTS } from '../../../protocol/journal/journal.ts';
+import { TestDistrict } from '../town.ts';
 
 const line = Compile(journalSchema);
 
 /**
  * Bootstraps a three-node cluster with an observer, kills and restarts one node, and stops another.
  */
-const eventful = async () => {
-  const town = new Town(3);
+const runScenario = async () => {
+  const town = new TestDistrict(3);
   const nodes = [await town.open('n1'), await town.open('n2'), await town.open('n3')];
   const observer = await town.open('watcher', { isObserver: true });
-  await town.walk(20_000);
+  await town.advance(20_000);
   nodes[0]?.node.kill();
   town.network.crash('n1');
-  await town.walk(6000);
+  await town.advance(6000);
   nodes.push(await town.open('n1', { incarnation: 2 }));
-  await town.walk(20_000);
+  await town.advance(20_000);
   void nodes[1]?.node.stop();
-  await town.walk(3000);
+  await town.advance(3000);
   return {
     town,
     nodes: [...nodes, observer],
@@ -35,10 +35,10 @@ const eventful = async () => {
   };
 };
 
-const story = await eventful();
+const scenario = await runScenario();
 
 test('every line matches the journal schema, both as an object and after a JSON round trip', () => {
-  const { lines } = story;
+  const { lines } = scenario;
   expect(lines.length).toBeGreaterThan(1000);
   for (const written of lines) {
     for (const value of [written, JSON.parse(JSON.stringify(written))]) {
@@ -49,7 +49,7 @@ test('every line matches the journal schema, both as an object and after a JSON 
 });
 
 test('the journal records the error bound of the lamp driver’s clock', () => {
-  const ready = story.lines.flatMap((written) =>
+  const ready = scenario.lines.flatMap((written) =>
     written.kind === 'fact' && written.event.type === 'lamps.ready' ? [written.event] : [],
   );
   expect(ready.length).toBeGreaterThanOrEqual(4);
@@ -81,7 +81,7 @@ test.each([
 });
 
 test('the lines of each node are in chronological order', () => {
-  for (const { lines } of story.nodes) {
+  for (const { lines } of scenario.nodes) {
     const times = lines.map(({ t }) => t);
     expect(times).toEqual([...times].sort((a, b) => a - b));
   }
@@ -89,7 +89,7 @@ test('the lines of each node are in chronological order', () => {
 
 test('the journal records joins, failures, departures, elections, commits and stage changes', () => {
   const types = new Set(
-    story.lines.flatMap((written) => (written.kind === 'fact' ? [written.event.type] : [])),
+    scenario.lines.flatMap((written) => (written.kind === 'fact' ? [written.event.type] : [])),
   );
   for (const type of [
     'wire.opened',
@@ -109,12 +109,12 @@ test('the journal records joins, failures, departures, elections, commits and st
   }
   for (const type of types) {
     expect(Object.keys(facts)).toContain(type);
-    expect(UNTOLD).not.toContain(type);
+    expect(UNJOURNALED_FACTS).not.toContain(type);
   }
 });
 
 test('a committed entry is recorded without the resulting state', () => {
-  const committed = story.lines.flatMap((written) =>
+  const committed = scenario.lines.flatMap((written) =>
     written.kind === 'fact' && written.event.type === 'replica.committed' ? [written.event] : [],
   );
   expect(committed.length).toBeGreaterThan(0);
@@ -124,7 +124,7 @@ test('a committed entry is recorded without the resulting state', () => {
 });
 
 test('the journal records the state of every machine under the machine’s name', () => {
-  const machines = story.lines.flatMap((written) =>
+  const machines = scenario.lines.flatMap((written) =>
     written.kind === 'state' ? [written.machine] : [],
   );
   for (const name of ['node', 'membership', 'detector', 'election', 'replica', 'phases']) {
@@ -133,31 +133,31 @@ test('the journal records the state of every machine under the machine’s name'
 });
 
 test('a multicast message is recorded once by the sender and once by each receiver', () => {
-  const said = story.lines.filter(({ kind }) => kind === 'said');
-  const heard = story.lines.filter(({ kind }) => kind === 'heard');
-  expect(said.length).toBeGreaterThan(100);
-  expect(heard.length).toBeGreaterThan(said.length);
+  const sent = scenario.lines.filter(({ kind }) => kind === 'said');
+  const received = scenario.lines.filter(({ kind }) => kind === 'heard');
+  expect(sent.length).toBeGreaterThan(100);
+  expect(received.length).toBeGreaterThan(sent.length);
 });
 
 test('no safety violation occurs and no component fails', () => {
-  expect(story.town.judge.verdict().unsafe).toEqual([]);
-  expect(story.nodes.flatMap(({ failures }) => failures)).toEqual([]);
-  const errors = story.lines.filter(({ kind }) => kind === 'error');
+  expect(scenario.town.safetyChecker.verdict().unsafe).toEqual([]);
+  expect(scenario.nodes.flatMap(({ failures }) => failures)).toEqual([]);
+  const errors = scenario.lines.filter(({ kind }) => kind === 'error');
   expect(errors).toEqual([]);
 });
 
 test('an observer sends only announcements and requests, and is not in any node’s membership view', () => {
-  const observer = story.nodes.at(-1);
-  const says = new Set(
+  const observer = scenario.nodes.at(-1);
+  const sentTypes = new Set(
     observer?.lines.flatMap((written) => (written.kind === 'said' ? [written.type] : [])),
   );
   const allowed = ['membership.announce', 'replica.fetch', 'replica.nack', 'timekeeper.ask'];
-  expect([...says].filter((type) => !allowed.includes(type))).toEqual([]);
-  for (const { node } of story.nodes.slice(0, -1)) {
+  expect([...sentTypes].filter((type) => !allowed.includes(type))).toEqual([]);
+  for (const { node } of scenario.nodes.slice(0, -1)) {
     const context = node.stateOf('membership')?.context as { view: Pairs<unknown> } | undefined;
     expect(context?.view.map(([peer]) => peer) ?? []).not.toContain('watcher');
   }
-  const lost = story.lines.filter(
+  const lost = scenario.lines.filter(
     (written) =>
       written.kind === 'fact' &&
       written.event.type === 'detector.suspected' &&

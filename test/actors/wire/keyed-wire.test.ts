@@ -2,27 +2,27 @@
 import { describe, expect, test } from 'vitest';
 import { encode, type Sender } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
-import type { Seal } from '../../../protocol/cluster/message-authentication.ts';
+import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 import { keyring, keySet, withOperator } from '../../transport/keys.ts';
-import { announce, beat, heardOf, inGroup, sender } from './wire-fixture.ts';
+import { announce, beat, injectMessage, createWireInCluster, sender } from './wire-fixture.ts';
 
-const sealed = (message: Message, rest: Partial<Sender> = {}, seal: Seal = keyring()) =>
+const authenticate = (message: Message, rest: Partial<Sender> = {}, seal: MessageAuthenticator = keyring()) =>
   seal.seal(encode(message, sender(rest)), 'node');
 
-type World = Awaited<ReturnType<typeof inGroup>>;
-const keyed = (seal: Seal = keyring()) => inGroup({}, seal);
+type World = Awaited<ReturnType<typeof createWireInCluster>>;
+const createKeyedWire = (seal: MessageAuthenticator = keyring()) => createWireInCluster({}, seal);
 
 /** Returns the messages from n1 that n3 received. */
-const saidBy1 = (world: World) =>
-  (world.ears[1]?.heard ?? []).filter(({ bytes }) =>
+const sentByN1 = (world: World) =>
+  (world.peers[1]?.received ?? []).filter(({ bytes }) =>
     Buffer.from(bytes).toString().includes('"sender_id":"n1"'),
   );
-const asked = (world: World) => saidBy1(world).filter(({ type }) => type === 'wire.challenge');
+const sentChallenges = (world: World) => sentByN1(world).filter(({ type }) => type === 'wire.challenge');
 
 /** Returns the nonce of the last challenge that n1 sent. */
 const nonceIn = (world: World): string => {
-  const last = asked(world).at(-1);
+  const last = sentChallenges(world).at(-1);
   const { payload } = JSON.parse(Buffer.from(last?.bytes ?? []).toString()) as {
     payload: { nonce: string };
   };
@@ -36,15 +36,15 @@ const proof = (nonce: string, district = 'town'): Message => ({
 });
 
 /** Sends `bytes` to n1 and returns the delivered events, excluding `wire.repeated`. */
-const taken = (world: World, bytes: Uint8Array) =>
-  heardOf(world, bytes).filter(({ type }) => type !== 'wire.repeated');
+const deliverBytes = (world: World, bytes: Uint8Array) =>
+  injectMessage(world, bytes).filter(({ type }) => type !== 'wire.repeated');
 
 /** Completes the freshness challenge for an incarnation of n2. */
-const proven = (world: World, rest: Partial<Sender> = {}) => {
-  expect(taken(world, sealed(beat, rest))).toEqual([
+const proveFreshness = (world: World, rest: Partial<Sender> = {}) => {
+  expect(deliverBytes(world, authenticate(beat, rest))).toEqual([
     expect.objectContaining({ type: 'wire.said', message: 'wire.challenge', to: '*' }),
   ]);
-  expect(taken(world, sealed(proof(nonceIn(world)), rest))).toEqual([]);
+  expect(deliverBytes(world, authenticate(proof(nonceIn(world)), rest))).toEqual([]);
 };
 
 const refusal = (reason: string) => [
@@ -56,24 +56,24 @@ describe('authentication', () => {
     ['without a MAC', encode(beat, sender()), 'the message has no MAC'],
     [
       'authenticated with a different key',
-      sealed(beat, {}, keyring(2)),
+      authenticate(beat, {}, keyring(2)),
       'a key that this node does not have',
     ],
     [
       'from another district',
-      sealed(beat, {}, new Keyring('village', keySet(1))),
+      authenticate(beat, {}, new Keyring('village', keySet(1))),
       'another district',
     ],
     [
       'from another district that uses the same key',
-      sealed(announce({ district: 'village' })),
+      authenticate(announce({ district: 'village' })),
       '"village"',
     ],
-    ['modified in transit', sealed(beat).fill(0x31, 40, 41), 'invalid MAC'],
+    ['modified in transit', authenticate(beat).fill(0x31, 40, 41), 'invalid MAC'],
   ])('a message %s is rejected and logged once', async (_, bytes, reason) => {
-    const world = await keyed();
-    expect(taken(world, bytes)).toMatchObject(refusal(reason));
-    expect(taken(world, bytes)).toEqual([]);
+    const world = await createKeyedWire();
+    expect(deliverBytes(world, bytes)).toMatchObject(refusal(reason));
+    expect(deliverBytes(world, bytes)).toEqual([]);
   });
 });
 
@@ -81,57 +81,57 @@ describe('authentication', () => {
 // be much higher.
 describe('an unknown incarnation', () => {
   test('is challenged, and its earlier messages are never accepted', async () => {
-    const world = await keyed();
-    const before = sealed(beat);
-    const later = sealed(beat, { counter: 1_000_000 });
-    proven(world);
-    expect(taken(world, before)).toEqual([]);
-    expect(taken(world, sealed(beat, { counter: 1_000_000 }))).toHaveLength(1);
-    expect(taken(world, later)).toEqual([]);
-    expect(taken(world, sealed(beat, { counter: 1_000_001 }))).toHaveLength(1);
+    const world = await createKeyedWire();
+    const before = authenticate(beat);
+    const later = authenticate(beat, { counter: 1_000_000 });
+    proveFreshness(world);
+    expect(deliverBytes(world, before)).toEqual([]);
+    expect(deliverBytes(world, authenticate(beat, { counter: 1_000_000 }))).toHaveLength(1);
+    expect(deliverBytes(world, later)).toEqual([]);
+    expect(deliverBytes(world, authenticate(beat, { counter: 1_000_001 }))).toHaveLength(1);
   });
 
   test('is accepted immediately over a connection, which cannot be replayed', async () => {
-    const world = await keyed();
-    world.take({ type: 'wire.send', to: ALL, message: announce() });
-    const [ear] = world.ears;
-    ear?.port.sendOne({ host: '10.0.0.0', port: 6000 }, sealed(beat, { counter: 2_000_000 }));
+    const world = await createKeyedWire();
+    world.send({ type: 'wire.send', to: ALL, message: announce() });
+    const [peer] = world.peers;
+    peer?.port.sendOne({ host: '10.0.0.0', port: 6000 }, authenticate(beat, { counter: 2_000_000 }));
     world.run();
     expect(world.delivered).toContainEqual(expect.objectContaining({ ...beat, from: 'n2' }));
-    expect(taken(world, sealed(beat, { counter: 1_999_999 }))).toEqual([]);
-    expect(taken(world, sealed(beat, { counter: 2_000_001 }))).toHaveLength(1);
+    expect(deliverBytes(world, authenticate(beat, { counter: 1_999_999 }))).toEqual([]);
+    expect(deliverBytes(world, authenticate(beat, { counter: 2_000_001 }))).toHaveLength(1);
   });
 
   test('cannot prove freshness by replaying the response to a different or expired challenge', async () => {
-    const world = await keyed();
-    proven(world);
+    const world = await createKeyedWire();
+    proveFreshness(world);
     const recorded = nonceIn(world);
     world.run(300);
-    expect(taken(world, sealed(proof('x'.repeat(22)), { incarnation: 2 }))).toHaveLength(1);
+    expect(deliverBytes(world, authenticate(proof('x'.repeat(22)), { incarnation: 2 }))).toHaveLength(1);
     world.run(6000);
-    taken(world, sealed(proof(recorded), { incarnation: 2 }));
-    taken(world, sealed(beat, { incarnation: 2 }));
+    deliverBytes(world, authenticate(proof(recorded), { incarnation: 2 }));
+    deliverBytes(world, authenticate(beat, { incarnation: 2 }));
     expect(world.delivered.filter((event) => event.type === 'detector.beat')).toEqual([]);
   });
 
   test('is challenged with increasing backoff if it never responds', async () => {
-    const world = await keyed();
+    const world = await createKeyedWire();
     for (let k = 0; k < 600; k += 1) {
-      world.ears[0]?.port.sendAll(sealed(beat));
+      world.peers[0]?.port.sendAll(authenticate(beat));
       world.run(100);
     }
-    expect(asked(world).length).toBeGreaterThan(10);
-    expect(asked(world).length).toBeLessThan(20);
+    expect(sentChallenges(world).length).toBeGreaterThan(10);
+    expect(sentChallenges(world).length).toBeLessThan(20);
   });
 
   test('causes at most five challenges per second, however many incarnations are replayed', async () => {
-    const world = await keyed();
+    const world = await createKeyedWire();
     for (let k = 0; k < 2000; k += 1) {
-      world.ears[0]?.port.sendAll(sealed(beat, { incarnation: k + 10 }));
+      world.peers[0]?.port.sendAll(authenticate(beat, { incarnation: k + 10 }));
       world.run(1);
     }
-    expect(asked(world).length).toBeGreaterThan(5);
-    expect(asked(world).length).toBeLessThan(12);
+    expect(sentChallenges(world).length).toBeGreaterThan(5);
+    expect(sentChallenges(world).length).toBeLessThan(12);
   });
 });
 
@@ -141,64 +141,64 @@ describe('a challenge', () => {
     district: 'town',
     nonce,
   });
-  const said = (world: World) => saidBy1(world).map(({ type }) => type);
+  const sentTypes = (world: World) => sentByN1(world).map(({ type }) => type);
 
   test('is answered by multicast in one batch with other challenges, followed by the last announcement', async () => {
-    const world = await keyed();
-    world.take({ type: 'wire.send', to: ALL, message: announce({ store: 's1' }) });
-    for (const letter of ['a', 'b']) {
-      world.ears[0]?.port.sendAll(sealed(challenge(letter.repeat(22)), { incarnation: 9 }));
+    const world = await createKeyedWire();
+    world.send({ type: 'wire.send', to: ALL, message: announce({ store: 's1' }) });
+    for (const character of ['a', 'b']) {
+      world.peers[0]?.port.sendAll(authenticate(challenge(character.repeat(22)), { incarnation: 9 }));
     }
     world.run(500);
-    expect(said(world).filter((type) => type !== 'wire.challenge')).toEqual([
+    expect(sentTypes(world).filter((type) => type !== 'wire.challenge')).toEqual([
       'membership.announce',
       'wire.proof',
       'membership.announce',
     ]);
-    const answer = saidBy1(world).find(({ type }) => type === 'wire.proof');
+    const answer = sentByN1(world).find(({ type }) => type === 'wire.proof');
     expect(Buffer.from(answer?.bytes ?? []).toString()).toContain('aaaa');
     expect(Buffer.from(answer?.bytes ?? []).toString()).toContain('bbbb');
   });
 
   test('is ignored without a MAC, and a flood of challenges gets at most ten responses per second', async () => {
-    const world = await keyed();
-    taken(world, encode(challenge('a'.repeat(22)), sender()));
+    const world = await createKeyedWire();
+    deliverBytes(world, encode(challenge('a'.repeat(22)), sender()));
     world.run(500);
-    expect(said(world)).toEqual([]);
+    expect(sentTypes(world)).toEqual([]);
     for (let k = 0; k < 1000; k += 1) {
-      world.ears[0]?.port.sendAll(sealed(challenge(keyring().nonce())));
+      world.peers[0]?.port.sendAll(authenticate(challenge(keyring().nonce())));
       world.run(1);
     }
-    const answers = said(world).filter((type) => type === 'wire.proof');
+    const answers = sentTypes(world).filter((type) => type === 'wire.proof');
     expect(answers.length).toBeGreaterThan(5);
     expect(answers.length).toBeLessThan(13);
   });
 });
 
 describe('replay logging', () => {
-  const told = (world: World, bytes: Uint8Array, times = 1) => {
-    for (let k = 1; k < times; k += 1) world.ears[0]?.port.sendAll(bytes);
-    return taken(world, bytes).filter(({ type }) => type === 'wire.refused');
+  const collectRejections = (world: World, bytes: Uint8Array, times = 1) => {
+    for (let k = 1; k < times; k += 1) world.peers[0]?.port.sendAll(bytes);
+    return deliverBytes(world, bytes).filter(({ type }) => type === 'wire.refused');
   };
 
   test('duplicates from a running node are logged once they exceed the normal duplicate rate', async () => {
-    const world = await keyed();
-    proven(world);
-    const one = sealed(beat);
-    expect(taken(world, one)).toHaveLength(1);
-    expect(told(world, one, 20)).toEqual([]);
-    expect(told(world, one, 100)).toMatchObject(
+    const world = await createKeyedWire();
+    proveFreshness(world);
+    const one = authenticate(beat);
+    expect(deliverBytes(world, one)).toHaveLength(1);
+    expect(collectRejections(world, one, 20)).toEqual([]);
+    expect(collectRejections(world, one, 100)).toMatchObject(
       refusal('more duplicate messages than a network normally produces'),
     );
     world.run(1000);
-    expect(told(world, one, 100)).toMatchObject(refusal('similar since the last report'));
+    expect(collectRejections(world, one, 100)).toMatchObject(refusal('similar since the last report'));
   });
 
   test('messages from a stopped node are logged once challenges have gone unanswered for seconds', async () => {
-    const world = await keyed();
+    const world = await createKeyedWire();
     const lines: unknown[] = [];
     for (let k = 0; k < 60; k += 1) {
-      lines.push(...told(world, sealed(beat)));
+      lines.push(...collectRejections(world, authenticate(beat)));
       if (k === 5) expect(lines).toEqual([]);
       world.run(100);
     }
@@ -211,15 +211,15 @@ describe('replay logging', () => {
 });
 
 test('a node does not challenge the echo of its own messages', async () => {
-  const world = await keyed();
-  world.take({ type: 'wire.send', to: ALL, message: announce({ store: 's1' }) });
+  const world = await createKeyedWire();
+  world.send({ type: 'wire.send', to: ALL, message: announce({ store: 's1' }) });
   world.run(1000);
-  expect(world.ears[0]?.heard.map(({ type }) => type)).toEqual(['membership.announce']);
+  expect(world.peers[0]?.received.map(({ type }) => type)).toEqual(['membership.announce']);
 });
 
 test('a node without keys ignores freshness proofs', async () => {
-  const world = await inGroup();
-  expect(taken(world, encode(proof('a'.repeat(22)), sender()))).toEqual([]);
+  const world = await createWireInCluster();
+  expect(deliverBytes(world, encode(proof('a'.repeat(22)), sender()))).toEqual([]);
 });
 
 describe('with a separate operator key', () => {
@@ -236,29 +236,29 @@ describe('with a separate operator key', () => {
     ['the end of a preemption call', { kind: 'preempt.clear', id: 'c' }, true],
   ])(
     '%s is always accepted with the operator key, and with the node key only if allowed: %s',
-    async (_, command, isHeard) => {
+    async (_, command, isAccepted) => {
       const { node, operator } = withOperator();
-      const world = await keyed(node);
-      proven(world);
-      const byNode = taken(world, sealed(propose(command), {}, node));
-      if (isHeard) expect(byNode).toMatchObject([{ type: 'replica.propose' }]);
+      const world = await createKeyedWire(node);
+      proveFreshness(world);
+      const byNode = deliverBytes(world, authenticate(propose(command), {}, node));
+      if (isAccepted) expect(byNode).toMatchObject([{ type: 'replica.propose' }]);
       else expect(byNode).toMatchObject(refusal('requires the operator’s key'));
       const byOperator = operator.seal(encode(propose(command), sender()), 'operator');
-      expect(taken(world, byOperator)).toMatchObject([{ type: 'replica.propose' }]);
+      expect(deliverBytes(world, byOperator)).toMatchObject([{ type: 'replica.propose' }]);
     },
   );
 
   test('acknowledging an alarm requires the operator key', async () => {
     const { node, operator } = withOperator();
-    const world = await keyed(node);
-    proven(world);
+    const world = await createKeyedWire(node);
+    proveFreshness(world);
     const type = 'node.acknowledge' as const;
     const reply = { host: '127.0.0.1', port: 1 };
-    const seen: Message = { type, district: 'town', about: 'x1', by: 'ann', reply };
-    expect(taken(world, sealed(seen, {}, node))).toMatchObject(
+    const acknowledgement: Message = { type, district: 'town', about: 'x1', by: 'ann', reply };
+    expect(deliverBytes(world, authenticate(acknowledgement, {}, node))).toMatchObject(
       refusal('requires the operator’s key'),
     );
-    const byOperator = operator.seal(encode(seen, sender()), 'operator');
-    expect(taken(world, byOperator)).toMatchObject([{ type, by: 'ann' }]);
+    const byOperator = operator.seal(encode(acknowledgement, sender()), 'operator');
+    expect(deliverBytes(world, byOperator)).toMatchObject([{ type, by: 'ann' }]);
   });
 });

@@ -4,13 +4,13 @@ import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import {
-  keySetOf,
-  limitedKeyFile,
+  toKeySet,
+  buildLimitedKeyFile,
   newDistrictKey,
   newOperatorKey,
 } from '../../../runtime/keys/key-file.ts';
 import { Keyring } from '../../../transport/keyring.ts';
-import { announce, inGroup, sender } from './wire-fixture.ts';
+import { announce, createWireInCluster, sender } from './wire-fixture.ts';
 
 const limits: OperatorLimits = { commands: ['plan', 'order', 'priority'], intersections: ['x1'] };
 const plan = (...ids: string[]) => ({
@@ -22,7 +22,7 @@ const call = { id: 'c', group: 'a', forS: 10 };
 const propose = (command: object) =>
   ({ type: 'replica.propose', ticket: 1, command }) as unknown as Message;
 const reply = { host: '127.0.0.1', port: 1 };
-const seen: Message = { type: 'node.acknowledge', district: 'town', about: 'x1', by: 'ann', reply };
+const acknowledgement: Message = { type: 'node.acknowledge', district: 'town', about: 'x1', by: 'ann', reply };
 
 test.each([
   [
@@ -65,20 +65,20 @@ test.each([
     propose({ kind: 'preempt.clear', id: 'c' }),
     undefined,
   ],
-  ['acknowledging an alarm is rejected', seen, 'may not acknowledge'],
+  ['acknowledging an alarm is rejected', acknowledgement, 'may not acknowledge'],
 ])('%s', async (_, message, reason) => {
-  const { public: verifies, private: signs } = newOperatorKey();
+  const { public: publicKey, private: privateKey } = newOperatorKey();
   const operators = {
     district: [newDistrictKey('seal')],
-    operator: { public: verifies, private: signs },
+    operator: { public: publicKey, private: privateKey },
   };
-  const ringOf = (file: Parameters<typeof keySetOf>[0]) => new Keyring('town', keySetOf(file));
-  const world = await inGroup({}, ringOf({ ...operators, operator: { public: verifies } }));
-  world.take({ type: 'wire.send', to: ALL, message: announce() });
-  const limited = ringOf(limitedKeyFile(operators, limits));
+  const ringOf = (file: Parameters<typeof toKeySet>[0]) => new Keyring('town', toKeySet(file));
+  const world = await createWireInCluster({}, ringOf({ ...operators, operator: { public: publicKey } }));
+  world.send({ type: 'wire.send', to: ALL, message: announce() });
+  const limited = ringOf(buildLimitedKeyFile(operators, limits));
   // A message over a connection needs no freshness challenge.
   const bytes = limited.seal(encode(message, sender({ counter: 3_000_000 })), 'operator');
-  world.ears[0]?.port.sendOne({ host: '10.0.0.0', port: 6000 }, bytes);
+  world.peers[0]?.port.sendOne({ host: '10.0.0.0', port: 6000 }, bytes);
   world.run();
   const refused = world.delivered.filter(({ type }) => type === 'wire.refused');
   if (reason === undefined) {

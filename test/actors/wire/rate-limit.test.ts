@@ -10,7 +10,7 @@ import { SeenMacs } from '../../../actors/wire/seen-macs.ts';
 import { encode } from '../../../protocol/cluster/codec.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import { keyring } from '../../transport/keys.ts';
-import { announce, beat, heardOf, inGroup, sender } from './wire-fixture.ts';
+import { announce, beat, injectMessage, createWireInCluster, sender } from './wire-fixture.ts';
 
 const clock = () => {
   let nowMs = 0;
@@ -23,42 +23,42 @@ const clock = () => {
 };
 
 /** Returns how many of `count` simultaneous messages are accepted. */
-const heardOfThem = (flood: RateLimit, count: number, say: (k: number) => [string, string]) =>
-  Array.from({ length: count }, (_, k) => flood.allows(...say(k))).filter(Boolean).length;
+const countAccepted = (limiter: RateLimit, count: number, messageAt: (k: number) => [string, string]) =>
+  Array.from({ length: count }, (_, k) => limiter.allows(...messageAt(k))).filter(Boolean).length;
 
 const withPeer = () => {
   const time = clock();
-  const flood = new RateLimit(time.now);
-  flood.joined('n2');
-  return { flood, ...time };
+  const limiter = new RateLimit(time.now);
+  limiter.onPeerJoined('n2');
+  return { limiter, ...time };
 };
 
 describe('the rate limit for a known peer', () => {
   test('drops excess low-priority messages, but not votes or acknowledgements', () => {
-    const { flood } = withPeer();
-    expect(heardOfThem(flood, 20_000, () => ['n2', 'detector.beat'])).toBe(1_000);
+    const { limiter } = withPeer();
+    expect(countAccepted(limiter, 20_000, () => ['n2', 'detector.beat'])).toBe(1_000);
     for (const type of ['election.vote', 'election.claim', 'replica.ack', 'lease.grant']) {
-      expect(heardOfThem(flood, 5_000, () => ['n2', type])).toBe(5_000);
+      expect(countAccepted(limiter, 5_000, () => ['n2', type])).toBe(5_000);
     }
   });
 
   test('accepts more messages as time passes', () => {
-    const { flood, pass } = withPeer();
-    heardOfThem(flood, 20_000, () => ['n2', 'detector.beat']);
+    const { limiter, pass } = withPeer();
+    countAccepted(limiter, 20_000, () => ['n2', 'detector.beat']);
     pass(1_000);
-    expect(heardOfThem(flood, 20_000, () => ['n2', 'detector.beat'])).toBe(500);
+    expect(countAccepted(limiter, 20_000, () => ['n2', 'detector.beat'])).toBe(500);
   });
 
   test('is not affected by a flood from unknown senders, whatever ids they use', () => {
-    const { flood } = withPeer();
-    expect(heardOfThem(flood, 50_000, (k) => [`s${k}`, 'election.vote'])).toBe(2_000);
-    expect(heardOfThem(flood, 900, () => ['n2', 'detector.beat'])).toBe(900);
+    const { limiter } = withPeer();
+    expect(countAccepted(limiter, 50_000, (k) => [`s${k}`, 'election.vote'])).toBe(2_000);
+    expect(countAccepted(limiter, 900, () => ['n2', 'detector.beat'])).toBe(900);
   });
 
   test('no longer applies after the peer has left: the peer counts as an unknown sender', () => {
-    const { flood } = withPeer();
-    flood.left('n2');
-    expect(heardOfThem(flood, 5_000, () => ['n2', 'election.vote'])).toBe(2_000);
+    const { limiter } = withPeer();
+    limiter.onPeerLeft('n2');
+    expect(countAccepted(limiter, 5_000, () => ['n2', 'election.vote'])).toBe(2_000);
   });
 });
 
@@ -87,7 +87,7 @@ describe('the term bound', () => {
       seconds += 1;
     }
     expect(seconds).toBeLessThan(20);
-    terms.reached(term);
+    terms.advanceTo(term);
     expect(terms.allows(term + TERM_STEP_MAX)).toBe(true);
   });
 
@@ -98,7 +98,7 @@ describe('the term bound', () => {
     for (let k = 0; k < 600; k += 1) {
       while (terms.allows(term + TERM_STEP_MAX - 1)) {
         term += TERM_STEP_MAX - 1;
-        terms.reached(term);
+        terms.advanceTo(term);
       }
       pass(100);
     }
@@ -108,9 +108,9 @@ describe('the term bound', () => {
 
   test('starts from the stored term after a restart, and gains at most one step', () => {
     const { now, pass } = clock();
-    for (let life = 0, term = 1_000_000; life < 10; life += 1) {
+    for (let restart = 0, term = 1_000_000; restart < 10; restart += 1) {
       const terms = new CounterBound(now, TERM_STEP_MAX);
-      terms.reached(term);
+      terms.advanceTo(term);
       expect(terms.allows(term)).toBe(true);
       expect(terms.allows(term + 2 * TERM_STEP_MAX)).toBe(false);
       pass(500);
@@ -124,23 +124,23 @@ describe('the term bound', () => {
     const terms = new CounterBound(now, TERM_STEP_MAX);
     for (let term = 1; term < 3 * TERM_STEP_MAX; term += 1) {
       expect(terms.allows(term)).toBe(true);
-      terms.reached(term);
+      terms.advanceTo(term);
       pass(100);
     }
   });
 
   test('keeps a term that is far ahead from all machines and logs it once', async () => {
-    const world = await inGroup();
+    const world = await createWireInCluster();
     const ahead = { ...beat, term: 2 ** 40 };
-    expect(heardOf(world, encode(ahead, sender()))).toMatchObject([
+    expect(injectMessage(world, encode(ahead, sender()))).toMatchObject([
       {
         type: 'wire.refused',
         reason: expect.stringMatching(/term 1099511627776, more than 65536/),
       },
     ]);
-    expect(heardOf(world, encode(ahead, sender()))).toEqual([]);
-    world.take({ type: 'election.advanced', term: 2 ** 40 - 5 });
-    expect(heardOf(world, encode(ahead, sender()))).toHaveLength(1);
+    expect(injectMessage(world, encode(ahead, sender()))).toEqual([]);
+    world.send({ type: 'election.advanced', term: 2 ** 40 - 5 });
+    expect(injectMessage(world, encode(ahead, sender()))).toHaveLength(1);
   });
 });
 
@@ -162,20 +162,20 @@ describe('the log position in a message', () => {
     ['a snapshot', { ...chunk, indexTerm: 6 }],
     ['the last log entry', { type: 'election.poll', term: 5, lastTerm: 6, lastIndex: 1 }],
   ])('must not have a later term than the message: %s', async (_, message) => {
-    const world = await inGroup();
+    const world = await createWireInCluster();
     const reason = expect.stringMatching(/in term 5 refers to a log entry in term [67]/);
-    expect(heardOf(world, encode(message, sender()))).toMatchObject([
+    expect(injectMessage(world, encode(message, sender()))).toMatchObject([
       { type: 'wire.refused', reason },
     ]);
   });
 
   test('must not be far beyond the end of the node’s own log', async () => {
-    const world = await inGroup();
+    const world = await createWireInCluster();
     const far = { ...chunk, indexTerm: 5, index: 2 ** 40 };
     const reason = expect.stringMatching(/log index 1099511627776, more than 16777216 ahead/);
-    expect(heardOf(world, encode(far, sender()))).toMatchObject([{ type: 'wire.refused', reason }]);
+    expect(injectMessage(world, encode(far, sender()))).toMatchObject([{ type: 'wire.refused', reason }]);
     const near = { ...far, index: 16_777_216 };
-    expect(heardOf(world, encode(near, sender()))).toMatchObject([{ type: 'replica.chunk' }]);
+    expect(injectMessage(world, encode(near, sender()))).toMatchObject([{ type: 'replica.chunk' }]);
   });
 });
 
@@ -216,14 +216,14 @@ test('a verified MAC is cached until thousands of newer MACs have been verified'
 });
 
 test('a __proto__ key is rejected anywhere in a message', async () => {
-  const world = await inGroup();
+  const world = await createWireInCluster();
   for (const text of [
     '"__proto__":{"leader":7}',
     '"intersection":{"id":"x","digest":"0123456789abcdef","__proto__":{}}',
   ]) {
     const bytes = Buffer.from(encode(announce(), sender())).toString();
     const forged = new TextEncoder().encode(bytes.replace('"payload":{', `"payload":{${text},`));
-    const [refused] = heardOf(world, forged);
+    const [refused] = injectMessage(world, forged);
     if (refused)
       expect(refused).toMatchObject({
         reason: expect.stringContaining('contains a __proto__ key'),
@@ -231,5 +231,5 @@ test('a __proto__ key is rejected anywhere in a message', async () => {
     expect(world.delivered.some(({ type }) => type === 'membership.announce')).toBe(false);
   }
   const named = encode(announce(), sender({ id: '__proto__' }));
-  expect(heardOf(world, named)).toMatchObject([{ type: 'wire.refused' }]);
+  expect(injectMessage(world, named)).toMatchObject([{ type: 'wire.refused' }]);
 });

@@ -15,8 +15,8 @@ test('each counter is accepted exactly once, in any order within the window', ()
       .flatMap((counter) => (random() < 0.3 ? [counter, counter] : [counter]))
       .map((counter) => ({ counter, at: counter + random() * 800 }))
       .sort((a, b) => a.at - b.at);
-    const heard = order.filter(({ counter }) => freshness.isNew('n2 1', counter));
-    expect(heard.map(({ counter }) => counter).sort((a, b) => a - b)).toEqual(sent);
+    const accepted = order.filter(({ counter }) => freshness.isNew('n2 1', counter));
+    expect(accepted.map(({ counter }) => counter).sort((a, b) => a - b)).toEqual(sent);
   }
 });
 
@@ -30,9 +30,9 @@ test('a counter older than the window is rejected, although it is not stored', (
 
 test('each incarnation has its own window', () => {
   const freshness = new ReplayWindows(() => 0);
-  for (const life of ['n2 1', 'n2 2', 'n3 1']) {
-    expect(freshness.isNew(life, 7)).toBe(true);
-    expect(freshness.isNew(life, 7)).toBe(false);
+  for (const senderKey of ['n2 1', 'n2 2', 'n3 1']) {
+    expect(freshness.isNew(senderKey, 7)).toBe(true);
+    expect(freshness.isNew(senderKey, 7)).toBe(false);
   }
 });
 

@@ -3,12 +3,12 @@
  * messages.
  */
 import { createActor } from 'xstate';
-import { nothingStored } from '../../../actors/storage.ts';
+import { emptyStoredState } from '../../../actors/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
 import type { NodeInput } from '../../../machines/node.ts';
 import { decode, type Sender } from '../../../protocol/cluster/codec.ts';
-import type { BusEvent, Emitted, Heard, Message } from '../../../protocol/cluster/event.ts';
-import type { Seal } from '../../../protocol/cluster/message-authentication.ts';
+import type { BusEvent, Emitted, InboundMessage, Message } from '../../../protocol/cluster/event.ts';
+import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../../transport/memory.ts';
@@ -30,67 +30,67 @@ export const input = (rest: Partial<NodeInput> = {}): NodeInput => ({
   intersection: null,
   links: [],
   filedPlans: [],
-  stored: nothingStored,
+  stored: emptyStoredState,
   ...rest,
 });
 
 /** Starts the wire actor of n1 and opens ports for n2 and n3 on the same network. */
-export const wired = async (rest: Partial<NodeInput> = {}, seal?: Seal) => {
+export const createWire = async (rest: Partial<NodeInput> = {}, seal?: MessageAuthenticator) => {
   const clock = new VirtualClock(1000);
   const later = (fn: () => void, ms: number) => clock.setTimeout(fn, ms);
   const network = new MemoryNetwork({ random: seeded(1), later });
-  const delivered: (Emitted | Heard)[] = [];
-  const troubles: string[] = [];
+  const delivered: (Emitted | InboundMessage)[] = [];
+  const errors: string[] = [];
   const failures: string[] = [];
   const wire = createActor(
     wireActor({
       transport: network.transport('n1'),
       clock,
-      logEnd: () => 0,
+      getLastLogIndex: () => 0,
       timestamp: () => clock.now() / 1000,
       decode,
       seal,
       deliver: (event) => delivered.push(event),
-      fail: (message) => failures.push(message),
-      trouble: (message) => troubles.push(message),
+      onFatalError: (message) => failures.push(message),
+      onError: (message) => errors.push(message),
     }),
     { input: input(rest) },
   );
   wire.start();
-  const ears: {
+  const peers: {
     port: Port;
-    heard: { type: string; via: string; counter: number; bytes: Uint8Array }[];
+    received: { type: string; via: string; counter: number; bytes: Uint8Array }[];
   }[] = [];
   for (const name of ['n2', 'n3']) {
-    const heard: { type: string; via: string; counter: number; bytes: Uint8Array }[] = [];
+    const received: { type: string; via: string; counter: number; bytes: Uint8Array }[] = [];
     const port = await network.transport(name).open({
       heard: (bytes, { via }) => {
         const decoded = decode(bytes);
         const type = 'message' in decoded ? decoded.message.type : decoded.refused;
-        heard.push({ type, via, counter: 'message' in decoded ? decoded.counter : -1, bytes });
+        received.push({ type, via, counter: 'message' in decoded ? decoded.counter : -1, bytes });
       },
       lost: () => {},
       troubled: () => {},
     });
-    ears.push({ port, heard });
+    peers.push({ port, received });
   }
   await settle();
-  const take = (event: Record<string, unknown> & { type: string }) =>
+  const send = (event: Record<string, unknown> & { type: string }) =>
     wire.send({ at: clock.now(), ...event } as unknown as BusEvent);
-  const meet = (k: number, incarnation = 1) =>
-    take({
+  const addPeer = (k: number, incarnation = 1) =>
+    send({
       type: 'membership.joined',
       peer: `n${k}`,
       peerIncarnation: incarnation,
       store: `s${k}`,
-      ...ears[k - 2]?.port.address,
+      ...peers[k - 2]?.port.address,
     });
   const run = (ms = 10) => clock.run(clock.now() + ms);
   delivered.length = 0;
-  return { clock, network, delivered, troubles, failures, ears, take, meet, run, wire };
+  return { clock, network, delivered, errors, failures, peers, send, addPeer, run, wire };
 };
 
-type Wired = Awaited<ReturnType<typeof wired>>;
+type WireFixture = Awaited<ReturnType<typeof createWire>>;
 
 export const beat: Message = { type: 'detector.beat', term: 1, store: 's2', index: 0, commit: 0 };
 export const announce = (rest: object = {}): Message =>
@@ -115,15 +115,15 @@ export const sender = (rest: Partial<Sender> = {}): Sender => {
 };
 
 /** Multicasts `bytes` from n2, and returns the events delivered to the machines of n1. */
-export const heardOf = (world: Wired, bytes: Uint8Array) => {
+export const injectMessage = (world: WireFixture, bytes: Uint8Array) => {
   const first = world.delivered.length;
-  world.ears[0]?.port.sendAll(bytes);
+  world.peers[0]?.port.sendAll(bytes);
   world.run();
   return world.delivered.slice(first);
 };
 
-export const inGroup = async (rest: Partial<NodeInput> = {}, seal?: Seal) => {
-  const world = await wired(rest, seal);
-  world.take({ type: 'genesis.formed', group: 'g' });
+export const createWireInCluster = async (rest: Partial<NodeInput> = {}, seal?: MessageAuthenticator) => {
+  const world = await createWire(rest, seal);
+  world.send({ type: 'genesis.formed', group: 'g' });
   return world;
 };

@@ -4,7 +4,7 @@
 
 import { expect, test } from 'vitest';
 import { checkCommand } from '../../../cli/commands/check.ts';
-import { resultText, titleText } from '../../../cli/output/model-text.ts';
+import { formatModelResult, formatModelTitle } from '../../../cli/output/model-text.ts';
 import { processClock } from '../../../runtime/process-clock.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';
 import { electionModel } from '../../../simulation/model-checker/models/election.ts';
@@ -35,18 +35,18 @@ const run = (model: Model, options = {}) =>
 test('a model is verified if the search is exhaustive and reaches every required condition, and its statistics are printed', () => {
   const checked = run(small);
   expect(isVerified(checked)).toBe(true);
-  expect(titleText(checked)).toContain('0 crashes, 0 drops, 0 duplicates, 1 timeouts');
-  expect(resultText(checked)).toMatch(
+  expect(formatModelTitle(checked)).toContain('0 crashes, 0 drops, 0 duplicates, 1 timeouts');
+  expect(formatModelResult(checked)).toMatch(
     /exhausted: [\d,]+ states, [\d,]+ transitions, depth \d+, in [\d.]+ CPU-seconds \([\d,]+ states per CPU-second\)/,
   );
-  expect(resultText(checked)).toContain('  reached: a claim is made');
+  expect(formatModelResult(checked)).toContain('  reached: a claim is made');
 });
 
 test('a model is not verified if a required condition is never reached', () => {
   const checked = run({ ...small, sometimes: { 'pigs fly': () => false } });
   expect(checked.verdict).toBe('exhausted');
   expect(isVerified(checked)).toBe(false);
-  expect(resultText(checked)).toContain('never reached: pigs fly');
+  expect(formatModelResult(checked)).toContain('never reached: pigs fly');
 });
 
 test('a model is not verified if it exceeds the state limit', () => {
@@ -57,8 +57,8 @@ test('a model is not verified if it exceeds the state limit', () => {
 
 test('a state count that differs from the recorded count is reported', () => {
   const before = { states: 7, transitions: 8, depth: 9 };
-  expect(resultText(run({ ...small, counts: before }))).toContain('expected 7 states and 8 trans');
-  expect(resultText(run(small))).not.toContain('expected');
+  expect(formatModelResult(run({ ...small, counts: before }))).toContain('expected 7 states and 8 trans');
+  expect(formatModelResult(run(small))).not.toContain('expected');
 });
 
 test('a counterexample is printed as a diagram', () => {
@@ -68,8 +68,8 @@ test('a counterexample is printed as a diagram', () => {
   });
   expect(checked.verdict).toBe('violated');
   expect(isVerified(checked)).toBe(false);
-  expect(resultText(checked)).toContain('violation: an event was emitted');
-  expect(resultText(checked)).toContain('a timeout place');
+  expect(formatModelResult(checked)).toContain('violation: an event was emitted');
+  expect(formatModelResult(checked)).toContain('a timeout place');
 });
 
 test('an unknown model is rejected with a list of the available models', async () => {

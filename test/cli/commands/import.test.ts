@@ -14,11 +14,11 @@ import {
   hasScenarios,
   type Scenario,
   scenarioFile,
-  tellLeftOut,
+  warnIfScenariosMissing,
   twoLights,
 } from '../../integrations/sumo/read-fixture.ts';
 
-tellLeftOut('greenwave import of ingolstadt7 and cologne3');
+warnIfScenariosMissing('greenwave import of ingolstadt7 and cologne3');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-import-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -31,17 +31,17 @@ const run = async (file: string, options: ImportArguments = {}) => {
   let text = '';
   let stderr = '';
   await runImport(file, options, {
-    text: (more) => {
+    writeResult: (more) => {
       text += more;
     },
-    told: (more) => {
+    writeMessage: (more) => {
       stderr += more;
     },
   });
   return { text, stderr };
 };
 
-const refused = (file: string, options: ImportArguments = {}) =>
+const importError = (file: string, options: ImportArguments = {}) =>
   run(file, options).then(
     () => 'was imported',
     (error: Error) => `${error.name}: ${error.message}`,
@@ -90,7 +90,7 @@ describe('greenwave import', () => {
       expect(intersections[1].programs).toMatchObject([{ id: 'own', steps: [{ greenS: 31 }, {}] }]);
     }
     writeFileSync(join(folder, 'lost.sumocfg'), configuration.replace('two.net', 'lost.net'));
-    expect(await refused(join(folder, 'lost.sumocfg'))).toBe(
+    expect(await importError(join(folder, 'lost.sumocfg'))).toBe(
       `OperatorError: ${join(folder, 'lost.net.xml')} does not exist`,
     );
   });
@@ -141,19 +141,19 @@ describe('greenwave import', () => {
     [{ minGreen: '' }, '--min-green must be'],
     [{ json: true }, '--json requires -o FILE'],
   ])('rejects %j', async (options, message) => {
-    expect(await refused(network, options)).toContain(`OperatorError: ${message}`);
+    expect(await importError(network, options)).toContain(`OperatorError: ${message}`);
   });
 
   test('reports an invalid file and writes nothing', async () => {
     const broken = join(folder, 'broken.net.xml');
     const output = join(folder, 'broken.json');
     writeFileSync(broken, twoLights.slice(0, twoLights.indexOf('<request')));
-    expect(await refused(broken, { output })).toMatch(
+    expect(await importError(broken, { output })).toMatch(
       /^OperatorError: .*broken\.net\.xml: line \d+: the file is truncated inside <junction>; nothing was imported$/,
     );
     expect(existsSync(output)).toBe(false);
-    expect(await refused(join(folder, 'none.net.xml'))).toContain('does not exist');
-    expect(await refused(network, { output: join(folder, 'no', 'such') })).toContain(
+    expect(await importError(join(folder, 'none.net.xml'))).toContain('does not exist');
+    expect(await importError(network, { output: join(folder, 'no', 'such') })).toContain(
       'cannot be written: no such directory',
     );
   });
@@ -192,7 +192,7 @@ describe('greenwave import of several Synchro files', () => {
     new URL('../../integrations/synchro/main-street.csv', import.meta.url),
   );
   const filed = readFileSync(morning, 'utf8');
-  const beside = (name: string, text: string) => {
+  const writePlanFile = (name: string, text: string) => {
     writeFileSync(join(folder, name), text);
     return { planFiles: [join(folder, name)] };
   };
@@ -202,7 +202,7 @@ describe('greenwave import of several Synchro files', () => {
     const evening = filed
       .replaceAll(/(Cycle Length,\d),90/g, '$1,100')
       .replace('Offset,2,40', 'Offset,2,55');
-    const { text, stderr } = await run(morning, beside('PM peak.csv', evening));
+    const { text, stderr } = await run(morning, writePlanFile('PM peak.csv', evening));
     expect(plansIn(text)).toMatchObject([
       { id: 'main-street', cycleS: 90, intersections: [{ offsetS: 12.5 }, { offsetS: 40 }] },
       { id: 'PM peak', cycleS: 100, intersections: [{ offsetS: 12.5 }, { offsetS: 55 }] },
@@ -211,21 +211,21 @@ describe('greenwave import of several Synchro files', () => {
   });
 
   test('numbers the plans of files with the same name', async () => {
-    const { text } = await run(morning, beside('main-street.csv', filed));
+    const { text } = await run(morning, writePlanFile('main-street.csv', filed));
     expect(plansIn(text).map(({ id }) => id)).toEqual(['main-street1', 'main-street2']);
   });
 
   test('accepts a plan whose file omits a turning movement', async () => {
     const { stderr } = await run(
       morning,
-      beside('PM.csv', filed.replace('Dest Node,2,3,', 'Dest Node,2,,')),
+      writePlanFile('PM.csv', filed.replace('Dest Node,2,3,', 'Dest Node,2,,')),
     );
     expect(stderr).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
   });
 
   test('omits an intersection whose phases serve different movements than in the first plan', async () => {
     const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
-    const { stderr } = await run(morning, beside('PM.csv', swapped));
+    const { stderr } = await run(morning, writePlanFile('PM.csv', swapped));
     expect(stderr).toContain('timing plan PM: omits 2: their phases serve different movements');
   });
 
@@ -238,6 +238,6 @@ describe('greenwave import of several Synchro files', () => {
       '{}',
     ],
   ])('reports the error in %s', async (name, message, text) => {
-    expect(await refused(morning, beside(name, text))).toContain(message);
+    expect(await importError(morning, writePlanFile(name, text))).toContain(message);
   });
 });

@@ -10,12 +10,12 @@ import { runImport } from '../../../cli/commands/import.ts';
 import { runSplit } from '../../../cli/commands/split.ts';
 import { readCity } from '../../../runtime/files/city-file.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { installed } from '../../../runtime/files/installation.ts';
+import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-split-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const captured = () => {
+const captureOutput = () => {
   const printed = { text: '', stderr: '' };
   const writer = {
     text: (more: string) => {
@@ -28,11 +28,11 @@ const captured = () => {
   return { printed, writer };
 };
 
-const arterial = installed('districts/arterial.json');
+const arterial = resolvePackagePath('districts/arterial.json');
 
 test('each district is written as a valid district file', () => {
   const output = join(folder, 'arterial');
-  const { printed, writer } = captured();
+  const { printed, writer } = captureOutput();
   runSplit(arterial, { output, most: 4 }, writer);
   const files = readdirSync(output);
   expect(files).toEqual(['arterial-1.json', 'arterial-2.json']);
@@ -43,7 +43,7 @@ test('each district is written as a valid district file', () => {
 });
 
 test('--json prints the summary as one line of JSON', () => {
-  const { printed, writer } = captured();
+  const { printed, writer } = captureOutput();
   runSplit(arterial, { output: join(folder, 'json'), most: 4, json: true }, writer);
   expect(printed.stderr).toBe('');
   expect(JSON.parse(printed.text)).toMatchObject({
@@ -57,7 +57,7 @@ test('--json prints the summary as one line of JSON', () => {
 
 test('an output directory that contains files from a different split is rejected', () => {
   const output = join(folder, 'again');
-  const { writer } = captured();
+  const { writer } = captureOutput();
   runSplit(arterial, { output, most: 2 }, writer);
   const before = readdirSync(output);
   expect(() => runSplit(arterial, { output, most: 4 }, writer)).toThrow(
@@ -71,7 +71,7 @@ test('a city can be imported and split, but is rejected as a district', async ()
   const city = join(folder, 'city.csv');
   writeFileSync(city, streetOf(count));
   const output = join(folder, 'city.json');
-  const { printed, writer } = captured();
+  const { printed, writer } = captureOutput();
   await runImport(city, { output }, writer);
   expect(printed.stderr).toContain(`split the city with: greenwave split ${output} -o FOLDER`);
   expect(() => readDistrict(output)).toThrow(

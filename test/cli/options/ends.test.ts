@@ -3,9 +3,9 @@
  * zone.
  */
 import { describe, expect, test } from 'vitest';
-import { longDuration, timeToCome } from '../../../cli/options/ends.ts';
-import { endText } from '../../../cli/output/orders-table.ts';
-import { nextTime } from '../../../runtime/operator/order-end.ts';
+import { parseLongDuration, parseEndTime } from '../../../cli/options/ends.ts';
+import { formatEndTime } from '../../../cli/output/orders-table.ts';
+import { findNextOccurrence } from '../../../runtime/operator/order-end.ts';
 
 const BERLIN = 'Europe/Berlin';
 
@@ -16,17 +16,17 @@ test.each([
   ['30m', 1_800_000],
   ['3d', 259_200_000],
 ])('%s is parsed as %i ms', (text, ms) => {
-  expect(longDuration(text)).toBe(ms);
+  expect(parseLongDuration(text)).toBe(ms);
 });
 
 test.each(['', '0', '-1', '2w', 'h', '400d', '1h30'])('"%s" is not a valid duration', (text) => {
-  expect(() => longDuration(text)).toThrow('It must be a duration such as 90s, 30m, 2h or 3d');
+  expect(() => parseLongDuration(text)).toThrow('It must be a duration such as 90s, 30m, 2h or 3d');
 });
 
 test.each(['24:00', '7:30', '17.30', '17:30:00', '2026-13-01T10:00', 'noon'])(
   '"%s" is not a valid time',
   (text) => {
-    expect(() => timeToCome(text)).toThrow('It must be a time such as 17:30');
+    expect(() => parseEndTime(text)).toThrow('It must be a time such as 17:30');
   },
 );
 
@@ -66,7 +66,7 @@ describe('nextTime', () => {
       '2027-03-29T00:30:00Z',
     ],
   ])('%s', (_, text, now, then) => {
-    const ms = nextTime(timeToCome(text), Date.parse(now), BERLIN);
+    const ms = findNextOccurrence(parseEndTime(text), Date.parse(now), BERLIN);
     expect(new Date(ms).toISOString()).toBe(then.replace('Z', '.000Z'));
   });
 
@@ -76,12 +76,12 @@ describe('nextTime', () => {
     ['2029-01-01T00:00', '2029-01-01 00:00 is more than a year in the future'],
   ])('rejects %s', (text, reason) => {
     const now = Date.parse('2026-12-24T12:00:00Z');
-    expect(() => nextTime(timeToCome(text), now, BERLIN)).toThrow(reason);
+    expect(() => findNextOccurrence(parseEndTime(text), now, BERLIN)).toThrow(reason);
   });
 });
 
 test('an end time on another day is printed with its date', () => {
   const now = Date.parse('2026-12-24T12:00:00Z');
-  expect(endText(now + 3_600_000, now, BERLIN)).toBe('14:00');
-  expect(endText(now + 12 * 3_600_000, now, BERLIN)).toBe('2026-12-25 01:00');
+  expect(formatEndTime(now + 3_600_000, now, BERLIN)).toBe('14:00');
+  expect(formatEndTime(now + 12 * 3_600_000, now, BERLIN)).toBe('2026-12-25 01:00');
 });

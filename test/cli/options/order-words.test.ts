@@ -2,14 +2,14 @@
  * Tests how `greenwave order` parses its arguments, and its error messages for invalid arguments.
  */
 import { expect, test } from 'vitest';
-import { readOrderWords } from '../../../cli/options/order-words.ts';
+import { parseOrderArguments } from '../../../cli/options/order-words.ts';
 import { shippedDistrict } from '../../../runtime/files/district-file.ts';
 
 const read = (line: string) => {
-  const words = line.split(' ').filter((word) => word !== '');
-  const [all, next] = ['--all', '--next'].map((flag) => words.includes(flag));
-  const rest = words.filter((word) => !word.startsWith('--'));
-  return readOrderWords(rest, { ...(all && { all }), ...(next && { next }) });
+  const args = line.split(' ').filter((arg) => arg !== '');
+  const [all, next] = ['--all', '--next'].map((flag) => args.includes(flag));
+  const rest = args.filter((arg) => !arg.startsWith('--'));
+  return parseOrderArguments(rest, { ...(all && { all }), ...(next && { next }) });
 };
 
 test.each([

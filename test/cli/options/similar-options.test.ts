@@ -1,7 +1,7 @@
 /** Tests which similar options are suggested for an unknown option. */
 import { expect, test } from 'vitest';
 import { upCommand } from '../../../cli/commands/up.ts';
-import { similarOptions } from '../../../cli/options/similar-options.ts';
+import { findSimilarOptions } from '../../../cli/options/similar-options.ts';
 
 const options = upCommand.options.flatMap(({ long }) => long ?? []);
 
@@ -14,5 +14,5 @@ test.each([
   ['--folder', []],
   ['--keep', []],
 ])('the suggestions for %s in `greenwave up` are %j', (typed, meant) => {
-  expect(similarOptions(typed, options).sort()).toEqual([...meant].sort());
+  expect(findSimilarOptions(typed, options).sort()).toEqual([...meant].sort());
 });

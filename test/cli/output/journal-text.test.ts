@@ -3,7 +3,7 @@
  * rejections.
  */
 import { expect, test } from 'vitest';
-import { textOf, timeOfDay } from '../../../cli/output/journal-text.ts';
+import { formatJournalLine, formatLogTime } from '../../../cli/output/journal-text.ts';
 
 const instant = Date.parse('2026-10-25T00:30:59.007Z');
 
@@ -13,11 +13,11 @@ test.each([
   [-210, '21:00:59.007-03:30'],
   [345, '06:15:59.007+05:45'],
 ])('with a UTC offset of %i minutes, the time is printed as %s', (offsetM, text) => {
-  expect(timeOfDay(instant, offsetM)).toBe(text);
+  expect(formatLogTime(instant, offsetM)).toBe(text);
 });
 
 test('the time is printed in the host’s time zone by default', () => {
-  const [date, time] = [new Date(instant), timeOfDay(instant)];
+  const [date, time] = [new Date(instant), formatLogTime(instant)];
   const day = [date.getFullYear(), date.getMonth() + 1, date.getDate()]
     .map((part) => `${part}`.padStart(2, '0'))
     .join('-');
@@ -25,7 +25,7 @@ test('the time is printed in the host’s time zone by default', () => {
 });
 
 test('times in the repeated hour at the end of daylight saving time are distinguishable', () => {
-  expect(timeOfDay(instant, 120)).not.toBe(timeOfDay(instant + 3_600_000, 60));
+  expect(formatLogTime(instant, 120)).not.toBe(formatLogTime(instant + 3_600_000, 60));
 });
 
 test('the advice for a cluster configuration mismatch depends on the code, not on the reason text', () => {
@@ -35,8 +35,8 @@ test('the advice for a cluster configuration mismatch depends on the code, not o
     kind: 'refused',
     reason: 'a different cluster configuration',
   } as const;
-  expect(textOf({ ...line, reason: 'any wording', code: 'contractMismatch' })).toContain(
+  expect(formatJournalLine({ ...line, reason: 'any wording', code: 'contractMismatch' })).toContain(
     'district file',
   );
-  expect(textOf(line)).not.toContain('district file');
+  expect(formatJournalLine(line)).not.toContain('district file');
 });

@@ -1,9 +1,9 @@
 /** Tests how `greenwave status` formats the predicted times to green. */
 
 import { expect, test } from 'vitest';
-import { timesToGreen } from '../../../cli/output/times-to-green.ts';
+import { formatTimesToGreen } from '../../../cli/output/times-to-green.ts';
 import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
-import { afterMs } from '../../../runtime/operator/district-status.ts';
+import { advanceForecast } from '../../../runtime/operator/district-status.ts';
 
 const likely = (earliestMs: number, latestMs: number, likelyMs: number) => ({
   earliestMs,
@@ -22,9 +22,9 @@ const forecast: readonly GroupForecast[] = [
 ];
 
 test('waiting signal groups are listed earliest first, and uncertain times are marked', () => {
-  expect(timesToGreen(forecast)).toBe('E-l W-l 9 s, S after 12 s, N about 24 s');
+  expect(formatTimesToGreen(forecast)).toBe('E-l W-l 9 s, S after 12 s, N about 24 s');
 });
 
 test('elapsed time is subtracted from every prediction, and no time is negative', () => {
-  expect(timesToGreen(afterMs(forecast, 10_000))).toBe('E-l W-l 0 s, S after 2 s, N about 14 s');
+  expect(formatTimesToGreen(advanceForecast(forecast, 10_000))).toBe('E-l W-l 0 s, S after 2 s, N about 14 s');
 });

@@ -19,16 +19,16 @@ const district = () => {
   const child = (node: string) =>
     ({
       connected: true,
-      send: (word: InjectedFaults) => sent.set(node, word),
+      send: (faults: InjectedFaults) => sent.set(node, faults),
     }) as unknown as ChildProcess;
   const network = new FaultController({
     nodes,
     running: child,
-    tell: (line) => line.kind === 'error' && notes.push(line.message),
+    onJournalLine: (line) => line.kind === 'error' && notes.push(line.message),
   });
   for (const [k, node] of nodes.entries()) {
-    network.started(node);
-    network.hear(opened(node, 6000 + k));
+    network.onNodeStarted(node);
+    network.handleJournalLine(opened(node, 6000 + k));
   }
   const cutFrom = (node: string) =>
     sent.get(node)?.peers.flatMap((peer) => (peer.isCut ? [peer.node] : []));
@@ -69,9 +69,9 @@ test('a restarted node receives the current faults, and its peers receive its ne
   network.act({ kind: 'cut', from: 'n1', to: 'n2' });
   network.act({ kind: 'drift', node: 'n2', ppm: 2000 });
   sent.clear();
-  network.started('n2');
+  network.onNodeStarted('n2');
   expect(sent.get('n2')).toMatchObject({ driftPpm: 2000, peers: [{ node: 'n1', isCut: true }] });
-  network.hear(opened('n2', 6009));
+  network.handleJournalLine(opened('n2', 6009));
   expect(sent.get('n1')?.peers).toMatchObject([{ node: 'n2', address: { port: 6009 } }]);
 });
 

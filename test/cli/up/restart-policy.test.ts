@@ -15,7 +15,7 @@ const supervisor = (after: RestartAfter, random = () => 0) => {
     now: () => nowMs,
     start: (node) => {
       starts.push({ node, waitMs: Number.NaN });
-      policy.started(node);
+      policy.onNodeStarted(node);
     },
     later: (act, ms) => {
       nowMs += ms;
@@ -25,9 +25,9 @@ const supervisor = (after: RestartAfter, random = () => 0) => {
   });
   const end = (code: number | null, signal: NodeJS.Signals | null = null, ranMs = 100) => {
     nowMs += ranMs;
-    return policy.ended({ name: 'n1', code, signal, complaints: [] });
+    return policy.onNodeExited({ name: 'n1', code, signal, stderrLines: [] });
   };
-  policy.started('n1');
+  policy.onNodeStarted('n1');
   return { policy, starts, end };
 };
 
@@ -43,10 +43,10 @@ describe('by default, the supervisor', () => {
   });
 
   test('applies jitter of up to half the delay, so that nodes do not restart simultaneously', () => {
-    let lot = 0;
+    let randomValue = 0;
     const run = supervisor(undefined, () => {
-      lot += 0.25;
-      return lot;
+      randomValue += 0.25;
+      return randomValue;
     });
     for (let crash = 0; crash < 3; crash += 1) run.end(4);
     expect(waits(run)).toEqual([500 * 0.875, 1000 * 0.75, 2000 * 0.625]);

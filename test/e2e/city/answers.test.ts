@@ -5,60 +5,60 @@
 import { randomBytes } from 'node:crypto';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { answer, ask } from '../../../integrations/nats/client/answers.ts';
+import { sendResponse, sendRequest } from '../../../integrations/nats/client/answers.ts';
 import { keyring } from '../../transport/keys.ts';
-import { Bench } from '../processes.ts';
+import { Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
-const bench = new Bench();
-const question = { id: 'q1' };
+const sandbox = new Sandbox();
+const request = { id: 'q1' };
 const keys = keyring();
 let server: NatsServer;
 let connection: NatsConnection;
 
-const isThere = hasNats('NATS request-reply tests');
+const isAvailable = hasNats('NATS request-reply tests');
 beforeAll(async () => {
-  if (!isThere) return;
-  server = await NatsServer.open(bench);
+  if (!isAvailable) return;
+  server = await NatsServer.open(sandbox);
   connection = await connect({ servers: server.url });
 });
 afterAll(async () => {
   await connection?.close();
   await server?.kill();
-  await bench.clear();
+  await sandbox.clear();
 });
 
 /** Responds to every request on `subject` with `content`, authenticated for the request id `id`. */
-const serve = (subject: string, content: object, by = keys, id = question.id) =>
+const serve = (subject: string, content: object, responderKeys = keys, id = request.id) =>
   connection.subscribe(subject, {
-    callback: (_, message) => void answer(message, content, { id, keys: by }),
+    callback: (_, message) => void sendResponse(message, content, { id, keys: responderKeys }),
   });
-const asked = (subject: string, limitMs = 30_000) =>
-  ask(connection, question, { subject, limitMs, keys });
+const requestOn = (subject: string, limitMs = 30_000) =>
+  sendRequest(connection, request, { subject, limitMs, keys });
 
-describe.skipIf(!isThere)('a response', () => {
+describe.skipIf(!isAvailable)('a response', () => {
   test('is received in full even if it exceeds the server’s message size limit', async () => {
     const content = { text: randomBytes(2_500_000).toString('base64') };
     serve('large', content);
-    const found = (await asked('large')) as typeof content;
+    const found = (await requestOn('large')) as typeof content;
     expect(found.text === content.text).toBe(true);
   });
 
   test.each([
     ['from a sender with different keys', keyring(2), 'q1'],
     ['to an earlier request', keys, 'q0'],
-  ])('%s is rejected', async (name, by, id) => {
+  ])('%s is rejected', async (name, responderKeys, id) => {
     const subject = name.replaceAll(' ', '-');
-    serve(subject, {}, by, id);
-    await expect(asked(subject)).rejects.toThrow('the response failed authentication');
+    serve(subject, {}, responderKeys, id);
+    await expect(requestOn(subject)).rejects.toThrow('the response failed authentication');
   });
 
   test('is not awaited if the subject has no responders', async () => {
-    await expect(asked('nobody', 3_600_000)).rejects.toMatchObject({ isNobody: true });
+    await expect(requestOn('nobody', 3_600_000)).rejects.toMatchObject({ isNobody: true });
   });
 
   test('times out if the responder never sends it', async () => {
     connection.subscribe('silent', { callback: () => {} });
-    await expect(asked('silent', 100)).rejects.toThrow('no response within 0.1 s');
+    await expect(requestOn('silent', 100)).rejects.toThrow('no response within 0.1 s');
   });
 });

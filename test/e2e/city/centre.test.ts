@@ -7,18 +7,18 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import type { CentreMessage } from '../../../integrations/nats/centre/page-messages.ts';
 import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
-import { bytesOf } from '../../../integrations/nats/messages.ts';
+import { encodeJson } from '../../../integrations/nats/messages.ts';
 import { subjectsOf } from '../../../integrations/nats/subjects.ts';
 import type { NatsServer } from '../../../tools/bench/city/nats-server.ts';
-import { freePorts } from '../../../tools/bench/processes/scratch.ts';
+import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { blocksOf } from '../../docs/blocks.ts';
 import { event, summary } from '../../integrations/nats/centre/told.ts';
-import { Bench, type Process } from '../processes.ts';
-import { manualServer } from './manual-server.ts';
+import { Sandbox, type Process } from '../processes.ts';
+import { createDocumentedServer } from './manual-server.ts';
 import { hasNats } from './nats.ts';
 
-const bench = new Bench();
-const isThere = hasNats('control centre tests');
+const sandbox = new Sandbox();
+const isAvailable = hasNats('control centre tests');
 const servers: NatsServer[] = [];
 const connections: NatsConnection[] = [];
 
@@ -28,11 +28,11 @@ let north: NatsConnection;
 let engine: StreamEngine;
 
 beforeAll(async () => {
-  if (!isThere) return;
-  const [hubPort = 0, leafPort = 0, northPort = 0] = await freePorts(3);
-  const [atCentre = '', besideNorth = ''] = blocksOf('docs/city.md', 'conf');
-  hub = manualServer(bench, atCentre, { port: hubPort, leafPort });
-  const leaf = manualServer(bench, besideNorth, { port: northPort, leafPort });
+  if (!isAvailable) return;
+  const [hubPort = 0, leafPort = 0, northPort = 0] = await findFreePorts(3);
+  const [hubConfig = '', leafConfig = ''] = blocksOf('docs/city.md', 'conf');
+  hub = createDocumentedServer(sandbox, hubConfig, { port: hubPort, leafPort });
+  const leaf = createDocumentedServer(sandbox, leafConfig, { port: northPort, leafPort });
   servers.push(hub, leaf);
   await Promise.all([hub.start(), leaf.start()]);
   north = await connect({ servers: leaf.url });
@@ -40,36 +40,36 @@ beforeAll(async () => {
   engine = new StreamEngine({
     connection: north,
     district: 'north',
-    keptBytesMax: 10_000_000,
-    tell: () => {},
+    retainedBytesMax: 10_000_000,
+    onError: () => {},
   });
 }, 90_000);
 
 afterAll(async () => {
-  await bench.clear();
+  await sandbox.clear();
   for (const connection of connections) void connection.close().catch(() => {});
   for (const server of servers) await server.stop();
 });
 
 const startCentre = (): Process =>
-  bench.start('centre', '--nats', hub.url, '--json', '--page-port', '0', '--keep', '20');
+  sandbox.start('centre', '--nats', hub.url, '--json', '--page-port', '0', '--keep', '20');
 
 /**
  * Publishes an event. It is stored immediately, because the district's leaf server is never
  * stopped.
  */
-const keep = (id: string) => engine.keep(event('north', id, Date.now()), () => {});
+const publishEvent = (id: string) => engine.keep(event('north', id, Date.now()), () => {});
 
 /** Returns the ids of all events that the control centre has printed. */
-const happeningsIn = ({ stdout }: Process): string[] =>
+const printedEventIds = ({ stdout }: Process): string[] =>
   [...stdout.matchAll(/"kind":"happening","name":"north","happening":\{.*?"id":"(\w+)"/g)].map(
     ([, id = '']) => id,
   );
 
 /** Opens the web UI's stream and collects messages until they satisfy the predicate. */
-const pageUntil = async (
+const collectUiMessages = async (
   centre: Process,
-  are: (messages: readonly CentreMessage[]) => boolean,
+  isComplete: (messages: readonly CentreMessage[]) => boolean,
 ): Promise<readonly CentreMessage[]> => {
   const page = await centre.until(
     'the web UI URL',
@@ -80,7 +80,7 @@ const pageUntil = async (
   await new Promise<void>((resolve, reject) => {
     socket.on('error', reject).on('message', (data) => {
       messages.push(JSON.parse(String(data)) as CentreMessage);
-      if (are(messages)) resolve();
+      if (isComplete(messages)) resolve();
     });
   });
   socket.close();
@@ -95,38 +95,38 @@ const idsIn = (messages: readonly CentreMessage[]): string[] =>
 /**
  * Publishes a summary periodically, as a gateway does, until the control centre lists the district.
  */
-const tellUntilKnown = async (centre: Process): Promise<void> => {
-  const tell = () => engine.replace(summary('north', { atMs: Date.now() }));
-  const telling = setInterval(tell, 500);
+const publishUntilListed = async (centre: Process): Promise<void> => {
+  const publish = () => engine.replace(summary('north', { atMs: Date.now() }));
+  const timer = setInterval(publish, 500);
   await centre.until('north', () => /"kind":"district","name":"north"/.test(centre.stdout));
-  clearInterval(telling);
+  clearInterval(timer);
 };
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'events that occur while the link or the control centre is down are shown later, exactly once',
   async () => {
     const centre = startCentre();
-    await tellUntilKnown(centre);
-    keep('first');
-    const shown = (process: Process, id: string) =>
-      process.until(id, () => happeningsIn(process).includes(id));
-    await shown(centre, 'first');
+    await publishUntilListed(centre);
+    publishEvent('first');
+    const waitForEvent = (process: Process, id: string) =>
+      process.until(id, () => printedEventIds(process).includes(id));
+    await waitForEvent(centre, 'first');
     await hub.stop();
     await centre.until('the lost server connection', () => /connection lost/.test(centre.stdout));
-    keep('second');
+    publishEvent('second');
     await hub.start();
-    await shown(centre, 'second');
-    expect(happeningsIn(centre)).toEqual(['first', 'second']);
+    await waitForEvent(centre, 'second');
+    expect(printedEventIds(centre)).toEqual(['first', 'second']);
     centre.signal('SIGTERM');
     expect(await centre.ended()).toBe(0);
 
-    keep('third');
+    publishEvent('third');
     const next = startCentre();
-    const messages = await pageUntil(next, (all) => idsIn(all).length >= 3);
+    const messages = await collectUiMessages(next, (all) => idsIn(all).length >= 3);
     expect(idsIn(messages).sort()).toEqual(['first', 'second', 'third']);
     // No summary has been published since the restart, so `seenMs` is the time of the last stored
     // summary.
-    const { districts } = (await pageUntil(next, () => true))[0] ?? { districts: [] };
+    const { districts } = (await collectUiMessages(next, () => true))[0] ?? { districts: [] };
     expect(districts).toMatchObject([{ name: 'north', summary: { leader: 'n1' } }]);
     expect(districts[0]?.seenMs).toBe(districts[0]?.summary?.atMs);
     next.signal('SIGTERM');
@@ -135,12 +135,12 @@ test.skipIf(!isThere)(
   180_000,
 );
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'the control centre receives event log parts and reports gaps between them',
   async () => {
     const centre = startCentre();
-    await tellUntilKnown(centre);
-    const told = {
+    await publishUntilListed(centre);
+    const baseLogPart = {
       district: 'north',
       gateway: 'g1',
       atMs: Date.now(),
@@ -148,7 +148,7 @@ test.skipIf(!isThere)(
       rows: [],
     };
     for (const fromMs of [1000, 2000, 5000, 6000]) {
-      const part = { ...told, fromMs, untilMs: fromMs + 1000 };
+      const part = { ...baseLogPart, fromMs, untilMs: fromMs + 1000 };
       expect(await engine.append('x1', async () => part)).toBe(true);
     }
     await centre.until('a report of the gap', () =>
@@ -161,19 +161,19 @@ test.skipIf(!isThere)(
   120_000,
 );
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'a district cannot impersonate another district, on either district’s subject',
   async () => {
     const centre = startCentre();
-    await tellUntilKnown(centre);
-    const forged = bytesOf(summary('south', { atMs: Date.now() }));
+    await publishUntilListed(centre);
+    const forged = encodeJson(summary('south', { atMs: Date.now() }));
     // The central server does not permit `north` to publish on the subject of `south`.
     north.publish(subjectsOf('south').summary, forged);
     north.publish(subjectsOf('north').summary, forged);
     await centre.until('the rejection', () =>
       /"kind":"refused","name":"north"/.test(centre.stdout),
     );
-    const [first] = await pageUntil(centre, () => true);
+    const [first] = await collectUiMessages(centre, () => true);
     const { districts = [], refused } = first ?? {};
     expect(districts.map(({ name }) => name)).toEqual(['north']);
     expect(refused?.count).toBeGreaterThan(0);
@@ -184,30 +184,30 @@ test.skipIf(!isThere)(
   120_000,
 );
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'a district receives forecasts addressed to it, but cannot publish forecasts as another district',
   async () => {
     const south = await connect({ servers: hub.url });
     connections.push(south);
     const forged: string[] = [];
-    const ofTheWest = subjectsOf('west').platoons('south');
-    south.subscribe(ofTheWest, { callback: (_, { subject }) => void forged.push(subject) });
+    const westSubject = subjectsOf('west').platoons('south');
+    south.subscribe(westSubject, { callback: (_, { subject }) => void forged.push(subject) });
     /**
      * Publishes repeatedly until a message is delivered, because subscriptions take time to
      * propagate between servers.
      */
-    const passes = async (from: NatsConnection, to: NatsConnection, subject: string) => {
-      const heard = new Promise<void>((resolve) => {
+    const waitForDelivery = async (from: NatsConnection, to: NatsConnection, subject: string) => {
+      const received = new Promise<void>((resolve) => {
         to.subscribe(subject, { max: 1, callback: () => resolve() });
       });
-      const telling = setInterval(() => from.publish(subject), 50);
-      await heard;
-      clearInterval(telling);
+      const timer = setInterval(() => from.publish(subject), 50);
+      await received;
+      clearInterval(timer);
     };
-    await passes(south, north, subjectsOf('south').platoons('north'));
-    await passes(north, south, subjectsOf('north').platoons('south'));
-    north.publish(ofTheWest);
-    await passes(north, south, subjectsOf('north').platoons('south'));
+    await waitForDelivery(south, north, subjectsOf('south').platoons('north'));
+    await waitForDelivery(north, south, subjectsOf('north').platoons('south'));
+    north.publish(westSubject);
+    await waitForDelivery(north, south, subjectsOf('north').platoons('south'));
     expect(forged).toEqual([]);
   },
   60_000,

@@ -1,33 +1,33 @@
 /** A district of real processes reports its status through a real NATS server. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { CityEvent, LogPart, Summary } from '../../../integrations/nats/messages.ts';
+import type { CityEvent, LogChunk, Summary } from '../../../integrations/nats/messages.ts';
 import { streamsOf } from '../../../integrations/nats/subjects.ts';
 import { crossroads } from '../crossroads.ts';
-import { type Running, startDistrict } from '../district.ts';
-import { Bench, discoveryPort, type Process } from '../processes.ts';
+import { type RunningDistrict, startDistrict } from '../district.ts';
+import { Sandbox, discoveryPort, type Process } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 /** A district name with characters that are special in NATS subjects. */
 const NAME = 'old.town*';
 const streams = streamsOf(NAME);
-const bench = new Bench();
-let run: Running;
+const sandbox = new Sandbox();
+let run: RunningDistrict;
 let server: NatsServer;
 
-const isThere = hasNats('district reporting tests');
+const isAvailable = hasNats('district reporting tests');
 
 beforeAll(async () => {
-  if (!isThere) return;
-  run = await startDistrict(bench, crossroads(2, discoveryPort(21), NAME));
-  server = await NatsServer.open(bench);
+  if (!isAvailable) return;
+  run = await startDistrict(sandbox, crossroads(2, discoveryPort(21), NAME));
+  server = await NatsServer.open(sandbox);
 }, 90_000);
 afterAll(async () => {
   await server?.kill();
-  await bench.clear();
+  await sandbox.clear();
 });
 
-const gateway = (): Process => bench.start('city', run.file, '--nats', server.url);
-const saying = (process: Process, text: RegExp) =>
+const gateway = (): Process => sandbox.start('city', run.file, '--nats', server.url);
+const waitForOutput = (process: Process, text: RegExp) =>
   process.until(`${text}`, () => text.test(process.stdout));
 
 /**
@@ -51,16 +51,16 @@ const summary = (is: (summary: Summary) => boolean) =>
   });
 const events = async (): Promise<CityEvent[]> =>
   (await server.contentOf<CityEvent>(streams.past)).filter((one) => 'kind' in one);
-const order = async (...words: readonly string[]) => {
-  const process = bench.start('order', ...words, run.file);
+const order = async (...args: readonly string[]) => {
+  const process = sandbox.start('order', ...args, run.file);
   expect(await process.ended()).toBe(0);
 };
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'each event is stored exactly once with two gateways and a server restart',
   async () => {
     const both = [gateway(), gateway()];
-    for (const one of both) await saying(one, /discovered district/);
+    for (const one of both) await waitForOutput(one, /discovered district/);
     const first = await summary(({ present }) => present === 2);
     expect(first).toMatchObject({ district: NAME, leader: run.leader, nodes: 2, flashing: [] });
     await order('x1', 'flash');
@@ -69,13 +69,13 @@ test.skipIf(!isThere)(
     });
     await server.kill();
     await order('x1', 'normal');
-    for (const one of both) await saying(one, /x1: override ended: /);
+    for (const one of both) await waitForOutput(one, /x1: override ended: /);
     await server.start();
-    const about = await eventually(async () => {
+    const overrideEvents = await eventually(async () => {
       const found = (await events()).filter(({ text }) => text.startsWith('x1: '));
       return found.length >= 2 ? found : undefined;
     });
-    expect(about.map(({ text }) => text)).toEqual([
+    expect(overrideEvents.map(({ text }) => text)).toEqual([
       'x1: override set: yellow flash',
       'x1: override ended: yellow flash',
     ]);
@@ -87,11 +87,11 @@ test.skipIf(!isThere)(
   700_000,
 );
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'event log parts stay contiguous when another gateway takes over',
   async () => {
     const partsAt = async (intersection: string) =>
-      (await server.contentOf<LogPart>(streams.past)).filter(
+      (await server.contentOf<LogChunk>(streams.past)).filter(
         (one) => one.intersection === intersection,
       );
     const before = (await partsAt('x1')).length;
@@ -100,7 +100,7 @@ test.skipIf(!isThere)(
     one.signal('SIGKILL');
     await one.ended();
     const two = gateway();
-    await saying(two, /discovered district/);
+    await waitForOutput(two, /discovered district/);
     const parts = await eventually(async () => {
       const found = await partsAt('x1');
       return found.length > before + 1 ? found : undefined;

@@ -2,13 +2,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { crossroad, crossroads } from '../crossroads.ts';
-import { type Running, startDistrict } from '../district.ts';
-import { Bench, discoveryPort } from '../processes.ts';
+import { type RunningDistrict, startDistrict } from '../district.ts';
+import { Sandbox, discoveryPort } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
-const bench = new Bench();
-const isThere = hasNats('cross-border corridor tests');
-const districts: Running[] = [];
+const sandbox = new Sandbox();
+const isAvailable = hasNats('cross-border corridor tests');
+const districts: RunningDistrict[] = [];
 let server: NatsServer;
 
 const street = { lengthM: 300, speedMps: 14, fromGroups: ['EW'], toGroups: ['EW'] };
@@ -27,25 +27,25 @@ const west: DistrictFile = {
 };
 
 beforeAll(async () => {
-  if (!isThere) return;
-  server = await NatsServer.open(bench);
-  for (const district of [east, west]) districts.push(await startDistrict(bench, district));
+  if (!isAvailable) return;
+  server = await NatsServer.open(sandbox);
+  for (const district of [east, west]) districts.push(await startDistrict(sandbox, district));
 }, 90_000);
 afterAll(async () => {
   await server?.kill();
-  await bench.clear();
+  await sandbox.clear();
 });
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'both districts adopt the same plan within minutes after their gateways discover each other',
   async () => {
-    const more = ['--corridor', 'main', '--clock-bound', '20', '--no-logs'];
+    const corridorArgs = ['--corridor', 'main', '--clock-bound', '20', '--no-logs'];
     const gateways = districts.map(({ file }) =>
-      bench.start('city', file, '--nats', server.url, ...more),
+      sandbox.start('city', file, '--nats', server.url, ...corridorArgs),
     );
-    const agreed = /plan (corridor:main\.\d+) committed as entry/;
+    const committed = /plan (corridor:main\.\d+) committed as entry/;
     const plans = await Promise.all(
-      gateways.map((one) => one.until(`${agreed}`, () => agreed.exec(one.stdout)?.[1], 300_000)),
+      gateways.map((one) => one.until(`${committed}`, () => committed.exec(one.stdout)?.[1], 300_000)),
     );
     expect(plans[0]).toBe(plans[1]);
     for (const { nodes } of districts) {

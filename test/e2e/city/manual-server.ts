@@ -4,9 +4,9 @@
  */
 import { mkdirSync } from 'node:fs';
 import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
-import type { Bench } from '../processes.ts';
+import type { Sandbox } from '../processes.ts';
 
-interface Places {
+interface ServerOptions {
   readonly port: number;
   /** The port on which the central server accepts connections from the districts' leaf servers. */
   readonly leafPort: number;
@@ -16,12 +16,12 @@ interface Places {
   readonly changes?: readonly (readonly [string, string])[];
 }
 
-export const manualServer = (
-  bench: Bench,
+export const createDocumentedServer = (
+  sandbox: Sandbox,
   settings: string,
-  { port, leafPort, changes = [] }: Places,
+  { port, leafPort, changes = [] }: ServerOptions,
 ): NatsServer => {
-  const folder = bench.path(`nats-${port}`);
+  const folder = sandbox.path(`nats-${port}`);
   mkdirSync(folder);
   const all = [
     ['127.0.0.1:4222', `127.0.0.1:${port}`],

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { type JsMsg, jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
-import type { Bench } from '../processes.ts';
+import type { Sandbox } from '../processes.ts';
 
 const isInstalled = (): boolean => {
   try {
@@ -16,10 +16,10 @@ const isInstalled = (): boolean => {
 };
 
 /** Returns true if `nats-server` is installed. Otherwise logs which tests are skipped. */
-export const hasNats = (what: string): boolean => {
-  const isThere = isInstalled();
-  if (!isThere) console.log(`skipping ${what}: nats-server is not installed`);
-  return isThere;
+export const hasNats = (description: string): boolean => {
+  const isAvailable = isInstalled();
+  if (!isAvailable) console.log(`skipping ${description}: nats-server is not installed`);
+  return isAvailable;
 };
 
 export class NatsServer {
@@ -28,8 +28,8 @@ export class NatsServer {
   #process: ChildProcess | undefined;
   #connection: NatsConnection | undefined;
 
-  static async open(bench: Bench, name = 'nats'): Promise<NatsServer> {
-    const server = new NatsServer(await freePort(), bench.path(name));
+  static async open(sandbox: Sandbox, name = 'nats'): Promise<NatsServer> {
+    const server = new NatsServer(await freePort(), sandbox.path(name));
     await server.start();
     return server;
   }

@@ -5,36 +5,36 @@
 
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ask } from '../../../integrations/nats/client/answers.ts';
-import { subjectsOf, tokenOf } from '../../../integrations/nats/subjects.ts';
-import { makeKeys, makeLimitedKey } from '../../../runtime/keys/key-creation.ts';
+import { sendRequest } from '../../../integrations/nats/client/answers.ts';
+import { subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.ts';
+import { createKeys, createLimitedKey } from '../../../runtime/keys/key-creation.ts';
 import { crossroads } from '../crossroads.ts';
-import { type Running, startDistrict } from '../district.ts';
-import { Bench, discoveryPort, type Process } from '../processes.ts';
+import { type RunningDistrict, startDistrict } from '../district.ts';
+import { Sandbox, discoveryPort, type Process } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 const NAME = 'new town';
-const { order: subject } = subjectsOf(tokenOf(NAME));
-const bench = new Bench();
-let run: Running;
+const { order: subject } = subjectsOf(toSubjectToken(NAME));
+const sandbox = new Sandbox();
+let run: RunningDistrict;
 let server: NatsServer;
 let centre: NatsConnection;
 let operator = '';
 let gateway: Process;
 
-const isThere = hasNats('tests of commands from the control centre');
+const isAvailable = hasNats('tests of commands from the control centre');
 
 beforeAll(async () => {
-  if (!isThere) return;
-  const [nodes = '', own = ''] = makeKeys(bench.path('town.key'), true).files;
+  if (!isAvailable) return;
+  const [nodes = '', own = ''] = createKeys(sandbox.path('town.key'), true).files;
   operator = own;
-  const limited = bench.path('city.key');
-  makeLimitedKey(own, limited, { commands: ['order', 'plan', 'preempt'], intersections: [] });
-  server = await NatsServer.open(bench);
+  const limited = sandbox.path('city.key');
+  createLimitedKey(own, limited, { commands: ['order', 'plan', 'preempt'], intersections: [] });
+  server = await NatsServer.open(sandbox);
   centre = await connect({ servers: server.url });
   const district = crossroads(2, discoveryPort(23), NAME);
-  run = await startDistrict(bench, district, () => ['--key-file', nodes]);
-  gateway = bench.start('city', run.file, '--nats', server.url, '--key-file', limited);
+  run = await startDistrict(sandbox, district, () => ['--key-file', nodes]);
+  gateway = sandbox.start('city', run.file, '--nats', server.url, '--key-file', limited);
   await gateway.until('orders', () =>
     gateway.stdout.includes('accepting orders from the control centre'),
   );
@@ -42,61 +42,61 @@ beforeAll(async () => {
 afterAll(async () => {
   await centre?.close();
   await server?.kill();
-  await bench.clear();
+  await sandbox.clear();
 });
 
-const greenwave = async (...words: readonly string[]) => {
-  const process = bench.start(...words, '--nats', server.url, '--json');
+const greenwave = async (...args: readonly string[]) => {
+  const process = sandbox.start(...args, '--nats', server.url, '--json');
   const code = await process.ended(90_000);
-  return { code, stderr: process.stderr, said: () => JSON.parse(process.stdout) };
+  return { code, stderr: process.stderr, json: () => JSON.parse(process.stdout) };
 };
-const signed = (...words: readonly string[]) => greenwave(...words, '--key-file', operator);
+const signed = (...args: readonly string[]) => greenwave(...args, '--key-file', operator);
 
-describe.skipIf(!isThere)('from the control centre', () => {
+describe.skipIf(!isAvailable)('from the control centre', () => {
   test('operators can list the nodes and the active overrides', async () => {
     const status = await greenwave('status', run.file);
-    expect(status.said()).toMatchObject({
+    expect(status.json()).toMatchObject({
       groups: [{ district: NAME, leader: run.leader, view: ['n1', 'n2'] }],
       nodes: [{ intersection: 'x1' }, { intersection: 'x2' }],
     });
-    expect((await greenwave('order', run.file)).said()).toEqual({ orders: [] });
+    expect((await greenwave('order', run.file)).json()).toEqual({ orders: [] });
   }, 60_000);
 
   test('an override takes effect at the lamps, and a replay of it is rejected', async () => {
     const recorded: Uint8Array[] = [];
     const tap = centre.subscribe(subject, { callback: (_, { data }) => void recorded.push(data) });
     await centre.flush();
-    const { code, said, stderr } = await signed('order', 'x1', 'flash', run.file);
+    const { code, json, stderr } = await signed('order', 'x1', 'flash', run.file);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(said().orders).toMatchObject([{ intersection: 'x1', order: 'flash' }]);
+    expect(json().orders).toMatchObject([{ intersection: 'x1', order: 'flash' }]);
     expect((await signed('order', 'x1', 'normal', run.file)).code).toBe(0);
     tap.unsubscribe();
     expect(recorded).toHaveLength(2);
     for (const bytes of recorded) {
       const order = JSON.parse(Buffer.from(bytes).toString());
-      const answer = await ask(centre, order, { subject, limitMs: 10_000, keys: undefined });
+      const answer = await sendRequest(centre, order, { subject, limitMs: 10_000, keys: undefined });
       expect(answer).toEqual({ refusal: 'replayed order: its nonce has already been used' });
     }
-    expect((await greenwave('order', run.file)).said()).toEqual({ orders: [] });
+    expect((await greenwave('order', run.file)).json()).toEqual({ orders: [] });
   }, 120_000);
 
   test('a plan and a route preemption are tracked until the lamps follow them', async () => {
     const plan = await signed('plan', '--cycle', '14', run.file);
     expect(plan.code).toBe(0);
-    expect(plan.said().nodes.map(({ node }: { node: string }) => node)).toEqual(['n1', 'n2']);
+    expect(plan.json().nodes.map(({ node }: { node: string }) => node)).toEqual(['n1', 'n2']);
     const calls = await signed('preempt', '--route', 'x1:EW,x2:EW', run.file);
     expect(calls.code).toBe(0);
-    expect(calls.said().calls).toMatchObject([{ intersection: 'x1' }, { intersection: 'x2' }]);
+    expect(calls.json().calls).toMatchObject([{ intersection: 'x1' }, { intersection: 'x2' }]);
   }, 180_000);
 
   test('the gateway continues to accept orders after a key rotation', async () => {
-    const files = [bench.path('town.key'), operator, bench.path('city.key')];
+    const files = [sandbox.path('town.key'), operator, sandbox.path('city.key')];
     for (const step of [1, 2, 3]) {
-      expect(await bench.start('key', 'rotate', ...files).ended()).toBe(0);
-      const isTaken = ({ stdout, stderr }: Process) =>
+      expect(await sandbox.start('key', 'rotate', ...files).ended()).toBe(0);
+      const hasReloaded = ({ stdout, stderr }: Process) =>
         `${stdout}${stderr}`.split('reloaded the keys from').length > step;
       for (const one of [gateway, ...run.nodes.values()]) {
-        await one.until(`step ${step}`, () => isTaken(one));
+        await one.until(`step ${step}`, () => hasReloaded(one));
       }
     }
     expect((await signed('order', 'x2', 'flash', run.file)).code).toBe(0);
@@ -104,7 +104,7 @@ describe.skipIf(!isThere)('from the control centre', () => {
   }, 180_000);
 
   test('invalid commands are rejected with a reason, and a command for an absent district fails instead of waiting', async () => {
-    const elsewhere = bench.file('other.json', crossroads(2, discoveryPort(23), 'elsewhere'));
+    const elsewhere = sandbox.file('other.json', crossroads(2, discoveryPort(23), 'elsewhere'));
     const cases: [readonly string[], string][] = [
       [['priority', 'x1', 'EW', run.file, '--key-file', operator], 'does not permit this command'],
       [['preempt', 'x1', 'EW', run.file], 'accepts only signed orders'],
@@ -116,8 +116,8 @@ describe.skipIf(!isThere)('from the control centre', () => {
       [['contract', run.file], 'without --nats'],
       [['order', elsewhere], 'no gateway responds for elsewhere'],
     ];
-    for (const [words, reason] of cases) {
-      const { code, stderr } = await greenwave(...words);
+    for (const [args, reason] of cases) {
+      const { code, stderr } = await greenwave(...args);
       expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(reason) });
     }
   }, 120_000);

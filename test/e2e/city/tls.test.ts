@@ -6,43 +6,43 @@ import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, expect, test } from 'vitest';
 import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
 import type { NatsServer } from '../../../tools/bench/city/nats-server.ts';
-import { freePorts } from '../../../tools/bench/processes/scratch.ts';
+import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { blocksOf } from '../../docs/blocks.ts';
 import { summary } from '../../integrations/nats/centre/told.ts';
-import { Bench } from '../processes.ts';
-import { hasOpenssl, ownCertificate } from '../rsmp/certificates.ts';
-import { manualServer } from './manual-server.ts';
+import { Sandbox } from '../processes.ts';
+import { hasOpenssl, createCertificate } from '../rsmp/certificates.ts';
+import { createDocumentedServer } from './manual-server.ts';
 import { hasNats } from './nats.ts';
 
-const what = 'NATS TLS tests';
-const isThere = hasNats(what) && hasOpenssl(what);
-const bench = new Bench();
+const description = 'NATS TLS tests';
+const isAvailable = hasNats(description) && hasOpenssl(description);
+const sandbox = new Sandbox();
 const servers: NatsServer[] = [];
 let north: NatsConnection | undefined;
 
 afterAll(async () => {
-  await bench.clear();
+  await sandbox.clear();
   void north?.close().catch(() => {});
   for (const server of servers) await server.stop();
 });
 
-test.skipIf(!isThere)(
+test.skipIf(!isAvailable)(
   'a district reports to the control centre over TLS, and a client that trusts a different certificate cannot connect',
   async () => {
-    const [port = 0, leafPort = 0, northPort = 0] = await freePorts(3);
-    const [atCentre = '', besideNorth = '', tlsAtCentre = '', tlsBesideNorth = ''] = blocksOf(
+    const [port = 0, leafPort = 0, northPort = 0] = await findFreePorts(3);
+    const [hubConfig = '', leafConfig = '', hubTlsConfig = '', leafTlsConfig = ''] = blocksOf(
       'docs/city.md',
       'conf',
     );
-    const [own, strange] = [ownCertificate(bench, 'own'), ownCertificate(bench, 'strange')];
+    const [own, unrelated] = [createCertificate(sandbox, 'own'), createCertificate(sandbox, 'strange')];
     const changes = [
       ['/etc/nats/centre.pem', own.cert],
       ['/etc/nats/centre.key', own.key],
       ['/etc/nats/ca.pem', own.cert],
     ] as const;
     const withTls = (settings: string, tls: string) => settings.replace(/^leafnodes .*$/m, tls);
-    const hub = manualServer(bench, withTls(atCentre, tlsAtCentre), { port, leafPort, changes });
-    const leaf = manualServer(bench, withTls(besideNorth, tlsBesideNorth), {
+    const hub = createDocumentedServer(sandbox, withTls(hubConfig, hubTlsConfig), { port, leafPort, changes });
+    const leaf = createDocumentedServer(sandbox, withTls(leafConfig, leafTlsConfig), {
       port: northPort,
       leafPort,
       changes,
@@ -53,19 +53,19 @@ test.skipIf(!isThere)(
     const engine = new StreamEngine({
       connection: north,
       district: 'north',
-      keptBytesMax: 10_000_000,
-      tell: () => {},
+      retainedBytesMax: 10_000_000,
+      onError: () => {},
     });
     const address = ['--nats', `tls://localhost:${port}`];
-    const centre = bench.start('centre', ...address, '--nats-ca', own.cert, '--json');
-    const tell = () => engine.replace(summary('north', { atMs: Date.now() }));
-    const telling = setInterval(tell, 500);
+    const centre = sandbox.start('centre', ...address, '--nats-ca', own.cert, '--json');
+    const publish = () => engine.replace(summary('north', { atMs: Date.now() }));
+    const timer = setInterval(publish, 500);
     await centre.until('north', () => /"kind":"district","name":"north"/.test(centre.stdout));
-    clearInterval(telling);
+    clearInterval(timer);
 
-    const deceived = bench.start('status', ...address, '--nats-ca', strange.cert);
-    expect(await deceived.ended()).toBe(2);
-    expect(deceived.stderr).toMatch(/cannot connect to the NATS server \S+: .*certificate/);
+    const clientWithWrongCa = sandbox.start('status', ...address, '--nats-ca', unrelated.cert);
+    expect(await clientWithWrongCa.ended()).toBe(2);
+    expect(clientWithWrongCa.stderr).toMatch(/cannot connect to the NATS server \S+: .*certificate/);
   },
   120_000,
 );

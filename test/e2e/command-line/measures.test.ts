@@ -8,16 +8,16 @@ import { afterAll, expect, test } from 'vitest';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
 import { asEconolite } from '../../integrations/event-log/log-writers.ts';
 import { ROOT } from '../../source-text.ts';
-import { Bench } from '../processes.ts';
+import { Sandbox } from '../processes.ts';
 
-const bench = new Bench();
-afterAll(() => bench.clear());
+const sandbox = new Sandbox();
+afterAll(() => sandbox.clear());
 for (const name of ['main-street.csv', 'detectors.csv']) {
-  copyFileSync(join(ROOT, 'examples/event-log', name), bench.path(name));
+  copyFileSync(join(ROOT, 'examples/event-log', name), sandbox.path(name));
 }
 
 const measures = async (line: string, code = 0) => {
-  const process = bench.start('measures', ...line.split(' '));
+  const process = sandbox.start('measures', ...line.split(' '));
   expect(await process.ended(), process.stderr).toBe(code);
   return process;
 };
@@ -54,11 +54,11 @@ test('with --json, each row is an object that includes the measure’s name', as
 
 test('with --output, each measure is written to its own file', async () => {
   await measures('main-street.csv --detectors detectors.csv --output all');
-  expect(readdirSync(bench.path('all'))).toContain('split_failures.csv');
-  const text = readFileSync(bench.path('all/terminations.csv'), 'utf8');
+  expect(readdirSync(sandbox.path('all'))).toContain('split_failures.csv');
+  const text = readFileSync(sandbox.path('all/terminations.csv'), 'utf8');
   expect(text.split('\n').slice(0, 2)).toEqual(TERMINATIONS);
   await measures('main-street.csv --measure terminations --json --output all');
-  const [first = ''] = readFileSync(bench.path('all/terminations.jsonl'), 'utf8').split('\n');
+  const [first = ''] = readFileSync(sandbox.path('all/terminations.jsonl'), 'utf8').split('\n');
   expect(JSON.parse(first)).toMatchObject({ DeviceId: 12, Total: 12 });
 });
 
@@ -70,18 +70,18 @@ test('measures that lack required input are reported as skipped, with a remedy',
   expect(alone.stderr).toContain(
     'skipped detector_health: at least 14 days of logs are required to compare days',
   );
-  const log = readFileSync(bench.path('main-street.csv'), 'utf8');
-  bench.file('no-offs.csv', log.replace(/^.*,81,.*\n/gm, ''));
+  const log = readFileSync(sandbox.path('main-street.csv'), 'utf8');
+  sandbox.file('no-offs.csv', log.replace(/^.*,81,.*\n/gm, ''));
   const withoutOffs = await measures('no-offs.csv --detectors detectors.csv');
   expect(withoutOffs.stderr).toContain(
     'skipped split_failures: the logs have no events with code 81',
   );
   const other = await measures('main-street.csv --detectors detectors.csv --device 7');
   expect(other.stderr).not.toContain('specify a file');
-  bench.file('others.csv', 'DeviceId,Phase,Function,Parameter\n7,2,Advance,1\n');
+  sandbox.file('others.csv', 'DeviceId,Phase,Function,Parameter\n7,2,Advance,1\n');
   const others = await measures('main-street.csv --detectors others.csv');
   expect(others.stderr).toContain('others.csv lists detectors for 7, but the logs are from 12');
-  bench.file('two.csv', `${log}2026-05-12 08:29:00,5,1,2\n`);
+  sandbox.file('two.csv', `${log}2026-05-12 08:29:00,5,1,2\n`);
   const two = await measures('two.csv --detectors detectors.csv');
   expect(two.stderr).toContain(
     'detectors.csv lists no detectors for 5; measures that require detectors',
@@ -89,19 +89,19 @@ test('measures that lack required input are reported as skipped, with a remedy',
 });
 
 test('an empty log is reported, and the remaining logs are measured', async () => {
-  bench.file('quiet.csv', 'TimeStamp,DeviceId,EventId,Parameter\n');
+  sandbox.file('quiet.csv', 'TimeStamp,DeviceId,EventId,Parameter\n');
   const both = await measures('quiet.csv main-street.csv --measure terminations --csv');
   expect(both.stderr).toBe('quiet.csv has no events\n');
   expect(both.stdout.split('\n').slice(0, 2)).toEqual(TERMINATIONS);
-  bench.file('power-cut.dat', '');
+  sandbox.file('power-cut.dat', '');
   const alone = await measures('quiet.csv power-cut.dat', 2);
   expect(alone.stderr).toContain('power-cut.dat has no events');
   expect(alone.stderr).toContain('the logs contain no events; specify other log files');
 });
 
 test('a device name that a spreadsheet would interpret as a formula is escaped', async () => {
-  const log = readFileSync(bench.path('main-street.csv'), 'utf8');
-  bench.file('formula.csv', log.replaceAll(',12,', ',=1+1,'));
+  const log = readFileSync(sandbox.path('main-street.csv'), 'utf8');
+  sandbox.file('formula.csv', log.replaceAll(',12,', ',=1+1,'));
   const { stdout } = await measures('formula.csv --measure has_data --csv');
   expect(stdout).toContain("2026-05-12 08:00:00,'=1+1\n");
 });
@@ -134,11 +134,11 @@ test('memory use does not grow with the length of the log', async () => {
       return { at: from + k * 125, device: '', code: 81 + (k % 2), parameter: (k >> 1) % 60 };
     });
     const name = `12_${new Date(from).toISOString().slice(0, 13).replace('T', '-')}00.dat`;
-    writeFileSync(bench.path(name), asEconolite(from, events));
+    writeFileSync(sandbox.path(name), asEconolite(from, events));
     return name;
   });
   const args = ['measures', ...names, '--measure', 'actuations', 'timeline', '--csv'];
-  const process = bench.launch(args, { flags: ['--max-old-space-size=24'] });
+  const process = sandbox.launch(args, { flags: ['--max-old-space-size=24'] });
   expect(await process.ended(120_000), process.stderr).toBe(0);
   // Each hour has 14,400 vehicles across 60 detectors, or 60 per detector and 15-minute bin.
   const rows = process.stdout.split('\n').filter((line) => /,12,\d+,60$/.test(line));

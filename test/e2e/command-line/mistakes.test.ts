@@ -7,20 +7,20 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeKeys } from '../../../runtime/keys/key-creation.ts';
+import { createKeys } from '../../../runtime/keys/key-creation.ts';
 import { crossroads } from '../crossroads.ts';
-import { Bench, discoveryPort } from '../processes.ts';
+import { Sandbox, discoveryPort } from '../processes.ts';
 
-const bench = new Bench();
-afterAll(() => bench.clear());
+const sandbox = new Sandbox();
+afterAll(() => sandbox.clear());
 
-const inFolder = (name: string, text: string): void =>
-  writeFileSync(join(bench.folder, name), text);
-inFolder('town.json', JSON.stringify(crossroads(2, discoveryPort(3), 'mistaken')));
-inFolder('town.net.xml', '<net/>');
-inFolder('copied.json', '```json\n{}\n```\n');
-mkdirSync(join(bench.folder, 'folder'));
-makeKeys(join(bench.folder, 'town.key'), true);
+const writeFile = (name: string, text: string): void =>
+  writeFileSync(join(sandbox.folder, name), text);
+writeFile('town.json', JSON.stringify(crossroads(2, discoveryPort(3), 'mistaken')));
+writeFile('town.net.xml', '<net/>');
+writeFile('copied.json', '```json\n{}\n```\n');
+mkdirSync(join(sandbox.folder, 'folder'));
+createKeys(join(sandbox.folder, 'town.key'), true);
 
 test.each([
   ['up none.json', 'none.json does not exist'],
@@ -43,7 +43,7 @@ test.each([
   ['bench-traffic town.json', 'town.json is a file, not a directory'],
   ['lamps town.json x1 --driver files:town.json', 'cannot be written: a component of the path'],
 ])('greenwave %s', async (line, message) => {
-  const process = bench.start(...line.split(' '));
+  const process = sandbox.start(...line.split(' '));
   expect(await process.ended()).toBe(2);
   expect(process.stderr).toContain(message);
   expect(process.stderr).not.toMatch(/^ {4}at /m);
@@ -53,14 +53,14 @@ test('a web UI port that is already in use is reported', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => other.once('listening', resolve));
   const { port } = other.address() as { port: number };
-  const process = bench.start('watch', 'town.json', '--page-port', `${port}`);
+  const process = sandbox.start('watch', 'town.json', '--page-port', `${port}`);
   expect(await process.ended()).toBe(2);
   expect(process.stderr).toContain(`port ${port} is in use; specify another port with --page-port`);
   other.close();
 });
 
 test('a run that is too short to light a lamp fails with an explanation', async () => {
-  const process = bench.start('up', 'town.json', '--for', '0.1', '--no-page', '--no-traffic');
+  const process = sandbox.start('up', 'town.json', '--for', '0.1', '--no-page', '--no-traffic');
   expect(await process.ended()).toBe(1);
   expect(process.stdout).toMatch(
     /No lamp was lit within .* Run for longer, for example with --for 60\./,
@@ -68,9 +68,9 @@ test('a run that is too short to light a lamp fails with an explanation', async 
 });
 
 test('a node with an unusable data directory reports the error once and runs without persistent storage', async () => {
-  const process = bench.start('node', 'town.json', 'n1', '--data', 'town.json');
+  const process = sandbox.start('node', 'town.json', 'n1', '--data', 'town.json');
   await process.until('the startup message', () =>
-    process.rubbish.some((line) => /^n1 controls/.test(line)),
+    process.nonJsonLines.some((line) => /^n1 controls/.test(line)),
   );
   const lines = process.stdout + process.stderr;
   expect(lines).toContain('n1 controls x1 in mistaken, without persistent storage');

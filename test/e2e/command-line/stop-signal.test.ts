@@ -3,11 +3,11 @@
  */
 import { afterAll, expect, test } from 'vitest';
 import { crossroads } from '../crossroads.ts';
-import { Bench, discoveryPort } from '../processes.ts';
+import { Sandbox, discoveryPort } from '../processes.ts';
 
-const bench = new Bench();
-afterAll(() => bench.clear());
-bench.file('town.json', crossroads(2, discoveryPort(4), 'stopped'));
+const sandbox = new Sandbox();
+afterAll(() => sandbox.clear());
+sandbox.file('town.json', crossroads(2, discoveryPort(4), 'stopped'));
 
 test.each([
   'watch town.json --page-port 0',
@@ -15,7 +15,7 @@ test.each([
   'lamps town.json x1 --driver memory',
   'node town.json n1',
 ])('greenwave %s exits cleanly on SIGINT after its first line of output', async (line) => {
-  const process = bench.start(...line.split(' '));
+  const process = sandbox.start(...line.split(' '));
   await process.until('the first line of output', () => process.stdout !== '');
   process.signal('SIGINT');
   expect(await process.ended()).toBe(0);

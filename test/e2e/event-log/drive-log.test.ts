@@ -10,21 +10,21 @@ import {
   GREEN_END,
 } from '../../../integrations/event-log/event-codes.ts';
 import { readDetectors } from '../../../integrations/event-log/files/detector-file.ts';
-import { eventsInOrder } from '../../../integrations/event-log/files/events-in-order.ts';
-import { survey } from '../../../integrations/event-log/files/survey.ts';
+import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
+import { scanLog } from '../../../integrations/event-log/files/survey.ts';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
 import { arrivalOnGreen } from '../../../integrations/event-log/measures/arrival-on-green.ts';
 import type { Row } from '../../../integrations/event-log/measures/measure.ts';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
-import { districtOf } from '../../../integrations/sumo/drive/driven-district.ts';
+import { buildScenarioDistrict } from '../../../integrations/sumo/drive/driven-district.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import {
   isInstalled,
   makeSmallTown,
-  tellSumoLeftOut,
+  warnIfSumoMissing,
 } from '../../simulation/traffic/small-town.ts';
 
-tellSumoLeftOut('the comparison of event logs with the statistics of a SUMO run');
+warnIfSumoMissing('the comparison of event logs with the statistics of a SUMO run');
 
 /**
  * Returns the longest time, in seconds, that a vehicle waited at the stop line of a phase without a
@@ -32,18 +32,18 @@ tellSumoLeftOut('the comparison of event logs with the statistics of a SUMO run'
  */
 const longestRedS = (events: readonly LogEvent[], lines: ReadonlyMap<number, number>): number => {
   const lit = new Set<number>();
-  const standing = new Map<number, number>();
+  const occupancy = new Map<number, number>();
   const since = new Map<number, number>();
   let longestMs = 0;
   for (const { at, code, parameter } of events) {
     const phase = code === GREEN || code === GREEN_END ? parameter : lines.get(parameter);
     if (phase === undefined) continue;
-    const count = standing.get(phase) ?? 0;
+    const count = occupancy.get(phase) ?? 0;
     if (code === GREEN) lit.add(phase);
     else if (code === GREEN_END) lit.delete(phase);
-    else if (code === DETECTOR_ON) standing.set(phase, count + 1);
-    else if (code === DETECTOR_OFF) standing.set(phase, count - 1);
-    const waits = !lit.has(phase) && (standing.get(phase) ?? 0) > 0;
+    else if (code === DETECTOR_ON) occupancy.set(phase, count + 1);
+    else if (code === DETECTOR_OFF) occupancy.set(phase, count - 1);
+    const waits = !lit.has(phase) && (occupancy.get(phase) ?? 0) > 0;
     if (waits && !since.has(phase)) since.set(phase, at);
     if (waits) continue;
     longestMs = Math.max(longestMs, at - (since.get(phase) ?? at));
@@ -59,7 +59,7 @@ test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistic
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const outcome = await drive({
     scenario,
-    district: districtOf(scenario, { control: 'actuated', ...times }),
+    district: buildScenarioDistrict(scenario, { control: 'actuated', ...times }),
     sensing: 'loops',
     seed: 1,
     endS: 900,
@@ -67,9 +67,9 @@ test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistic
     eventLog: folder,
   });
   const detectors = await readDetectors(join(folder, 'detectors.csv'));
-  const log = await survey(join(folder, 'events.csv'), { note: () => {} });
+  const log = await scanLog(join(folder, 'events.csv'), { note: () => {} });
   const events: LogEvent[] = [];
-  for await (const some of eventsInOrder([log])) events.push(...some);
+  for await (const some of mergeLogs([log])) events.push(...some);
 
   const lines = detectors.filter(({ purpose }) => purpose === 'Presence');
   const phases = new Map(lines.map(({ channel, phase }) => [channel, phase]));

@@ -11,14 +11,14 @@ import { GREEN } from '../../../integrations/event-log/event-codes.ts';
 import { cabinetFile } from '../../../integrations/event-log/files/cabinet-files.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { quickCrossing } from '../../cabinet/quick-district.ts';
-import { readWritten } from '../../integrations/event-log/written-log.ts';
-import { Bench, discoveryPort, type Process } from '../processes.ts';
+import { writeAndReadLogs } from '../../integrations/event-log/written-log.ts';
+import { Sandbox, discoveryPort, type Process } from '../processes.ts';
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 const start = () => {
   const crossing = quickCrossing();
@@ -29,17 +29,17 @@ const start = () => {
     intersections: [{ ...crossing, groups, number: 7115 }],
     discovery: { port: discoveryPort(31) },
   };
-  const file = bench.file('district.json', district);
-  const log = ['--event-log', bench.path('log')];
-  const socket = bench.path('s');
+  const file = sandbox.file('district.json', district);
+  const log = ['--event-log', sandbox.path('log')];
+  const socket = sandbox.path('s');
   const run = () => {
-    const lamps = bench.start('lamps', file, '--socket', socket, ...log, '--json');
-    const node = bench.start('node', file, 'n1', '--lamps', socket, ...log, '--json');
+    const lamps = sandbox.start('lamps', file, '--socket', socket, ...log, '--json');
+    const node = sandbox.start('node', file, 'n1', '--lamps', socket, ...log, '--json');
     return { lamps, node };
   };
   return {
     run,
-    read: (...rest: string[]) => bench.start('event-log', 'crossing', file, ...log, ...rest),
+    read: (...rest: string[]) => sandbox.start('event-log', 'crossing', file, ...log, ...rest),
   };
 };
 
@@ -60,7 +60,7 @@ test('the event log records the greens that the lamps showed, in every format', 
 
   const csv = read();
   expect(await csv.ended()).toBe(0);
-  const { events, notes } = await readWritten({ 'log.csv': csv.stdout });
+  const { events, notes } = await writeAndReadLogs({ 'log.csv': csv.stdout });
   expect(notes).toEqual([]);
   expect(new Set(events.map(({ device }) => device))).toEqual(new Set(['7115']));
   const greens = events.filter(({ code, parameter }) => code === GREEN && parameter === 1);
@@ -73,25 +73,25 @@ test('the event log records the greens that the lamps showed, in every format', 
   const url = server.stdout.trim();
   // The server does not yet serve events from the last few seconds.
   const since = '?since=01-01-2026%2000:00:00.0';
-  expect(await ask(`${url}${since}`)).toMatchObject({ code: 200, text: /<EventResponses>/ });
-  expect(await ask(url, 'elsewhere.example')).toMatchObject({ code: 403 });
-  expect(await ask(`${url}?since=noon`)).toMatchObject({ code: 400 });
-  expect(await ask(url.replace('/full', ''))).toMatchObject({ code: 404 });
+  expect(await httpGet(`${url}${since}`)).toMatchObject({ code: 200, text: /<EventResponses>/ });
+  expect(await httpGet(url, 'elsewhere.example')).toMatchObject({ code: 403 });
+  expect(await httpGet(`${url}?since=noon`)).toMatchObject({ code: 400 });
+  expect(await httpGet(url.replace('/full', ''))).toMatchObject({ code: 404 });
   server.signal('SIGTERM');
   expect(await server.ended()).toBe(0);
 });
 
-const ask = (url: string, host?: string) =>
+const httpGet = (url: string, host?: string) =>
   new Promise<{ code: number | undefined; text: string }>((resolve, reject) => {
-    const asked = request(url, { headers: host === undefined ? {} : { host } }, (response) => {
+    const clientRequest = request(url, { headers: host === undefined ? {} : { host } }, (response) => {
       let text = '';
       response.on('data', (data) => {
         text += data;
       });
       response.on('end', () => resolve({ code: response.statusCode, text }));
     });
-    asked.on('error', reject);
-    asked.end();
+    clientRequest.on('error', reject);
+    clientRequest.end();
   });
 
 test('a request for a missing log or missing detectors fails with a remedy', async () => {
@@ -105,18 +105,18 @@ test('a request for a missing log or missing detectors fails with a remedy', asy
 });
 
 test('the lamps keep running when one log file blocks and the other is on a full disk', async () => {
-  const hanging = cabinetFile(bench.path('log'), 'crossing', 'lamps');
+  const hanging = cabinetFile(sandbox.path('log'), 'crossing', 'lamps');
   mkdirSync(dirname(hanging), { recursive: true });
   // Opening a FIFO for writing blocks until it has a reader.
   execFileSync('mkfifo', [hanging]);
-  symlinkSync('/dev/full', cabinetFile(bench.path('log'), 'crossing', 'node-n1'));
+  symlinkSync('/dev/full', cabinetFile(sandbox.path('log'), 'crossing', 'node-n1'));
   const { lamps, node } = start().run();
   await lamps.until('three greens', () => greensOf(lamps) >= 3);
-  const isTold = () =>
+  const isReported = () =>
     node.lines.some(
       (line) => line.kind === 'error' && line.message.includes('cannot write the event log'),
     );
-  await node.until('an error about the full disk', isTold);
+  await node.until('an error about the full disk', isReported);
   const before = greensOf(lamps);
   await lamps.until('more greens', () => greensOf(lamps) > before);
   node.signal('SIGTERM');

@@ -15,15 +15,15 @@ import { crossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { beatsOf, expectBeats } from '../heartbeats.ts';
 import { commitManyPlans } from '../many-plans.ts';
-import { Bench, discoveryPort, type Process } from '../processes.ts';
-import { Receiver, type ToldOf } from './inspector-receiver.ts';
+import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { Receiver, type ReceivedMessageOf } from './inspector-receiver.ts';
 
-const ACTORS_OF_A_NODE = 6 + Object.keys(concerns).length;
-let bench: Bench;
+const ACTORS_PER_NODE = 6 + Object.keys(concerns).length;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 interface Listening {
   readonly kind: 'listening';
@@ -33,7 +33,7 @@ interface Listening {
 
 /** Starts `greenwave inspect`, and returns the process and its stream URL. */
 const startInspector = async () => {
-  const inspect = bench.start('inspect', '--port', '0', '--json');
+  const inspect = sandbox.start('inspect', '--port', '0', '--json');
   const lines = () => inspect.lines as unknown as { kind: string }[];
   const listening = await inspect.until('the inspector to listen', () =>
     lines().find(({ kind }) => kind === 'listening'),
@@ -41,13 +41,13 @@ const startInspector = async () => {
   return { inspect, lines, ...(listening as Listening) };
 };
 
-const isLeading = (message: ToldOf<'@xstate.snapshot'>) =>
+const isLeading = (message: ReceivedMessageOf<'@xstate.snapshot'>) =>
   message.sessionId.endsWith('/election') &&
   JSON.stringify((message.snapshot as AnyMachineSnapshot).value).includes('"leader"');
 
 test('the inspector shows all machines of five nodes, the leader, its failure and the next leader', async () => {
   const { stream } = await startInspector();
-  const run = await startDistrict(bench, crossroads(5, discoveryPort(13)), () => [
+  const run = await startDistrict(sandbox, crossroads(5, discoveryPort(13)), () => [
     '--inspect',
     stream,
   ]);
@@ -55,10 +55,10 @@ test('the inspector shows all machines of five nodes, the leader, its failure an
   const { sessionId: leading } = await receiver.until('@xstate.snapshot', isLeading);
   expect(leading).toBe(`crossroads/${run.leader}/election`);
 
-  const greeting = receiver.told.slice(0, 5 * ACTORS_OF_A_NODE) as ToldOf<'@xstate.actor'>[];
-  expect(new Set(greeting.map(({ type }) => type))).toEqual(new Set(['@xstate.actor']));
-  expect(new Set(greeting.map(({ sessionId }) => sessionId)).size).toBe(greeting.length);
-  for (const { sessionId, definition = '', rootId } of greeting) {
+  const definitions = receiver.messages.slice(0, 5 * ACTORS_PER_NODE) as ReceivedMessageOf<'@xstate.actor'>[];
+  expect(new Set(definitions.map(({ type }) => type))).toEqual(new Set(['@xstate.actor']));
+  expect(new Set(definitions.map(({ sessionId }) => sessionId)).size).toBe(definitions.length);
+  for (const { sessionId, definition = '', rootId } of definitions) {
     const [, node, name = ''] = sessionId.split('/');
     expect(rootId).toBe(`crossroads/${node}/node`);
     const rebuilt = createMachine(JSON.parse(definition));
@@ -74,7 +74,7 @@ test('the inspector shows all machines of five nodes, the leader, its failure an
   );
   expect(across.event).toMatchObject({ from: run.leader });
 
-  const before = receiver.told.length;
+  const before = receiver.messages.length;
   run.nodes.get(run.leader)?.signal('SIGKILL');
   const dead = await receiver.until(
     '@xstate.snapshot',
@@ -92,33 +92,33 @@ test('the inspector shows all machines of five nodes, the leader, its failure an
   await witness.fact('election.elected', ({ leader }) => leader === nextLeader);
 
   run.start(run.leader);
-  const again = ({ sessionId }: { sessionId: string }) => sessionId === leading;
-  await receiver.until('@xstate.actor', again, receiver.told.indexOf(dead));
+  const isRestartedActor = ({ sessionId }: { sessionId: string }) => sessionId === leading;
+  await receiver.until('@xstate.actor', isRestartedActor, receiver.messages.indexOf(dead));
 }, 90_000);
 
 test('greenwave up forwards --inspect to its nodes, and each node reports a missing inspector once', async () => {
   const { inspect, lines, stream } = await startInspector();
-  const file = bench.file('two.json', crossroads(2, discoveryPort(14)));
-  const up = bench.start('up', file, '--json', '--inspect', stream);
+  const file = sandbox.file('two.json', crossroads(2, discoveryPort(14)));
+  const up = sandbox.start('up', file, '--json', '--inspect', stream);
   await inspect.until(
     'two nodes',
     () => lines().filter(({ kind }) => kind === 'nodeCame').length === 2,
   );
   inspect.signal('SIGTERM');
   expect(await inspect.ended()).toBe(0);
-  const words = () =>
+  const reportingNodes = () =>
     up.lines.flatMap((line) =>
       line.kind === 'error' && line.message.includes('cannot reach an inspector')
         ? [line.node]
         : [],
     );
-  await up.until('an error from each node', () => words().length >= 2);
+  await up.until('an error from each node', () => reportingNodes().length >= 2);
   // Wait long enough for each node to retry.
   const { t = 0 } = up.lines.at(-1) ?? {};
   await up.until('five seconds to pass', () => (up.lines.at(-1)?.t ?? 0) > t + 5000);
-  expect(words().toSorted()).toEqual(['n1', 'n2']);
+  expect(reportingNodes().toSorted()).toEqual(['n1', 'n2']);
   const { port } = new URL(stream);
-  const second = bench.start('inspect', '--port', port, '--json');
+  const second = sandbox.start('inspect', '--port', port, '--json');
   await second.until(
     'both nodes to reconnect',
     () => second.lines.filter(({ kind }) => (kind as string) === 'nodeCame').length === 2,
@@ -129,22 +129,22 @@ test('greenwave up forwards --inspect to its nodes, and each node reports a miss
 
 test('a port in use and an invalid URL are reported as user errors, with a remedy', async () => {
   const { stream } = await startInspector();
-  const second = bench.start('inspect', '--port', new URL(stream).port);
+  const second = sandbox.start('inspect', '--port', new URL(stream).port);
   expect(await second.ended()).toBe(2);
   expect(second.stderr).toMatch(/already in use.*--port/);
-  const file = bench.file('one.json', crossroads(1, discoveryPort(15)));
-  const node = bench.start('node', '--inspect', file, 'n1');
+  const file = sandbox.file('one.json', crossroads(1, discoveryPort(15)));
+  const node = sandbox.start('node', '--inspect', file, 'n1');
   expect(await node.ended()).toBe(2);
   expect(node.stderr).toMatch(/--inspect.*must begin with ws:/);
 });
 
 /** Starts a fake inspector server for nodes to connect to. */
-const falseInspector = async (does: (socket: import('ws').WebSocket) => void) => {
+const startFakeInspector = async (onConnection: (socket: import('ws').WebSocket) => void) => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
   server.on('connection', (socket) => {
     socket.on('error', () => {});
-    does(socket);
+    onConnection(socket);
   });
   const { port } = server.address() as AddressInfo;
   const close = () => {
@@ -172,17 +172,17 @@ test('a stalled viewer does not delay a node’s heartbeats', async () => {
     read = resolve;
   });
   let resume: () => void = () => {};
-  const deaf = await falseInspector((socket) => {
+  const stalledInspector = await startFakeInspector((socket) => {
     socket.pause();
     socket.on('message', (data) => String(data).includes('inspector.dropped') && read());
     resume = () => socket.resume();
   });
   const { inspect, lines, stream } = await startInspector();
   const urls = new Map([
-    ['n1', deaf.url],
+    ['n1', stalledInspector.url],
     ['n2', stream],
   ]);
-  const run = await startDistrict(bench, crossroads(5, discoveryPort(12)), (node) => {
+  const run = await startDistrict(sandbox, crossroads(5, discoveryPort(12)), (node) => {
     const url = urls.get(node);
     return url === undefined ? [] : ['--inspect', url];
   });
@@ -214,16 +214,16 @@ test('a stalled viewer does not delay a node’s heartbeats', async () => {
   resume();
   await dropped;
   viewer.kill('SIGKILL');
-  deaf.close();
+  stalledInspector.close();
 }, 150_000);
 
 test('messages from an inspector neither reach a machine nor harm a node', async () => {
   const stop = JSON.stringify({ type: '@xstate.event', event: { type: 'node.stop' } });
   let connections = 0;
-  const hostile = await falseInspector((socket) => {
+  const hostile = await startFakeInspector((socket) => {
     connections += 1;
-    for (const said of ['{"type":"node.stop"}', stop, 'rubbish', Buffer.alloc(1000)]) {
-      socket.send(said);
+    for (const payload of ['{"type":"node.stop"}', stop, 'rubbish', Buffer.alloc(1000)]) {
+      socket.send(payload);
     }
     for (let k = 0; k < 100; k += 1) socket.ping();
     // An oversized message makes the node disconnect and reconnect.
@@ -231,7 +231,7 @@ test('messages from an inspector neither reach a machine nor harm a node', async
     if (connections === 3) socket.close(4000);
     else if (connections % 2 === 0) setTimeout(() => socket.terminate(), 200);
   });
-  const run = await startDistrict(bench, crossroads(3, discoveryPort(9)), () => [
+  const run = await startDistrict(sandbox, crossroads(3, discoveryPort(9)), () => [
     '--inspect',
     hostile.url,
   ]);

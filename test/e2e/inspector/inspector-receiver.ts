@@ -6,8 +6,8 @@ import { once } from 'node:events';
 import { createWebSocketReceiver, type StatelyInspectionEvent } from '@statelyai/inspect';
 import WebSocket from 'ws';
 
-export type Told = StatelyInspectionEvent;
-export type ToldOf<K extends Told['type']> = Extract<Told, { type: K }>;
+export type ReceivedMessage = StatelyInspectionEvent;
+export type ReceivedMessageOf<K extends ReceivedMessage['type']> = Extract<ReceivedMessage, { type: K }>;
 
 /** A generous timeout costs nothing, because each wait ends as soon as its message arrives. */
 const WAIT_MS = 30_000;
@@ -17,13 +17,13 @@ const WAIT_MS = 30_000;
  * connection.
  */
 export class Receiver {
-  readonly told: Told[] = [];
-  #news: () => void = () => {};
+  readonly messages: ReceivedMessage[] = [];
+  #onMessage: () => void = () => {};
 
   constructor(url: string) {
     createWebSocketReceiver({ server: url }).subscribe((message) => {
-      this.told.push(message);
-      this.#news();
+      this.messages.push(message);
+      this.#onMessage();
     });
   }
 
@@ -31,30 +31,30 @@ export class Receiver {
    * Waits for the first message of the given type, at or after index `from`, that satisfies the
    * predicate.
    */
-  async until<K extends Told['type']>(
+  async until<K extends ReceivedMessage['type']>(
     type: K,
-    is: (message: ToldOf<K>) => boolean = () => true,
+    predicate: (message: ReceivedMessageOf<K>) => boolean = () => true,
     from = 0,
-  ): Promise<ToldOf<K>> {
+  ): Promise<ReceivedMessageOf<K>> {
     const deadline = AbortSignal.timeout(WAIT_MS);
     for (let next = from; ; ) {
-      for (; next < this.told.length; next += 1) {
-        const message = this.told[next] as ToldOf<K>;
-        if (message.type === type && is(message)) return message;
+      for (; next < this.messages.length; next += 1) {
+        const message = this.messages[next] as ReceivedMessageOf<K>;
+        if (message.type === type && predicate(message)) return message;
       }
       await new Promise<void>((resolve, reject) => {
-        this.#news = resolve;
-        deadline.onabort = () => reject(new Error(`timed out waiting for ${type}: ${is}`));
+        this.#onMessage = resolve;
+        deadline.onabort = () => reject(new Error(`timed out waiting for ${type}: ${predicate}`));
       });
     }
   }
 
-  toldOf<K extends Told['type']>(type: K): ToldOf<K>[] {
-    return this.told.filter((message): message is ToldOf<K> => message.type === type);
+  messagesOf<K extends ReceivedMessage['type']>(type: K): ReceivedMessageOf<K>[] {
+    return this.messages.filter((message): message is ReceivedMessageOf<K> => message.type === type);
   }
 }
 
-export const opened = async (
+export const openSocket = async (
   url: string,
   options?: WebSocket.ClientOptions,
 ): Promise<WebSocket> => {
@@ -64,7 +64,7 @@ export const opened = async (
 };
 
 /** Returns the HTTP status with which the server rejects a connection. */
-export const refusedBy = async (url: string, options: WebSocket.ClientOptions): Promise<number> => {
+export const rejectionStatus = async (url: string, options: WebSocket.ClientOptions): Promise<number> => {
   const socket = new WebSocket(url, options);
   socket.on('error', () => {});
   const [, response] = (await once(socket, 'unexpected-response')) as [

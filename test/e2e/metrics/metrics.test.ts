@@ -13,19 +13,19 @@ import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { promtool, runPromtool } from '../../integrations/prometheus/prometheus-tools.ts';
 import { crossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
-import { Bench, discoveryPort, type Process } from '../processes.ts';
-import { ask, valueIn } from './web.ts';
+import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { httpRequest, metricValue } from './web.ts';
 
 if (!promtool) console.log('skipping metric validation: promtool is not installed');
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 const startMetrics = async (file: string): Promise<{ metrics: Process; url: URL }> => {
-  const metrics = bench.start('metrics', file, '--port', '0');
+  const metrics = sandbox.start('metrics', file, '--port', '0');
   const address = await metrics.until(
     'the metrics URL',
     () => /^http:\S+/.exec(metrics.stdout)?.[0],
@@ -34,76 +34,76 @@ const startMetrics = async (file: string): Promise<{ metrics: Process; url: URL 
 };
 
 test('reports running nodes, the leader, failed nodes and host readiness', async () => {
-  const run = await startDistrict(bench, crossroads(2, discoveryPort(12)));
+  const run = await startDistrict(sandbox, crossroads(2, discoveryPort(12)));
   const { url } = await startMetrics(run.file);
-  const read = async () => (await ask(url)).body;
+  const read = async () => (await httpRequest(url)).body;
   const first = await read();
   for (const node of ['n1', 'n2']) {
-    expect(valueIn(first, 'greenwave_node_up', `node="${node}"`)).toBe(1);
+    expect(metricValue(first, 'greenwave_node_up', `node="${node}"`)).toBe(1);
     expect(
-      valueIn(first, 'greenwave_leader_info', `node="${node}"`, `leader="${run.leader}"`),
+      metricValue(first, 'greenwave_leader_info', `node="${node}"`, `leader="${run.leader}"`),
     ).toBe(1);
-    expect(valueIn(first, 'greenwave_nodes_in_view', `node="${node}"`)).toBe(2);
-    expect(valueIn(first, 'greenwave_commit_index', `node="${node}"`)).toBeGreaterThan(2);
+    expect(metricValue(first, 'greenwave_nodes_in_view', `node="${node}"`)).toBe(2);
+    expect(metricValue(first, 'greenwave_commit_index', `node="${node}"`)).toBeGreaterThan(2);
     expect(
-      valueIn(first, 'greenwave_process_resident_memory_bytes', `node="${node}"`),
+      metricValue(first, 'greenwave_process_resident_memory_bytes', `node="${node}"`),
     ).toBeGreaterThan(1e7);
-    expect(valueIn(first, 'greenwave_sent_bytes_total', `node="${node}"`)).toBeGreaterThan(1000);
+    expect(metricValue(first, 'greenwave_sent_bytes_total', `node="${node}"`)).toBeGreaterThan(1000);
   }
-  expect(valueIn(first, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(0);
+  expect(metricValue(first, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(0);
   if (promtool) expect(runPromtool(['check', 'metrics'], first)).toBe('');
 
-  expect(await ask(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
+  expect(await httpRequest(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
   // In a two-node cluster, the leader is the only voter. Kill the other node.
-  const [gone, left] = run.leader === 'n1' ? ['n2', 'n1'] : ['n1', 'n2'];
-  run.nodes.get(gone)?.signal('SIGKILL');
+  const [killed, survivor] = run.leader === 'n1' ? ['n2', 'n1'] : ['n1', 'n2'];
+  run.nodes.get(killed)?.signal('SIGKILL');
   await expect
     .poll(
-      async () => valueIn(await read(), 'greenwave_alarm', 'alarm="nodeLost"', `about="${gone}"`),
+      async () => metricValue(await read(), 'greenwave_alarm', 'alarm="nodeLost"', `about="${killed}"`),
       {
         timeout: 30_000,
       },
     )
     .toBe(1);
-  expect(valueIn(await read(), 'greenwave_node_up', `node="${gone}"`)).toBe(0);
-  const status = bench.start('status', run.file, '--for', '1.5', '--json');
+  expect(metricValue(await read(), 'greenwave_node_up', `node="${killed}"`)).toBe(0);
+  const status = sandbox.start('status', run.file, '--for', '1.5', '--json');
   await status.ended();
   expect(JSON.parse(status.stdout)).toMatchObject({
-    alarms: [{ alarm: 'nodeLost', about: gone, nodes: [left] }],
+    alarms: [{ alarm: 'nodeLost', about: killed, nodes: [survivor] }],
   });
-  const seen = bench.start('acknowledge', gone, run.file, '--by', 'ann', '--json');
-  expect(await seen.ended()).toBe(0);
-  expect(JSON.parse(seen.stdout)).toEqual({
-    about: gone,
+  const acknowledgement = sandbox.start('acknowledge', killed, run.file, '--by', 'ann', '--json');
+  expect(await acknowledgement.ended()).toBe(0);
+  expect(JSON.parse(acknowledgement.stdout)).toEqual({
+    about: killed,
     by: 'ann',
-    alarms: [{ alarm: 'nodeLost', nodes: [left] }],
+    alarms: [{ alarm: 'nodeLost', nodes: [survivor] }],
   });
-  expect(valueIn(await read(), 'greenwave_alarm', `about="${gone}"`, 'acknowledged="true"')).toBe(
+  expect(metricValue(await read(), 'greenwave_alarm', `about="${killed}"`, 'acknowledged="true"')).toBe(
     1,
   );
-  const ready = await ask(new URL('/readyz', url));
+  const ready = await httpRequest(new URL('/readyz', url));
   expect(ready.status).toBe(503);
-  expect(ready.body).toContain(`${gone} is not responding\n`);
-  expect(await ask(new URL('/healthz', url))).toEqual({ status: 200, body: 'ok\n' });
+  expect(ready.body).toContain(`${killed} is not responding\n`);
+  expect(await httpRequest(new URL('/healthz', url))).toEqual({ status: 200, body: 'ok\n' });
 }, 120_000);
 
 test('rejects requests with an unexpected Host header or a write method', async () => {
-  const { url } = await startMetrics(bench.file('d.json', crossroads(1, discoveryPort(13))));
-  const strange = { headers: { host: `rebound.example:${url.port}` } };
-  expect((await ask(url, strange)).status).toBe(403);
-  expect((await ask(url, { method: 'POST' })).status).toBe(405);
-  expect((await ask(new URL('/', url))).status).toBe(404);
-  expect((await ask(new URL('/readyz', url))).body).toBe(
+  const { url } = await startMetrics(sandbox.file('d.json', crossroads(1, discoveryPort(13))));
+  const wrongHost = { headers: { host: `rebound.example:${url.port}` } };
+  expect((await httpRequest(url, wrongHost)).status).toBe(403);
+  expect((await httpRequest(url, { method: 'POST' })).status).toBe(405);
+  expect((await httpRequest(new URL('/', url))).status).toBe(404);
+  expect((await httpRequest(new URL('/readyz', url))).body).toBe(
     'no node or lamp driver found on this host\n',
   );
 });
 
 /** Connects a client that sends a request repeatedly and never reads the responses. */
-const readNothing = (path: string, question = ''): Socket => {
+const connectStalledReader = (path: string, requestLine = ''): Socket => {
   const socket = connect({ path });
   socket.on('error', () => {});
   socket.pause();
-  if (question !== '') socket.write(question.repeat(20_000));
+  if (requestLine !== '') socket.write(requestLine.repeat(20_000));
   onTestFinished(() => void socket.destroy());
   return socket;
 };
@@ -113,21 +113,21 @@ const greensOf = (lines: readonly JournalLine[]): number =>
     .length;
 
 test('slow, suspended or killed readers do not affect the lamps', async () => {
-  const run = await startDistrict(bench, crossroads(1, discoveryPort(14)));
+  const run = await startDistrict(sandbox, crossroads(1, discoveryPort(14)));
   const { metrics, url } = await startMetrics(run.file);
   const district = readDistrict(run.file);
   const node = run.nodes.get('n1') as Process;
   await run.lamps.until('greens', () => greensOf(run.lamps.lines) >= 1);
   const before = { lamps: run.lamps.lines.length, node: node.lines.length };
 
-  const held = Array.from({ length: 20 }, () => readNothing(statusSocket(district, 'n1')));
-  const flood = readNothing(cabinetSocket(district, 'x1'), '{"type":"lamps.status"}\n');
-  const asked = ask(url).catch(() => undefined);
+  const held = Array.from({ length: 20 }, () => connectStalledReader(statusSocket(district, 'n1')));
+  const flood = connectStalledReader(cabinetSocket(district, 'x1'), '{"type":"lamps.status"}\n');
+  const pendingScrape = httpRequest(url).catch(() => undefined);
   metrics.signal('SIGSTOP');
   const since = greensOf(run.lamps.lines);
   await run.lamps.until('three more greens', () => greensOf(run.lamps.lines) >= since + 3);
   metrics.signal('SIGKILL');
-  await asked;
+  await pendingScrape;
   // The driver disconnects the flooding client, and the node disconnects all stalled clients.
   await expect
     .poll(() => [flood, ...held].every((socket) => socket.writable), { timeout: 20_000 })
@@ -141,8 +141,8 @@ test('slow, suspended or killed readers do not affect the lamps', async () => {
   );
   expect(flashing).toEqual([]);
   expect(lines.filter(({ kind }) => ['error', 'refused', 'alarm'].includes(kind))).toEqual([]);
-  const again = await startMetrics(run.file);
-  expect(valueIn((await ask(again.url)).body, 'greenwave_node_up', 'node="n1"')).toBe(1);
+  const restarted = await startMetrics(run.file);
+  expect(metricValue((await httpRequest(restarted.url)).body, 'greenwave_node_up', 'node="n1"')).toBe(1);
 }, 120_000);
 
 test('prom-client is imported lazily on request, so nodes never load it', () => {
@@ -154,45 +154,45 @@ test('prom-client is imported lazily on request, so nodes never load it', () => 
   expect(users).toHaveLength(1);
   const loaders = files.filter(({ text }) => text.includes(`/${users[0]?.name}"`));
   expect(loaders.length).toBeGreaterThan(0);
-  const atOnce = loaders.filter(({ text }) =>
+  const staticImporters = loaders.filter(({ text }) =>
     new RegExp(`^(import|export)\\b[^(]*"./${users[0]?.name}"`, 'm').test(text),
   );
-  expect(atOnce.map(({ name }) => name)).toEqual([]);
+  expect(staticImporters.map(({ name }) => name)).toEqual([]);
 });
 
 test('a lamp fault raises an alarm that stays active until an operator clears the latch', async () => {
   const district = crossroads(1, discoveryPort(8));
-  const file = bench.file('fault.json', district);
-  const latch = ['--latch', bench.path('latches')];
-  const lamps = bench.start('lamps', file, '--driver', `files:${bench.path('bulbs')}`, ...latch);
+  const file = sandbox.file('fault.json', district);
+  const latch = ['--latch', sandbox.path('latches')];
+  const lamps = sandbox.start('lamps', file, '--driver', `files:${sandbox.path('bulbs')}`, ...latch);
   await lamps.until('the lamp driver to start', () =>
     lamps.stdout.includes('controlling the lamps'),
   );
-  const node = bench.start('node', file, 'n1', '--lamps', 'own', '--json');
+  const node = sandbox.start('node', file, 'n1', '--lamps', 'own', '--json');
   const { url } = await startMetrics(file);
-  const told = (standing: string) =>
-    node.until(`an alarm with status ${standing}`, () =>
+  const waitForAlarm = (alarmStatus: string) =>
+    node.until(`an alarm with status ${alarmStatus}`, () =>
       node.lines.find(
         (line) =>
-          line.kind === 'alarm' && line.alarm === 'lampsLatched' && line.standing === standing,
+          line.kind === 'alarm' && line.alarm === 'lampsLatched' && line.standing === alarmStatus,
       ),
     );
   const { stage } = await node.fact('phases.changed');
   const red = stage === 'ns' ? 'EW' : 'NS';
-  const bulb = join(bench.path('bulbs'), 'x1', red, 'green', 'value');
+  const bulb = join(sandbox.path('bulbs'), 'x1', red, 'green', 'value');
   const set = (isOn: boolean) => writeFileSync(bulb, isOn ? '1\n' : '0\n', { flag: 'r+' });
   set(true);
-  expect(await told('raised')).toMatchObject({
+  expect(await waitForAlarm('raised')).toMatchObject({
     about: 'x1',
     reason: expect.stringContaining(`${red} green`),
   });
-  const latched = (await ask(url)).body;
-  expect(valueIn(latched, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(1);
-  expect(valueIn(latched, 'greenwave_alarm', 'alarm="lampsLatched"', 'about="x1"')).toBe(1);
+  const latched = (await httpRequest(url)).body;
+  expect(metricValue(latched, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(1);
+  expect(metricValue(latched, 'greenwave_alarm', 'alarm="lampsLatched"', 'about="x1"')).toBe(1);
   set(false);
   await expect
-    .poll(() => bench.start('clear', 'x1', file, ...latch).ended(), { timeout: 20_000 })
+    .poll(() => sandbox.start('clear', 'x1', file, ...latch).ended(), { timeout: 20_000 })
     .toBe(0);
-  await told('ended');
-  expect(valueIn((await ask(url)).body, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(0);
+  await waitForAlarm('ended');
+  expect(metricValue((await httpRequest(url)).body, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(0);
 }, 120_000);

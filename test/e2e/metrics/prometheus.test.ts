@@ -10,16 +10,16 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { prometheus } from '../../integrations/prometheus/prometheus-tools.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
-import { Bench, discoveryPort, type Process } from '../processes.ts';
-import { ask } from './web.ts';
+import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { httpRequest } from './web.ts';
 
 if (!prometheus) console.log('skipping the Prometheus test: prometheus is not installed');
 
-let bench: Bench;
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 const freePort = async (): Promise<number> => {
   const server = createServer().listen(0, '127.0.0.1');
@@ -37,15 +37,15 @@ const startPrometheus = async (target: string): Promise<URL> => {
   const rules = readFileSync(join(ROOT, 'docs/metrics/alerts.yml'), 'utf8');
   const config = {
     global: { scrape_interval: '1s', scrape_timeout: '1s', evaluation_interval: '1s' },
-    rule_files: [bench.file('alerts.yml', rules.replace(/^ +for: .*\n/gm, ''))],
+    rule_files: [sandbox.file('alerts.yml', rules.replace(/^ +for: .*\n/gm, ''))],
     scrape_configs: [{ job_name: 'greenwave', static_configs: [{ targets: [target] }] }],
   };
   const port = await freePort();
   const server = spawn(
     prometheus ?? '',
     [
-      `--config.file=${bench.file('prometheus.yml', config)}`,
-      `--storage.tsdb.path=${bench.path('tsdb')}`,
+      `--config.file=${sandbox.file('prometheus.yml', config)}`,
+      `--storage.tsdb.path=${sandbox.path('tsdb')}`,
       `--web.listen-address=127.0.0.1:${port}`,
     ],
     { stdio: 'ignore' },
@@ -56,9 +56,9 @@ const startPrometheus = async (target: string): Promise<URL> => {
 
 /** Returns the names of the nodes for which the alert is firing. */
 const firing = async (server: URL, alert: string): Promise<readonly string[]> => {
-  const answer = await ask(new URL('/api/v1/alerts', server)).catch(() => undefined);
-  if (answer?.status !== 200) return ['no response yet'];
-  const { data } = JSON.parse(answer.body) as {
+  const response = await httpRequest(new URL('/api/v1/alerts', server)).catch(() => undefined);
+  if (response?.status !== 200) return ['no response yet'];
+  const { data } = JSON.parse(response.body) as {
     readonly data: { readonly alerts: { state: string; labels: Record<string, string> }[] };
   };
   return data.alerts.flatMap(({ state, labels }) =>
@@ -74,15 +74,15 @@ const pidOf = (up: Process, node: string): number | undefined =>
 test.skipIf(!prometheus)(
   'GreenwaveNodeDown fires for exactly the one killed node out of six',
   async () => {
-    const file = bench.file('six.json', crossroads(6, discoveryPort(15)));
-    const up = bench.start('up', file, '--json', '--no-traffic', '--page-port', '0');
+    const file = sandbox.file('six.json', crossroads(6, discoveryPort(15)));
+    const up = sandbox.start('up', file, '--json', '--no-traffic', '--page-port', '0');
     const page = await up.until('the web UI URL', () => /Web UI: (\S+)/.exec(up.stderr)?.[1]);
     const server = await startPrometheus(new URL(page).host);
     await up.until('all nodes to have a leader', () => {
-      const led = up.lines.flatMap((line) =>
+      const nodesWithLeader = up.lines.flatMap((line) =>
         line.kind === 'fact' && line.event.type === 'election.elected' ? line.node : [],
       );
-      return new Set(led).size === 6;
+      return new Set(nodesWithLeader).size === 6;
     });
     await expect.poll(() => firing(server, 'GreenwaveNodeDown'), { timeout: 30_000 }).toEqual([]);
     process.kill(pidOf(up, 'n4') ?? 0, 'SIGKILL');

@@ -1,7 +1,7 @@
 /** Sends HTTP requests to local servers, as a metrics scraper does. */
 import { request } from 'node:http';
 
-export interface Answer {
+export interface HttpResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -9,23 +9,23 @@ export interface Answer {
 /**
  * Sends one HTTP request with arbitrary headers. `fetch` does not allow overriding the Host header.
  */
-export const ask = (
+export const httpRequest = (
   url: URL | string,
   options: { readonly method?: string; readonly headers?: Record<string, string> } = {},
-): Promise<Answer> =>
+): Promise<HttpResponse> =>
   new Promise((resolve, reject) => {
-    const asked = request(url, { ...options, agent: false }, (response) => {
+    const clientRequest = request(url, { ...options, agent: false }, (response) => {
       let body = '';
       response.on('data', (data) => {
         body += String(data);
       });
       response.on('end', () => resolve({ status: response.statusCode ?? 0, body }));
     });
-    asked.on('error', reject).end();
+    clientRequest.on('error', reject).end();
   });
 
 /** Returns the value of the first sample of a metric that has all the given labels. */
-export const valueIn = (
+export const metricValue = (
   exposition: string,
   name: string,
   ...labels: readonly string[]

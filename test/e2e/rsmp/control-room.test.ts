@@ -5,91 +5,91 @@
 import { chmodSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { createJudge } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import { crossroads } from '../crossroads.ts';
-import { type Running, startDistrict } from '../district.ts';
-import { Bench, discoveryPort, type Process } from '../processes.ts';
-import { hasOpenssl, ownCertificate } from './certificates.ts';
+import { type RunningDistrict, startDistrict } from '../district.ts';
+import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { hasOpenssl, createCertificate } from './certificates.ts';
 
 const PORT = discoveryPort(17);
 const SITE = 'controlled+x1=001TC000';
-const bench = new Bench();
-let run: Running;
+const sandbox = new Sandbox();
+let run: RunningDistrict;
 let codes: string;
 beforeAll(async () => {
-  run = await startDistrict(bench, crossroads(2, discoveryPort(18), 'controlled'));
-  codes = bench.file('codes.json', { 1: 'one', 2: 'two' });
+  run = await startDistrict(sandbox, crossroads(2, discoveryPort(18), 'controlled'));
+  codes = sandbox.file('codes.json', { 1: 'one', 2: 'two' });
   chmodSync(codes, 0o600);
 }, 60_000);
-afterAll(() => bench.clear());
+afterAll(() => sandbox.clear());
 
 const gateway = (...more: readonly string[]): Process => gatewayTo(PORT, more);
 const gatewayTo = (port: number, more: readonly string[]): Process => {
   const to = ['--supervisor', `localhost:${port}`, '--intersection', 'x1', '--reconnect', '1'];
-  const process = bench.start('rsmp', run.file, ...to, ...more);
+  const process = sandbox.start('rsmp', run.file, ...to, ...more);
   onTestFinished(() => process.signal('SIGTERM'));
   return process;
 };
-const supervisor = (...wishes: readonly string[]): Process => {
-  const all = wishes.flatMap((wish) => (wish.startsWith('--') ? [wish] : ['--do', wish]));
-  const process = bench.start('rsmp-supervisor', '--port', `${PORT}`, ...all);
+const supervisor = (...actions: readonly string[]): Process => {
+  const all = actions.flatMap((action) => (action.startsWith('--') ? [action] : ['--do', action]));
+  const process = sandbox.start('rsmp-supervisor', '--port', `${PORT}`, ...all);
   onTestFinished(async () => {
     process.signal('SIGTERM');
     await process.ended();
   });
   return process;
 };
-const saying = (process: Process, text: RegExp, limitMs?: number) =>
+const waitForOutput = (process: Process, text: RegExp, limitMs?: number) =>
   process.until(`${text}`, () => text.test(process.stdout), limitMs);
 
 const lampsAt = (intersection: string) =>
   run.lamps.lines.flatMap((line) =>
     line.kind === 'lamps' && line.intersection === intersection ? [line] : [],
   );
-const safe = () => {
-  const judge = createJudge(run.district.intersections);
-  for (const line of run.lamps.lines) if (line.kind === 'lamps') judge.see(line);
-  expect(judge.verdict().unsafe).toEqual([]);
+const expectSafeLamps = () => {
+  const checker = createSafetyChecker(run.district.intersections);
+  for (const line of run.lamps.lines) if (line.kind === 'lamps') checker.see(line);
+  expect(checker.verdict().unsafe).toEqual([]);
 };
 
-const ordering = (status: string) =>
+const modeCommand = (status: string) =>
   `command M0001 status=${status} securityCode=two timeout=0 intersection=0`;
 
 test('a supervisor reads the signal group status and commands yellow flash', async () => {
-  const room = supervisor('status S0001', ordering('YellowFlash'), 'watch S0011');
+  const room = supervisor('status S0001', modeCommand('YellowFlash'), 'watch S0011');
   gateway('--allow', 'M0001', '--codes', codes, '--insecure');
-  await saying(room, /S0001 signalgroupstatus [\dA-GN]{2}, cyclecounter \d+/);
-  await saying(room, /M0001 status YellowFlash/);
+  await waitForOutput(room, /S0001 signalgroupstatus [\dA-GN]{2}, cyclecounter \d+/);
+  await waitForOutput(room, /M0001 status YellowFlash/);
   expect(room.stdout).not.toContain('two');
-  await saying(room, /S0011 .*status True/);
+  await waitForOutput(room, /S0011 .*status True/);
   const shown = () => Object.values(lampsAt('x1').at(-1)?.lamps ?? {});
   await run.lamps.until('flashing', () => shown().every((lamp) => lamp === 'flashingAmber'));
   expect(Object.values(lampsAt('x2').at(-1)?.lamps ?? {})).not.toContain('flashingAmber');
-  safe();
+  expectSafeLamps();
 }, 120_000);
 
 test('a supervisor’s override stays active until the supervisor ends it, even across a gateway restart', async () => {
-  const room = supervisor(ordering('NormalControl'), 'watch S0020');
+  const room = supervisor(modeCommand('NormalControl'), 'watch S0020');
   gateway('--allow', 'all', '--codes', codes, '--insecure');
-  await saying(room, /S0020 .*controlmode control/);
-  safe();
+  await waitForOutput(room, /S0020 .*controlmode control/);
+  expectSafeLamps();
 }, 120_000);
 
 test('without TLS, a supervisor has read-only access unless --insecure is set', async () => {
-  const room = supervisor(ordering('Dark'));
+  const room = supervisor(modeCommand('Dark'));
   const process = gateway('--allow', 'M0001', '--codes', codes);
-  await saying(room, /rejected a message: without TLS the supervisor has read-only access/);
+  await waitForOutput(room, /rejected a message: without TLS the supervisor has read-only access/);
   await process.until('advice', () => process.stderr.includes('use --ca or --insecure'));
 }, 60_000);
 
 test.runIf(hasOpenssl('RSMP TLS tests'))(
   'over TLS, a supervisor can send commands only if its certificate is trusted',
   async () => {
-    const [own, stranger] = [ownCertificate(bench, 'room'), ownCertificate(bench, 'stranger')];
+    const [own, untrusted] = [createCertificate(sandbox, 'room'), createCertificate(sandbox, 'stranger')];
     const room = supervisor('command M0007 status=False securityCode=two');
     room.signal('SIGTERM');
     await room.ended();
-    const secured = bench.start(
+    const secured = sandbox.start(
       'rsmp-supervisor',
       '--port',
       `${PORT}`,
@@ -101,17 +101,17 @@ test.runIf(hasOpenssl('RSMP TLS tests'))(
       'command M0007 status=False securityCode=two',
     );
     onTestFinished(() => secured.signal('SIGTERM'));
-    const deceived = gateway('--ca', stranger.cert, '--allow', 'all', '--codes', codes);
-    await saying(deceived, /self-signed certificate/);
-    deceived.signal('SIGTERM');
+    const gatewayWithWrongCa = gateway('--ca', untrusted.cert, '--allow', 'all', '--codes', codes);
+    await waitForOutput(gatewayWithWrongCa, /self-signed certificate/);
+    gatewayWithWrongCa.signal('SIGTERM');
     gateway('--ca', own.cert, '--allow', 'all', '--codes', codes);
-    await saying(secured, /M0007 status False/);
+    await waitForOutput(secured, /M0007 status False/);
   },
   120_000,
 );
 
 /** Starts a fake supervisor with custom behaviour, and returns its port. */
-const strange = async (serve: (socket: Socket) => void): Promise<number> => {
+const startFakeSupervisor = async (serve: (socket: Socket) => void): Promise<number> => {
   const server = createServer(serve);
   const sockets = new Set<Socket>();
   server.on('connection', (socket) => {
@@ -135,7 +135,7 @@ test('a flood of 10,000 messages per second from a supervisor does not affect th
   const mId = '00000000-0000-4000-8000-000000000000';
   const line = (type: string, fields: object) =>
     `${JSON.stringify({ mType: 'rSMsg', type, mId, ...fields })}\f`;
-  const port = await strange((socket) => {
+  const port = await startFakeSupervisor((socket) => {
     socket.resume();
     socket.write(line('Version', version) + line('Watchdog', { wTs: '' }));
     const arg = { status: 'YellowFlash', securityCode: 'guess', timeout: '0', intersection: '0' };
@@ -155,28 +155,28 @@ test('a flood of 10,000 messages per second from a supervisor does not affect th
   });
   const before = lampsAt('x1').length;
   const flooded = gatewayTo(port, ['--allow', 'all', '--codes', codes, '--insecure']);
-  await saying(flooded, /refused/);
+  await waitForOutput(flooded, /refused/);
   await run.lamps.until('ten lamp changes', () => lampsAt('x1').length > before + 10);
   expect(sent).toBeGreaterThan(1_000);
   const since = lampsAt('x1').slice(before);
   expect(since.flatMap(({ lamps }) => Object.values(lamps))).not.toContain('flashingAmber');
   expect(flooded.code).toBeUndefined();
-  safe();
+  expectSafeLamps();
 }, 120_000);
 
 test('the gateway times out and reconnects if a supervisor never reads or sends its version', async () => {
   let connections = 0;
-  let again: () => void = () => {};
-  const returned = new Promise<void>((resolve) => {
-    again = resolve;
+  let onReconnect: () => void = () => {};
+  const reconnected = new Promise<void>((resolve) => {
+    onReconnect = resolve;
   });
-  const port = await strange((socket) => {
+  const port = await startFakeSupervisor((socket) => {
     connections += 1;
     socket.pause();
-    if (connections > 1) again();
+    if (connections > 1) onReconnect();
   });
-  const patient = gatewayTo(port, ['--acknowledge', '1']);
-  await saying(patient, /did not acknowledge in time/);
-  await returned;
-  safe();
+  const waitingGateway = gatewayTo(port, ['--acknowledge', '1']);
+  await waitForOutput(waitingGateway, /did not acknowledge in time/);
+  await reconnected;
+  expectSafeLamps();
 }, 60_000);

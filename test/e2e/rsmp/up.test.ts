@@ -3,17 +3,17 @@
  */
 import { afterAll, expect, test } from 'vitest';
 import { crossroads } from '../crossroads.ts';
-import { Bench, discoveryPort } from '../processes.ts';
+import { Sandbox, discoveryPort } from '../processes.ts';
 
-const bench = new Bench();
-afterAll(() => bench.clear());
+const sandbox = new Sandbox();
+afterAll(() => sandbox.clear());
 
 test('greenwave up --supervisor connects its sites to an RSMP supervisor', async () => {
   const port = `${discoveryPort(19)}`;
-  const room = bench.start('rsmp-supervisor', '--port', port, '--do', 'status S0001');
+  const room = sandbox.start('rsmp-supervisor', '--port', port, '--do', 'status S0001');
   await room.until('listening', () => room.stdout.includes('listening on'));
-  const file = bench.file('district.json', crossroads(2, discoveryPort(20), 'shown'));
-  const up = bench.start('up', file, '--json', '--supervisor', `127.0.0.1:${port}`);
+  const file = sandbox.file('district.json', crossroads(2, discoveryPort(20), 'shown'));
+  const up = sandbox.start('up', file, '--json', '--supervisor', `127.0.0.1:${port}`);
   await room.until('lamps', () => /shown\+x2=001TC000: S0001 signalgroupstatus/.test(room.stdout));
   up.signal('SIGINT');
   expect(await up.ended(45_000)).toBe(0);

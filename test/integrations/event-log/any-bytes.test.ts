@@ -6,9 +6,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
-import { mutant, randomFrom } from '../../../tools/fuzz/byte-mutator.ts';
+import { mutateInput, createRandom } from '../../../tools/fuzz/byte-mutator.ts';
 import { asCsv, asEconolite, asEconoliteZ, asMaxtimeXml } from './log-writers.ts';
-import { readWritten } from './written-log.ts';
+import { writeAndReadLogs } from './written-log.ts';
 
 const SEED = 20_261;
 /** Number of mutated inputs per seed. */
@@ -44,7 +44,7 @@ const CORPUS = [
 
 const readOrReject = async (bytes: Uint8Array): Promise<void> => {
   try {
-    const { events } = await readWritten({ log: bytes });
+    const { events } = await writeAndReadLogs({ log: bytes });
     for (const { at, code, parameter } of events) {
       expect([at, code, parameter].every(Number.isInteger)).toBe(true);
     }
@@ -56,8 +56,8 @@ const readOrReject = async (bytes: Uint8Array): Promise<void> => {
 test('mutated logs are either parsed or rejected', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), async (seed) => {
-      const random = randomFrom(seed);
-      for (let k = 0; k < CASES; k += 1) await readOrReject(mutant(random, CORPUS));
+      const random = createRandom(seed);
+      for (let k = 0; k < CASES; k += 1) await readOrReject(mutateInput(random, CORPUS));
     }),
     { seed: SEED, numRuns: 100 },
   );

@@ -7,16 +7,16 @@ import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { eventsInOrder } from '../../../integrations/event-log/files/events-in-order.ts';
-import { survey } from '../../../integrations/event-log/files/survey.ts';
+import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
+import { scanLog } from '../../../integrations/event-log/files/survey.ts';
 import { MEASURES } from '../../../integrations/event-log/measures/all-measures.ts';
-import { countEvents } from '../../../integrations/event-log/measures/count-events.ts';
+import { createEventAggregator } from '../../../integrations/event-log/measures/count-events.ts';
 import type { Row } from '../../../integrations/event-log/measures/measure.ts';
 import { ROOT } from '../../source-text.ts';
 
 const folder = join(ROOT, '../shared/field/hires');
-const isThere = existsSync(folder);
-if (!isThere) {
+const hasFieldData = existsSync(folder);
+if (!hasFieldData) {
   console.warn(`skipped the measures of real events: ${folder} does not exist`);
 }
 
@@ -33,10 +33,10 @@ const textOf = (row: Readonly<Record<string, unknown>>): string => {
   return columns.map((column) => `${column} ${plain(row[column])}`).join(', ');
 };
 
-describe.skipIf(!isThere)('measures of real events', () => {
+describe.skipIf(!hasFieldData)('measures of real events', () => {
   const rows = new Map<string, Row[]>(MEASURES.map(({ name }) => [name, []]));
   beforeAll(async () => {
-    const log = await survey(join(folder, 'hires_test_data.parquet'), { note: () => {} });
+    const log = await scanLog(join(folder, 'hires_test_data.parquet'), { note: () => {} });
     const config = await read('configs_test_data.parquet');
     const detectors = config.map(({ DeviceId, Phase, Function: purpose, Parameter }) => ({
       device: String(DeviceId),
@@ -44,14 +44,14 @@ describe.skipIf(!isThere)('measures of real events', () => {
       purpose: String(purpose),
       channel: Number(Parameter),
     }));
-    const count = countEvents({
+    const count = createEventAggregator({
       measures: MEASURES,
       detectors,
       to: log.to,
       binMs: 15 * 60_000,
-      give: ({ name }, row) => void rows.get(name)?.push(row),
+      onRow: ({ name }, row) => void rows.get(name)?.push(row),
     });
-    for await (const events of eventsInOrder([log])) events.forEach(count.add);
+    for await (const events of mergeLogs([log])) events.forEach(count.add);
     count.end();
   });
 

@@ -1,19 +1,19 @@
 /** Events round-trip through each of the industry log formats that Greenwave writes. */
 import { expect, test } from 'vitest';
 import { compareEvents, type LogEvent } from '../../../integrations/event-log/log-event.ts';
-import { CSV_HEADER, csvText } from '../../../integrations/event-log/writing/csv-text.ts';
+import { CSV_HEADER, formatEventsCsv } from '../../../integrations/event-log/writing/csv-text.ts';
 import {
-  econoliteBytes,
-  econoliteHeader,
-  econoliteName,
+  encodeEconoliteEvents,
+  encodeEconoliteHeader,
+  econoliteFileName,
   hourOf,
 } from '../../../integrations/event-log/writing/econolite-bytes.ts';
 import {
   MAXTIME_BEGIN,
   MAXTIME_END,
-  maxtimeText,
+  formatMaxtimeEvents,
 } from '../../../integrations/event-log/writing/maxtime-text.ts';
-import { readWritten } from './written-log.ts';
+import { writeAndReadLogs } from './written-log.ts';
 
 const BEGIN = Date.UTC(2026, 4, 12, 8, 59, 50);
 
@@ -25,15 +25,15 @@ const events: LogEvent[] = Array.from({ length: 400 }, (_, k) => ({
 })).sort(compareEvents);
 
 test('CSV', async () => {
-  const { events: read, notes } = await readWritten({ 'log.csv': CSV_HEADER + csvText(events) });
+  const { events: read, notes } = await writeAndReadLogs({ 'log.csv': CSV_HEADER + formatEventsCsv(events) });
   expect(read).toEqual(events);
   expect(notes).toEqual([]);
 });
 
 test('MAXTIME XML, written in several chunks', async () => {
-  const pieces = [maxtimeText(events.slice(0, 9), 1), maxtimeText(events.slice(9), 10)];
+  const pieces = [formatMaxtimeEvents(events.slice(0, 9), 1), formatMaxtimeEvents(events.slice(9), 10)];
   const text = [MAXTIME_BEGIN, ...pieces, MAXTIME_END].join('');
-  const { events: read, notes } = await readWritten({ 'log.xml': text }, '12');
+  const { events: read, notes } = await writeAndReadLogs({ 'log.xml': text }, '12');
   expect(read).toEqual(events);
   expect(notes).toEqual([]);
 });
@@ -43,11 +43,11 @@ test('Econolite files, one per hour, with the device id in the file name', async
   expect(hours).toHaveLength(2);
   const files = hours.map((hour) => {
     const own = events.filter(({ at }) => hourOf(at) === hour);
-    const bytes = [econoliteHeader('12', hour, [2, 4]), econoliteBytes(own, hour)];
-    return [econoliteName('12', hour), Buffer.concat(bytes)] as const;
+    const bytes = [encodeEconoliteHeader('12', hour, [2, 4]), encodeEconoliteEvents(own, hour)];
+    return [econoliteFileName('12', hour), Buffer.concat(bytes)] as const;
   });
   expect(files.map(([name]) => name)).toEqual(['12_2026_05_12_0800.dat', '12_2026_05_12_0900.dat']);
-  const { events: read, notes } = await readWritten(Object.fromEntries(files));
+  const { events: read, notes } = await writeAndReadLogs(Object.fromEntries(files));
   expect(read).toEqual(events);
   expect(notes).toEqual([]);
 });

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readMachines } from '../../../integrations/generated-tests/machine-modules.ts';
+import { loadMachines } from '../../../integrations/generated-tests/machine-modules.ts';
 import { generatePaths } from '../../../simulation/test-generator/generate.ts';
 import { retold } from '../../../simulation/test-generator/table.ts';
 import { sourceOf } from '../../../simulation/test-generator/test-source.ts';
@@ -13,7 +13,7 @@ const BARRIER = join(ROOT, 'examples/barrier.js');
 
 describe('the example of docs/generated-tests.md', () => {
   test('is fully covered, and yields the tests that the page shows, which pass', async () => {
-    const [origin] = await readMachines(BARRIER, join(ROOT, 'examples'));
+    const [origin] = await loadMachines(BARRIER, join(ROOT, 'examples'));
     if (!origin) throw new Error('there is no machine');
     const { name, machine, eventDomain } = origin.subject;
     const { suite, coverage } = generatePaths(name, machine, eventDomain);
@@ -30,10 +30,10 @@ describe('the example of docs/generated-tests.md', () => {
 });
 
 test('a missing module is reported by its path', async () => {
-  await expect(readMachines('./nothing.js', '.')).rejects.toThrow(/nothing\.js: there is no such/);
+  await expect(loadMachines('./nothing.js', '.')).rejects.toThrow(/nothing\.js: there is no such/);
 });
 
 test('a module without a machine is rejected with advice on what to export', async () => {
   const path = join(ROOT, 'protocol/cluster/incarnation.ts');
-  await expect(readMachines(path, '.')).rejects.toThrow(/exports no machine/);
+  await expect(loadMachines(path, '.')).rejects.toThrow(/exports no machine/);
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { geojsonExport } from '../../../integrations/geojson/export-geojson.ts';
+import { exportGeojson } from '../../../integrations/geojson/export-geojson.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 
 const district = readDistrict(shippedDistrict);
@@ -14,7 +14,7 @@ interface Feature {
 }
 
 test('intersections are points with their groups and plans, and links are lines, in degrees', () => {
-  const { text, count } = geojsonExport(district, { origin: '50, 8' });
+  const { text, count } = exportGeojson(district, { origin: '50, 8' });
   const { features } = JSON.parse(text) as { readonly features: readonly Feature[] };
   expect(features).toHaveLength(count);
   expect(count).toBe(district.intersections.length + district.links.length);
@@ -36,7 +36,7 @@ test('intersections are points with their groups and plans, and links are lines,
 describe('with a status file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-status-'));
   afterAll(() => rmSync(folder, { recursive: true }));
-  const written = (text: string) => {
+  const writeStatus = (text: string) => {
     const file = join(folder, 'now.json');
     writeFileSync(file, text);
     return { origin: '50,8', status: file };
@@ -60,7 +60,7 @@ describe('with a status file', () => {
   };
 
   test('intersections include their green signal groups, alarms and operator orders', () => {
-    const { text } = geojsonExport(district, written(JSON.stringify(status)));
+    const { text } = exportGeojson(district, writeStatus(JSON.stringify(status)));
     const { features } = JSON.parse(text) as { readonly features: readonly Feature[] };
     const [first, second] = features.map(({ properties }) => properties['now']);
     expect(first).toEqual({
@@ -81,14 +81,14 @@ describe('with a status file', () => {
       'the status contains no node of arterial',
     ],
   ])('%s is rejected with the reason', (_, text, reason) => {
-    expect(() => geojsonExport(district, written(text))).toThrow(reason);
+    expect(() => exportGeojson(district, writeStatus(text))).toThrow(reason);
   });
 });
 
 test.each([undefined, '', '50', '91,8', '50,8,3', 'north,west'])(
   'an origin of %s is rejected with a remedy',
   (origin) => {
-    expect(() => geojsonExport(district, { origin })).toThrow(
+    expect(() => exportGeojson(district, { origin })).toThrow(
       'specify the position of intersection a1',
     );
   },

@@ -16,29 +16,29 @@ const snapshot = (id: string, value: string, status = 'active') =>
 const event = (id: string, k: number, size = 0) =>
   message('event', id, { event: { type: 'tick', k, burden: 'x'.repeat(size) } });
 
-const kept = (history: History): unknown[] => {
+const retainedMessages = (history: History): unknown[] => {
   const all = [];
-  for (let place = history.first; place < history.end; place += 1) {
-    all.push(JSON.parse(String(history.at(place))));
+  for (let index = history.first; index < history.end; index += 1) {
+    all.push(JSON.parse(String(history.at(index))));
   }
   return all;
 };
 
 test('all messages are retained in order while the history is below its size limit', () => {
   const history = new History(MEGABYTE);
-  const said = [actor('d/n/a'), event('d/n/a', 1), snapshot('d/n/a', 'on'), event('d/n/a', 2)];
-  for (const bytes of said) expect(history.take('d/n', bytes)).toBeUndefined();
-  expect(kept(history)).toEqual(said.map((bytes) => JSON.parse(String(bytes))));
+  const messages = [actor('d/n/a'), event('d/n/a', 1), snapshot('d/n/a', 'on'), event('d/n/a', 2)];
+  for (const bytes of messages) expect(history.add('d/n', bytes)).toBeUndefined();
+  expect(retainedMessages(history)).toEqual(messages.map((bytes) => JSON.parse(String(bytes))));
   expect(history.first).toBe(0);
 });
 
 test('the oldest messages are evicted first, but definitions and latest snapshots are retained', () => {
   const history = new History(MEGABYTE);
-  history.take('d/n', actor('d/n/a'));
-  history.take('d/n', snapshot('d/n/a', 'old'));
-  history.take('d/n', snapshot('d/n/a', 'on'));
-  for (let k = 0; k < 20_000; k += 1) history.take('d/n', event('d/n/a', k, 900));
-  const all = kept(history) as { event: { k: number } }[];
+  history.add('d/n', actor('d/n/a'));
+  history.add('d/n', snapshot('d/n/a', 'old'));
+  history.add('d/n', snapshot('d/n/a', 'on'));
+  for (let k = 0; k < 20_000; k += 1) history.add('d/n', event('d/n/a', k, 900));
+  const all = retainedMessages(history) as { event: { k: number } }[];
   expect(all.length).toBeGreaterThan(700);
   expect(all.length).toBeLessThan(1100);
   expect(all.at(-1)?.event.k).toBe(19_999);
@@ -50,10 +50,10 @@ test('the oldest messages are evicted first, but definitions and latest snapshot
 
 test('a restarted node has only its new definitions, after those of other nodes', () => {
   const history = new History(MEGABYTE);
-  history.take('d/n', actor('d/n/a'));
-  history.take('d/n', snapshot('d/n/a', 'on'));
-  history.take('d/m', actor('d/m/a'));
-  history.take('d/n', actor('d/n/a', 5));
+  history.add('d/n', actor('d/n/a'));
+  history.add('d/n', snapshot('d/n/a', 'on'));
+  history.add('d/m', actor('d/m/a'));
+  history.add('d/n', actor('d/n/a', 5));
   expect(history.actors()).toEqual(['d/m/a', 'd/n/a']);
   expect(String(history.actor('d/n/a')?.definition)).toContain('xxxxx');
   expect(history.actor('d/n/a')?.snapshot).toBeUndefined();
@@ -62,42 +62,42 @@ test('a restarted node has only its new definitions, after those of other nodes'
 describe('a disconnected node', () => {
   test('is shown as stopped in its last state', () => {
     const history = new History(MEGABYTE);
-    history.take('d/n', actor('d/n/a'));
-    history.take('d/n', actor('d/n/b'));
-    history.take('d/n', actor('d/n/c'));
-    history.take('d/n', snapshot('d/n/a', 'on'));
-    history.take('d/n', snapshot('d/n/b', 'off', 'done'));
+    history.add('d/n', actor('d/n/a'));
+    history.add('d/n', actor('d/n/b'));
+    history.add('d/n', actor('d/n/c'));
+    history.add('d/n', snapshot('d/n/a', 'on'));
+    history.add('d/n', snapshot('d/n/b', 'off', 'done'));
     const before = history.end;
-    history.lose('d/n', 77);
-    const said = kept(history).slice(before);
+    history.markDisconnected('d/n', 77);
+    const messages = retainedMessages(history).slice(before);
     const lost = {
       type: '@xstate.snapshot',
       event: { type: 'inspector.lost' },
       createdAt: '77',
       id: null,
     };
-    expect(said).toMatchObject([
+    expect(messages).toMatchObject([
       { ...lost, sessionId: 'd/n/a', snapshot: { status: 'stopped', value: 'on' } },
       { ...lost, sessionId: 'd/n/c', snapshot: { status: 'stopped' } },
     ]);
-    expect(JSON.parse(String(history.actor('d/n/a')?.snapshot))).toEqual(said[0]);
+    expect(JSON.parse(String(history.actor('d/n/a')?.snapshot))).toEqual(messages[0]);
   });
 
   test('has its definitions evicted when connected nodes need the space', () => {
     const history = new History(MEGABYTE);
-    history.take('d/gone', actor('d/gone/a', MEGABYTE / 4));
-    history.take('d/here', actor('d/here/a', MEGABYTE / 8));
-    history.lose('d/gone', 0);
-    expect(history.take('d/new', actor('d/new/a', MEGABYTE / 4))).toBeUndefined();
+    history.add('d/gone', actor('d/gone/a', MEGABYTE / 4));
+    history.add('d/here', actor('d/here/a', MEGABYTE / 8));
+    history.markDisconnected('d/gone', 0);
+    expect(history.add('d/new', actor('d/new/a', MEGABYTE / 4))).toBeUndefined();
     expect(history.actors()).toEqual(['d/here/a', 'd/new/a']);
   });
 
   test('counts as connected again when it sends a message', () => {
     const history = new History(MEGABYTE);
-    history.take('d/n', actor('d/n/a', MEGABYTE / 4));
-    history.lose('d/n', 0);
-    history.take('d/n', event('d/n/a', 1));
-    expect(history.take('d/m', actor('d/m/a', MEGABYTE / 3))).toMatch(/too many actors/);
+    history.add('d/n', actor('d/n/a', MEGABYTE / 4));
+    history.markDisconnected('d/n', 0);
+    history.add('d/n', event('d/n/a', 1));
+    expect(history.add('d/m', actor('d/m/a', MEGABYTE / 3))).toMatch(/too many actors/);
     expect(history.actors()).toEqual(['d/n/a']);
   });
 });
@@ -126,15 +126,15 @@ describe('an invalid message is rejected:', () => {
     },
   ])('$what', ({ text, why }) => {
     const history = new History(MEGABYTE);
-    expect(history.take('d/n', Buffer.from(text))).toMatch(why);
+    expect(history.add('d/n', Buffer.from(text))).toMatch(why);
     expect(history.end).toBe(0);
     expect(history.actors()).toEqual([]);
   });
 
   test('definitions that exceed the size limit are rejected', () => {
     const history = new History(MEGABYTE);
-    expect(history.take('d/n', actor('d/n/a', MEGABYTE / 3))).toBeUndefined();
-    expect(history.take('d/n', actor('d/n/b', MEGABYTE / 3))).toMatch(/too many actors/);
+    expect(history.add('d/n', actor('d/n/a', MEGABYTE / 3))).toBeUndefined();
+    expect(history.add('d/n', actor('d/n/b', MEGABYTE / 3))).toMatch(/too many actors/);
     expect(history.actors()).toEqual(['d/n/a']);
   });
 });

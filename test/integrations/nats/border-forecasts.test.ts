@@ -3,9 +3,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import { BorderForecasts } from '../../../integrations/nats/border-forecasts.ts';
-import { bytesOf } from '../../../integrations/nats/messages.ts';
+import { encodeJson } from '../../../integrations/nats/messages.ts';
 import type { Border } from '../../../protocol/district/district.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 
 /**
  * The east district contains x1 and x2. A two-way street connects x1 to y1 in the west district, a
@@ -18,13 +18,13 @@ const borders: Border[] = [
   { from: 'y2', to: 'x2', ...street },
   { from: 'x1', to: 'z1', ...street, district: 'south' },
 ];
-const { intersections } = town(2);
-const inTheEast = () => new BorderForecasts({ intersections, borders });
+const { intersections } = createDistrict(2);
+const createEast = () => new BorderForecasts({ intersections, borders });
 const NOW_MS = Date.UTC(2026, 0, 5, 8);
-const leaves = (to: string, ...departS: number[]) => ({ to, departS });
+const departures = (to: string, ...departS: number[]) => ({ to, departS });
 
 /** Builds a forecast message as it is sent between districts. */
-const told = (intersection: string, ...streets: ReturnType<typeof leaves>[]) => ({
+const forecast = (intersection: string, ...streets: ReturnType<typeof departures>[]) => ({
   atMs: NOW_MS,
   intersection,
   streets,
@@ -32,42 +32,42 @@ const told = (intersection: string, ...streets: ReturnType<typeof leaves>[]) => 
 
 describe('outgoing border forecasts', () => {
   test('each neighbouring district receives only the vehicles on streets that lead to it', () => {
-    const streets = [leaves('x2', 1), leaves('y1', 2, 4), leaves('z1', 3)];
-    expect(inTheEast().tell({ intersection: 'x1', streets }, NOW_MS)).toEqual([
-      { district: 'west', message: told('x1', leaves('y1', 2, 4)) },
-      { district: 'south', message: told('x1', leaves('z1', 3)) },
+    const streets = [departures('x2', 1), departures('y1', 2, 4), departures('z1', 3)];
+    expect(createEast().exportForecast({ intersection: 'x1', streets }, NOW_MS)).toEqual([
+      { district: 'west', message: forecast('x1', departures('y1', 2, 4)) },
+      { district: 'south', message: forecast('x1', departures('z1', 3)) },
     ]);
   });
 
   test('an empty forecast is sent only once after the last vehicle', () => {
-    const east = inTheEast();
-    const none = { intersection: 'x1', streets: [leaves('x2', 1)] };
-    expect(east.tell(none, NOW_MS)).toEqual([]);
-    east.tell({ intersection: 'x1', streets: [leaves('y1', 2)] }, NOW_MS);
-    expect(east.tell(none, NOW_MS)).toEqual([{ district: 'west', message: told('x1') }]);
-    expect(east.tell(none, NOW_MS)).toEqual([]);
+    const east = createEast();
+    const none = { intersection: 'x1', streets: [departures('x2', 1)] };
+    expect(east.exportForecast(none, NOW_MS)).toEqual([]);
+    east.exportForecast({ intersection: 'x1', streets: [departures('y1', 2)] }, NOW_MS);
+    expect(east.exportForecast(none, NOW_MS)).toEqual([{ district: 'west', message: forecast('x1') }]);
+    expect(east.exportForecast(none, NOW_MS)).toEqual([]);
   });
 
   test('a received forecast is not echoed back to its sender', () => {
-    const heard = inTheEast().hear(bytesOf(told('y1', leaves('x1', 2))), 'west', NOW_MS);
-    expect(heard).toBeDefined();
-    expect(heard && inTheEast().tell(heard, NOW_MS)).toEqual([]);
+    const received = createEast().importForecast(encodeJson(forecast('y1', departures('x1', 2))), 'west', NOW_MS);
+    expect(received).toBeDefined();
+    expect(received && createEast().exportForecast(received, NOW_MS)).toEqual([]);
   });
 });
 
 describe('a forecast from another district', () => {
-  const heardBy = (message: object, { by = inTheEast(), from = 'west', atMs = NOW_MS } = {}) =>
-    by.hear(bytesOf(message), from, atMs);
-  const plain = told('y1', leaves('x1', 2, 4));
+  const receive = (message: object, { by = createEast(), from = 'west', atMs = NOW_MS } = {}) =>
+    by.importForecast(encodeJson(message), from, atMs);
+  const plain = forecast('y1', departures('x1', 2, 4));
 
   test('is converted to an arrivals.forecast event that marks no street as full', () => {
-    expect(heardBy(plain)).toEqual({
+    expect(receive(plain)).toEqual({
       type: 'arrivals.forecast',
       intersection: 'y1',
       full: [],
-      streets: [leaves('x1', 2, 4)],
+      streets: [departures('x1', 2, 4)],
     });
-    expect(heardBy({ ...plain, full: ['x1'] })).toMatchObject({ full: [] });
+    expect(receive({ ...plain, full: ['x1'] })).toMatchObject({ full: [] });
   });
 
   test.each([
@@ -75,25 +75,25 @@ describe('a forecast from another district', () => {
     ['has a timestamp more than five seconds in the future', plain, { atMs: NOW_MS - 5_001 }],
     ['comes from a district that shares no border', plain, { from: 'north' }],
     ['refers to an intersection of a third district', plain, { from: 'south' }],
-    ['refers to a local intersection', told('x2', leaves('x1', 2)), {}],
+    ['refers to a local intersection', forecast('x2', departures('x1', 2)), {}],
     ['has a negative departure time', { ...plain, streets: [{ to: 'x1', departS: [-1] }] }, {}],
     [
       'exceeds the vehicle limit for one street',
-      told('y1', leaves('x1', ...Array.from({ length: 65 }, () => 1))),
+      forecast('y1', departures('x1', ...Array.from({ length: 65 }, () => 1))),
       {},
     ],
     ['exceeds the message size limit', { ...plain, more: 'x'.repeat(20_000) }, {}],
   ])('is dropped if it %s', (_, message, how) => {
-    expect(heardBy(message, how)).toBeUndefined();
+    expect(receive(message, how)).toBeUndefined();
   });
 
   test('is dropped if it is not valid JSON', () => {
-    expect(inTheEast().hear(new Uint8Array([123, 0, 255]), 'west', NOW_MS)).toBeUndefined();
+    expect(createEast().importForecast(new Uint8Array([123, 0, 255]), 'west', NOW_MS)).toBeUndefined();
   });
 
   test('applies only to streets that lead from the sender’s intersection into this district', () => {
-    const streets = [leaves('x2', 1), leaves('x1', 2)];
-    expect(heardBy(told('y1', ...streets))?.streets).toEqual([leaves('x1', 2)]);
+    const streets = [departures('x2', 1), departures('x1', 2)];
+    expect(receive(forecast('y1', ...streets))?.streets).toEqual([departures('x1', 2)]);
   });
 
   test('is rate limited per district, so a flood does not block other districts', () => {
@@ -101,12 +101,12 @@ describe('a forecast from another district', () => {
       intersections,
       borders: [...borders, { from: 'z1', to: 'x1', ...street, district: 'south' }],
     });
-    const flood = Array.from({ length: 1_000 }, () => heardBy(plain, { by }));
+    const flood = Array.from({ length: 1_000 }, () => receive(plain, { by }));
     // The limit is four messages per second for each of the two western intersections with a street
     // into this district.
     expect(flood.filter((one) => one !== undefined)).toHaveLength(8);
-    const other = told('z1', leaves('x1', 3));
-    expect(heardBy(other, { by, from: 'south' })).toBeDefined();
-    expect(heardBy(plain, { by, atMs: NOW_MS + 1_000 })).toBeDefined();
+    const other = forecast('z1', departures('x1', 3));
+    expect(receive(other, { by, from: 'south' })).toBeDefined();
+    expect(receive(plain, { by, atMs: NOW_MS + 1_000 })).toBeDefined();
   });
 });

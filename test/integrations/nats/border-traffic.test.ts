@@ -8,32 +8,32 @@ import type { Context as Phases } from '../../../machines/signal-control/phases.
 import { JoinedDistricts } from '../../../tools/bench/city/joined-districts.ts';
 
 /** The signal groups at a4 that serve the street from a3, which belongs to the other district. */
-const ENDS = ['W-s', 'W-l'];
-const areEnds = (groups: readonly string[] = []) => groups.some((group) => ENDS.includes(group));
+const BORDER_GROUPS = ['W-s', 'W-l'];
+const includesBorderGroup = (groups: readonly string[] = []) => groups.some((group) => BORDER_GROUPS.includes(group));
 
 /**
  * True if the node at a4 plans a green that it would not plan without the other district's
  * forecast.
  */
-const plansByIt = (districts: JoinedDistricts): boolean => {
+const usesBorderForecast = (districts: JoinedDistricts): boolean => {
   const context = districts.nodeAt('a4').stateOf('phases')?.context as Phases | undefined;
-  const { intersection, now, expected, walks = [] } = context ?? {};
+  const { intersection, current: now, expected, walks = [] } = context ?? {};
   if (!intersection || !now || !expected?.coming) return false;
   const coming = expected.coming.filter(
-    ({ vehicles }) => !vehicles.some(({ groups }) => areEnds(groups)),
+    ({ vehicles }) => !vehicles.some(({ groups }) => includesBorderGroup(groups)),
   );
   const view = { intersection, stage: now.stage, walks };
-  const told = planNextStage({ ...view, expected });
-  const untold = planNextStage({ ...view, expected: { ...expected, coming } });
-  return areEnds(told?.green) && !areEnds(untold?.green);
+  const withForecast = planNextStage({ ...view, expected });
+  const withoutForecast = planNextStage({ ...view, expected: { ...expected, coming } });
+  return includesBorderGroup(withForecast?.green) && !includesBorderGroup(withoutForecast?.green);
 };
 
 test('a node plans a green for vehicles that only the neighbouring district has detected', async () => {
-  const districts = new JoinedDistricts({ seed: 1, perHour: 400, isTold: true });
+  const districts = new JoinedDistricts({ seed: 1, perHour: 400, hasGateways: true });
   let isPlanned = false;
   for (let second = 0; second < 900 && !isPlanned; second += 1) {
     await districts.run(1);
-    isPlanned = plansByIt(districts);
+    isPlanned = usesBorderForecast(districts);
   }
   expect(isPlanned).toBe(true);
 }, 120_000);

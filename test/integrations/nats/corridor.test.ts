@@ -3,11 +3,11 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { measured } from '../../machines/coordination/exhaustive-bandwidth.ts';
-import { PLACES, SimulatedStreet } from './simulated-corridor.ts';
+import { measureBands as measured } from '../../machines/coordination/exhaustive-bandwidth.ts';
+import { INTERSECTIONS, SimulatedStreet } from './simulated-corridor.ts';
 
 /** Minimum acceptable band width, as a fraction of the reference band. */
-const SHARE = 0.95;
+const BAND_RATIO_MIN = 0.95;
 
 /**
  * Measures the green bands that the lamps showed along the whole street, or in the given districts.
@@ -31,11 +31,11 @@ test('twelve intersections in three districts achieve at least 95 % of the two-w
   const before = bandsOf(cut);
   await cut.run(4);
   const after = bandsOf(cut);
-  expect([best.count, after.count]).toEqual([PLACES.length, PLACES.length]);
+  expect([best.count, after.count]).toEqual([INTERSECTIONS.length, INTERSECTIONS.length]);
   expect(Math.min(best.out, best.back)).toBeGreaterThan(15);
-  expect(before.bothS).toBeLessThan(SHARE * best.bothS);
-  expect(after.bothS).toBeGreaterThanOrEqual(SHARE * best.bothS);
-  expect(Math.min(after.out, after.back)).toBeGreaterThanOrEqual(SHARE * best.out);
+  expect(before.bothS).toBeLessThan(BAND_RATIO_MIN * best.bothS);
+  expect(after.bothS).toBeGreaterThanOrEqual(BAND_RATIO_MIN * best.bothS);
+  expect(Math.min(after.out, after.back)).toBeGreaterThanOrEqual(BAND_RATIO_MIN * best.out);
   expect(cut.refused).toEqual([]);
 });
 
@@ -51,14 +51,14 @@ test('when the proposing district is killed, the others keep their band and the 
   const after = bandsOf(street, others);
   expect(before.count).toBe(8);
   expect(Math.min(after.out, after.back)).toBeGreaterThanOrEqual(
-    SHARE * Math.min(before.out, before.back),
+    BAND_RATIO_MIN * Math.min(before.out, before.back),
   );
   expect(street.adopted.slice(3).map((one) => one.split(' ')[0])).toEqual(others);
   expect(street.planOf('west')?.id).not.toBe(first);
   expect(street.planOf('west')?.id).toBe(street.planOf('middle')?.id);
   street.restart('east');
   await street.run(2);
-  expect(bandsOf(street).count).toBe(PLACES.length);
+  expect(bandsOf(street).count).toBe(INTERSECTIONS.length);
   expect(Math.min(bandsOf(street).out, bandsOf(street).back)).toBeGreaterThan(15);
 });
 

@@ -4,29 +4,29 @@
  */
 import { expect, test } from 'vitest';
 import {
-  eventOfEntry,
-  eventsOfAlarms,
-  type Known,
-  mapOf,
-  newsOf,
-  summaryOf,
+  entryToEvent,
+  diffAlarms,
+  type ObservedDistrict,
+  buildDistrictMap,
+  summaryChangeKey,
+  buildSummary,
 } from '../../../integrations/nats/district-report.ts';
-import { bytesOf, checks, read } from '../../../integrations/nats/messages.ts';
-import { streamsOf, subjectsOf, tokenOf } from '../../../integrations/nats/subjects.ts';
+import { encodeJson, messageChecks, decodeJson } from '../../../integrations/nats/messages.ts';
+import { streamsOf, subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { withDefaults } from '../../../protocol/district/whole-district.ts';
 import { crossroads } from '../../e2e/crossroads.ts';
 
 const district = withDefaults(crossroads(3, 5007));
-const teller = { district: district.name, gateway: 'g1', atMs: 1_000 };
+const sender = { district: district.name, gateway: 'g1', atMs: 1_000 };
 const members = district.intersections.map((intersection) => ({
   node: intersection.node ?? '',
   store: 's',
   intersection,
   links: [],
 }));
-const known = (state: Partial<State> = {}, more: Partial<Known> = {}): Known => ({
+const observedState = (state: Partial<State> = {}, more: Partial<ObservedDistrict> = {}): ObservedDistrict => ({
   state: { voters: [], members, ...state },
   view: ['n1', 'n2', 'n3'],
   leader: 'n1',
@@ -39,10 +39,10 @@ const known = (state: Partial<State> = {}, more: Partial<Known> = {}): Known => 
 const latched: DistrictAlarm = { node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs: 500 };
 
 test('a summary lists exactly the intersections that are not in normal operation', () => {
-  const all = summaryOf(teller, known());
+  const all = buildSummary(sender, observedState());
   expect(all).toMatchObject({ leader: 'n1', nodes: 3, present: 3, intersections: 3, orders: 0 });
-  const nowhere = { unserved: [], latched: [], flashing: [], dark: [], preempted: [] };
-  expect(all).toMatchObject(nowhere);
+  const noExceptions = { unserved: [], latched: [], flashing: [], dark: [], preempted: [] };
+  expect(all).toMatchObject(noExceptions);
   const state: Partial<State> = {
     orders: [
       { intersection: 'x1', order: 'flash' },
@@ -51,7 +51,7 @@ test('a summary lists exactly the intersections that are not in normal operation
     preemptions: [{ id: 'p', intersection: 'x2', group: 'NS', forS: 60 }],
   };
   const view = ['n1', 'n2'];
-  const some = summaryOf(teller, known(state, { view, leader: null, alarms: [latched] }));
+  const some = buildSummary(sender, observedState(state, { view, leader: null, alarms: [latched] }));
   expect(some).toMatchObject({
     present: 2,
     orders: 2,
@@ -64,18 +64,18 @@ test('a summary lists exactly the intersections that are not in normal operation
     preempted: ['x2'],
   });
   expect(some).not.toHaveProperty('leader');
-  for (const one of [all, some]) expect(read(bytesOf(one), checks.summary)).toEqual(one);
+  for (const one of [all, some]) expect(decodeJson(encodeJson(one), messageChecks.summary)).toEqual(one);
 });
 
 test('a new leader counts as a summary change, but a new timestamp or commit index does not', () => {
   const at = (atMs: number, commit: number, leader = 'n1') =>
-    newsOf(summaryOf({ ...teller, atMs }, known({}, { commit, leader })));
+    summaryChangeKey(buildSummary({ ...sender, atMs }, observedState({}, { commit, leader })));
   expect(at(1_000, 17)).toBe(at(2_000, 18));
   expect(at(1_000, 17)).not.toBe(at(1_000, 17, 'n2'));
 });
 
 test('a map contains the intersection positions and the links between them', () => {
-  const map = mapOf(teller, district);
+  const map = buildDistrictMap(sender, district);
   expect(map.intersections[1]).toEqual({ id: 'x2', x: 600, y: 0 });
   expect(map.links).toEqual([
     [0, 1],
@@ -83,49 +83,49 @@ test('a map contains the intersection positions and the links between them', () 
     [1, 2],
     [2, 1],
   ]);
-  expect(read(bytesOf(map), checks.map)).toEqual(map);
+  expect(decodeJson(encodeJson(map), messageChecks.map)).toEqual(map);
 });
 
 test('the event id of a log entry is the same for all gateways, and differs between clusters', () => {
   const of = (gateway: string, group: string) =>
-    eventOfEntry(
-      { ...teller, gateway },
+    entryToEvent(
+      { ...sender, gateway },
       { group, index: 7, command: { kind: 'term.open', leader: 'n3' } },
     );
   expect(of('g1', 'a')).toMatchObject({ kind: 'led', node: 'n3' });
   expect(of('g1', 'a')?.id).toBe(of('g2', 'a')?.id);
   expect(of('g1', 'a')?.id).not.toBe(of('g1', 'b')?.id);
   const command = { kind: 'right.enter', node: 'n1', incarnation: 1 } as const;
-  expect(eventOfEntry(teller, { group: 'a', index: 8, command })).toBeUndefined();
+  expect(entryToEvent(sender, { group: 'a', index: 8, command })).toBeUndefined();
 });
 
 test('raising, clearing and re-raising an alarm produce three distinct events', () => {
-  const raised = eventsOfAlarms(teller, [], [latched]);
+  const raised = diffAlarms(sender, [], [latched]);
   expect(raised).toMatchObject([
     { kind: 'raised', node: 'n2', text: 'x2 is flashing red after a fault' },
   ]);
-  expect(eventsOfAlarms(teller, [latched], [{ ...latched, by: 'somebody' }])).toEqual([]);
-  const again = { ...latched, sinceMs: 800 };
+  expect(diffAlarms(sender, [latched], [{ ...latched, by: 'somebody' }])).toEqual([]);
+  const recurring = { ...latched, sinceMs: 800 };
   const ids = [
     ...raised,
-    ...eventsOfAlarms(teller, [latched], []),
-    ...eventsOfAlarms(teller, [], [again]),
+    ...diffAlarms(sender, [latched], []),
+    ...diffAlarms(sender, [], [recurring]),
   ].map(({ id }) => id);
   expect(new Set(ids).size).toBe(3);
 });
 
 test('names with dots, wildcards or non-ASCII characters are encoded as distinct subject tokens', () => {
   const names = ['old.town', 'old=2etown', 'old_town', '*', '>', 'Süd', 'a b'];
-  const tokens = names.map(tokenOf);
+  const tokens = names.map(toSubjectToken);
   for (const token of tokens) expect(token).toMatch(/^[A-Za-z0-9_=-]+$/);
   expect(new Set(tokens).size).toBe(names.length);
-  expect(subjectsOf(tokenOf('old.town')).event('x 1')).toBe('greenwave.old=2etown.event.x=201');
+  expect(subjectsOf(toSubjectToken('old.town')).event('x 1')).toBe('greenwave.old=2etown.event.x=201');
   expect(streamsOf('old.town').past).toBe('greenwave-old=2etown');
 });
 
 test('a malformed message is decoded as undefined', () => {
   const encode = (text: string) => new TextEncoder().encode(text);
   for (const text of ['', '{', 'null', '{"district":"x"}', '\u0000']) {
-    expect(read(encode(text), checks.summary)).toBeUndefined();
+    expect(decodeJson(encode(text), messageChecks.summary)).toBeUndefined();
   }
 });

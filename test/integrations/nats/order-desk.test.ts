@@ -5,26 +5,26 @@
 import { describe, expect, test } from 'vitest';
 import {
   LIFETIME_MS_MAX,
-  OrderDesk,
-  type Ordered,
-  orderWord,
+  OrderAuthoriser,
+  type RemoteCommand,
+  buildSignedText,
   type SignedOrder,
 } from '../../../integrations/nats/order-desk.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import {
   type KeyFile,
-  keySetOf,
-  limitedKeyFile,
+  toKeySet,
+  buildLimitedKeyFile,
   newDistrictKey,
   newOperatorKey,
 } from '../../../runtime/keys/key-file.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 
 const operators: KeyFile = { district: [newDistrictKey('seal')], operator: newOperatorKey() };
-const ring = (file: KeyFile, district = 'town') => new Keyring(district, keySetOf(file));
+const ring = (file: KeyFile, district = 'town') => new Keyring(district, toKeySet(file));
 const operator = ring(operators);
-const limited = (limits: OperatorLimits) => ring(limitedKeyFile(operators, limits));
+const limited = (limits: OperatorLimits) => ring(buildLimitedKeyFile(operators, limits));
 const gateway = limited({ commands: ['order', 'plan', 'preempt', 'acknowledge'] });
 const nodes = ring({
   district: operators.district,
@@ -35,9 +35,9 @@ const flash: Command = { kind: 'order.give', intersection: 'a3', order: 'flash' 
 const call = { id: 'a1/W', intersection: 'a1', group: 'W', forS: 60 };
 const state: State = { voters: [], members: [], preemptions: [call] };
 
-const deskOf = (keys: Keyring | undefined, isOpen = false) => {
-  let given = 0;
-  return new OrderDesk({ district: 'town', keys, isOpen, nonce: () => `n${++given}` });
+const createValidator = (keys: Keyring | undefined, isOpen = false) => {
+  let issued = 0;
+  return new OrderAuthoriser({ district: 'town', keys, acceptsUnsignedOrders: isOpen, nonce: () => `n${++issued}` });
 };
 
 const signed = (
@@ -48,41 +48,41 @@ const signed = (
   const order = { id: 'q', gateway: 'g', number, district, lifetimeMs, command };
   if (!by) return order;
   const { grant } = by;
-  return { ...order, proof: by.signed(orderWord(order)), ...(grant !== undefined && { grant }) };
+  return { ...order, proof: by.signText(buildSignedText(order)), ...(grant !== undefined && { grant }) };
 };
 
 /**
  * Returns the reason why a new gateway rejects an order that arrives `afterMs` after its nonce was
  * issued, or undefined if the order is accepted.
  */
-const answerTo = (order: (number: string) => SignedOrder, afterMs = 100) => {
-  const desk = deskOf(gateway);
-  const number = desk.number(1_000) ?? '';
-  return desk.refusal(order(number), { nowMs: 1_000 + afterMs, state });
+const rejectionOf = (order: (number: string) => SignedOrder, afterMs = 100) => {
+  const validator = createValidator(gateway);
+  const number = validator.issueNonce(1_000) ?? '';
+  return validator.checkOrder(order(number), { nowMs: 1_000 + afterMs, state });
 };
 
 describe('an order from the control centre', () => {
   test('is accepted only once', () => {
-    const desk = deskOf(gateway);
-    const order = signed(operator, desk.number(0) ?? '');
-    expect(desk.refusal(order, { nowMs: 10, state })).toBeUndefined();
-    expect(desk.refusal(order, { nowMs: 20, state })).toContain('replayed order');
+    const validator = createValidator(gateway);
+    const order = signed(operator, validator.issueNonce(0) ?? '');
+    expect(validator.checkOrder(order, { nowMs: 10, state })).toBeUndefined();
+    expect(validator.checkOrder(order, { nowMs: 20, state })).toContain('replayed order');
   });
 
-  const refused: [string, ReturnType<typeof answerTo>, string][] = [
+  const rejections: [string, ReturnType<typeof rejectionOf>, string][] = [
     [
       'with a nonce that the gateway did not issue',
-      answerTo(() => signed(operator, 'mine')),
+      rejectionOf(() => signed(operator, 'mine')),
       'unknown nonce',
     ],
     [
       'for another district',
-      answerTo((number) => signed(ring(operators, 'village'), number, { district: 'village' })),
+      rejectionOf((number) => signed(ring(operators, 'village'), number, { district: 'village' })),
       'the order is addressed to village, but this district is town',
     ],
     [
       'signed for another district and readdressed to this one',
-      answerTo((number) => ({
+      rejectionOf((number) => ({
         ...signed(ring(operators, 'village'), number, { district: 'village' }),
         district: 'town',
       })),
@@ -90,17 +90,17 @@ describe('an order from the control centre', () => {
     ],
     [
       'that arrives after its lifetime',
-      answerTo((number) => signed(operator, number), 12_000),
+      rejectionOf((number) => signed(operator, number), 12_000),
       'it arrived after 12 s, but its lifetime was 10 s',
     ],
     [
       'whose lifetime was extended after signing',
-      answerTo((number) => ({ ...signed(operator, number), lifetimeMs: 20_000 }), 12_000),
+      rejectionOf((number) => ({ ...signed(operator, number), lifetimeMs: 20_000 }), 12_000),
       'no valid signature from an operator of town',
     ],
     [
       'whose command was modified after signing',
-      answerTo((number) => ({
+      rejectionOf((number) => ({
         ...signed(operator, number),
         command: { ...flash, order: 'dark' } as Command,
       })),
@@ -108,37 +108,37 @@ describe('an order from the control centre', () => {
     ],
     [
       'signed with an unknown key',
-      answerTo((number) => signed(ring({ ...operators, operator: newOperatorKey() }), number)),
+      rejectionOf((number) => signed(ring({ ...operators, operator: newOperatorKey() }), number)),
       'no valid signature from an operator of town',
     ],
     [
       'without a signature',
-      answerTo((number) => signed(undefined, number)),
+      rejectionOf((number) => signed(undefined, number)),
       'accepts only signed orders',
     ],
     [
       'with a command that only nodes may issue',
-      answerTo((number) =>
+      rejectionOf((number) =>
         signed(operator, number, { command: { kind: 'district.dismiss', node: 'n1' } }),
       ),
       'district.dismiss is not an operator command',
     ],
   ];
-  test.each(refused)('%s is rejected with a reason', (_, answer, reason) => {
-    expect(answer).toContain(reason);
+  test.each(rejections)('%s is rejected with a reason', (_, rejection, reason) => {
+    expect(rejection).toContain(reason);
   });
 
   test('with an invalid signature does not consume the nonce', () => {
-    const desk = deskOf(gateway);
-    const number = desk.number(0) ?? '';
+    const validator = createValidator(gateway);
+    const number = validator.issueNonce(0) ?? '';
     const order = signed(operator, number);
-    expect(desk.refusal({ ...order, lifetimeMs: 1 }, { nowMs: 1, state })).toContain(
+    expect(validator.checkOrder({ ...order, lifetimeMs: 1 }, { nowMs: 1, state })).toContain(
       'no valid signature from an operator',
     );
-    expect(desk.refusal(order, { nowMs: 2, state })).toBeUndefined();
+    expect(validator.checkOrder(order, { nowMs: 2, state })).toBeUndefined();
   });
 
-  test.each<[Ordered, string | undefined]>([
+  test.each<[RemoteCommand, string | undefined]>([
     [{ kind: 'preempt.call', ...call }, undefined],
     [{ kind: 'preempt.clear', id: 'a1/W' }, undefined],
     [{ kind: 'preempt.call', ...call, intersection: 'a2' }, 'may not issue commands for a2'],
@@ -146,15 +146,15 @@ describe('an order from the control centre', () => {
     [{ kind: 'alarm.acknowledge', about: 'n1', by: 'ann' }, 'may not acknowledge'],
   ])('signed with a restricted key is checked against the restrictions: %o', (command, reason) => {
     const ann = limited({ commands: ['preempt'], intersections: ['a1'] });
-    const answer = answerTo((number) => signed(ann, number, { command }));
-    if (reason === undefined) expect(answer).toBeUndefined();
-    else expect(answer).toContain(reason);
+    const rejection = rejectionOf((number) => signed(ann, number, { command }));
+    if (reason === undefined) expect(rejection).toBeUndefined();
+    else expect(rejection).toContain(reason);
   });
 
   test('signed with a restricted key cannot clear a preemption at another intersection', () => {
     const ann = limited({ commands: ['preempt'], intersections: ['a2'] });
     const command: Command = { kind: 'preempt.clear', id: 'a1/W' };
-    expect(answerTo((number) => signed(ann, number, { command }))).toContain(
+    expect(rejectionOf((number) => signed(ann, number, { command }))).toContain(
       'may not issue commands for a1',
     );
   });
@@ -162,38 +162,38 @@ describe('an order from the control centre', () => {
 
 describe('a gateway', () => {
   test('rejects a command that its own key does not permit, and names its key as the cause', () => {
-    const command: Ordered = { kind: 'priority.call', ...call };
-    expect(answerTo((number) => signed(operator, number, { command }))).toContain(
+    const command: RemoteCommand = { kind: 'priority.call', ...call };
+    expect(rejectionOf((number) => signed(operator, number, { command }))).toContain(
       'the key of the gateway of town does not permit this command: this key may not issue priority.call',
     );
   });
 
   test('reports which key or option is missing when it cannot accept orders', () => {
-    expect(deskOf(undefined).objection(true)).toContain('--unsigned-orders');
-    expect(deskOf(nodes).objection(true)).toContain('greenwave key limit');
-    expect(deskOf(gateway).objection(false)).toContain('--key-file');
-    expect(deskOf(gateway).objection(true)).toBeUndefined();
+    expect(createValidator(undefined).findObjection(true)).toContain('--unsigned-orders');
+    expect(createValidator(nodes).findObjection(true)).toContain('greenwave key limit');
+    expect(createValidator(gateway).findObjection(false)).toContain('--key-file');
+    expect(createValidator(gateway).findObjection(true)).toBeUndefined();
   });
 
   test('without keys accepts unsigned orders only if they are enabled, and each only once', () => {
-    const desk = deskOf(undefined, true);
-    const order = signed(undefined, desk.number(0) ?? '');
-    expect(desk.refusal(order, { nowMs: 1, state })).toBeUndefined();
-    expect(desk.refusal(order, { nowMs: 2, state })).toContain('replayed order');
-    const closed = deskOf(undefined);
-    const other = signed(undefined, closed.number(0) ?? '');
-    expect(closed.refusal(other, { nowMs: 1, state })).toContain(
+    const validator = createValidator(undefined, true);
+    const order = signed(undefined, validator.issueNonce(0) ?? '');
+    expect(validator.checkOrder(order, { nowMs: 1, state })).toBeUndefined();
+    expect(validator.checkOrder(order, { nowMs: 2, state })).toContain('replayed order');
+    const closed = createValidator(undefined);
+    const other = signed(undefined, closed.issueNonce(0) ?? '');
+    expect(closed.checkOrder(other, { nowMs: 1, state })).toContain(
       'has no operator key, so its gateway is read-only',
     );
   });
 
   test('stops issuing nonces at the limit, until the oldest nonces expire', () => {
-    const desk = deskOf(gateway);
-    const given = Array.from({ length: 10_001 }, () => desk.number(0));
-    expect(given.filter((number) => number === undefined)).toHaveLength(1);
-    expect(desk.number(LIFETIME_MS_MAX)).toBeUndefined();
-    expect(desk.number(LIFETIME_MS_MAX + 1)).toBeDefined();
-    const old = signed(operator, given[0] ?? '');
-    expect(desk.refusal(old, { nowMs: LIFETIME_MS_MAX + 2, state })).toContain('unknown nonce');
+    const validator = createValidator(gateway);
+    const issued = Array.from({ length: 10_001 }, () => validator.issueNonce(0));
+    expect(issued.filter((number) => number === undefined)).toHaveLength(1);
+    expect(validator.issueNonce(LIFETIME_MS_MAX)).toBeUndefined();
+    expect(validator.issueNonce(LIFETIME_MS_MAX + 1)).toBeDefined();
+    const old = signed(operator, issued[0] ?? '');
+    expect(validator.checkOrder(old, { nowMs: LIFETIME_MS_MAX + 2, state })).toContain('unknown nonce');
   });
 });

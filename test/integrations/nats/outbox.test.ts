@@ -3,11 +3,11 @@
  * outages.
  */
 import { describe, expect, test } from 'vitest';
-import { type Engine, Gateway } from '../../../integrations/nats/gateway.ts';
+import { type StorageEngine, Gateway } from '../../../integrations/nats/gateway.ts';
 import type { CityEvent, DistrictMap, Summary } from '../../../integrations/nats/messages.ts';
-import { WAITING_MAX } from '../../../integrations/nats/outbox.ts';
+import { QUEUED_EVENTS_MAX } from '../../../integrations/nats/outbox.ts';
 import { withDefaults } from '../../../protocol/district/whole-district.ts';
-import { random } from '../../../simulation/district/random.ts';
+import { createRandom } from '../../../simulation/district/random.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { crossroads } from '../../e2e/crossroads.ts';
 
@@ -18,33 +18,33 @@ const HOUR_MS = 3_600_000;
  * A fake server that two gateways share. It drops requests and acknowledgements at random, and can
  * be made unavailable.
  */
-class PlayedEngine implements Engine {
-  readonly kept: CityEvent[] = [];
+class FakeEngine implements StorageEngine {
+  readonly stored: CityEvent[] = [];
   readonly #ids = new Set<string>();
   summary: Summary | null = null;
-  isAway = false;
+  isDown = false;
   readonly #clock: VirtualClock;
-  readonly #chance: () => number;
+  readonly #random: () => number;
 
   constructor(clock: VirtualClock, seed: number) {
     this.#clock = clock;
-    this.#chance = random(seed, 'engine').next;
+    this.#random = createRandom(seed, 'engine').next;
   }
 
-  keep = (event: CityEvent, done: (isKept: boolean) => void): void => {
-    const isHeard = !this.isAway && this.#chance() > 0.2;
-    if (isHeard && !this.#ids.has(event.id)) this.kept.push(event);
-    if (isHeard) this.#ids.add(event.id);
-    const isAnswered = isHeard && this.#chance() > 0.2;
-    this.#clock.setTimeout(() => done(isAnswered), 1 + this.#chance() * 5_000);
+  keep = (event: CityEvent, done: (isStored: boolean) => void): void => {
+    const isReceived = !this.isDown && this.#random() > 0.2;
+    if (isReceived && !this.#ids.has(event.id)) this.stored.push(event);
+    if (isReceived) this.#ids.add(event.id);
+    const isAcknowledged = isReceived && this.#random() > 0.2;
+    this.#clock.setTimeout(() => done(isAcknowledged), 1 + this.#random() * 5_000);
   };
   replace = (message: Summary | DistrictMap): void => {
-    if (!this.isAway && 'term' in message) this.summary = message;
+    if (!this.isDown && 'term' in message) this.summary = message;
   };
-  lastSummary: Engine['lastSummary'] = (done) => done(this.summary);
+  lastSummary: StorageEngine['lastSummary'] = (done) => done(this.summary);
 }
 
-const open = (engine: Engine, clock: VirtualClock, gateway: string) => {
+const open = (engine: StorageEngine, clock: VirtualClock, gateway: string) => {
   const timers = { setTimeout: clock.setTimeout, clearTimeout: clock.clearTimeout };
   const one = new Gateway({
     district,
@@ -70,17 +70,17 @@ describe('event delivery from a gateway to its server', () => {
     'seed %i: every event that two gateways publish is stored exactly once',
     (seed) => {
       const clock = new VirtualClock(1_000);
-      const engine = new PlayedEngine(clock, seed);
+      const engine = new FakeEngine(clock, seed);
       const both = [open(engine, clock, 'one'), open(engine, clock, 'two')];
-      const { next } = random(seed, 'outages');
+      const { next } = createRandom(seed, 'outages');
       for (let index = 1; index <= 200; index += 1) {
-        engine.isAway = next() < 0.3;
+        engine.isDown = next() < 0.3;
         for (const one of both) commit(one, index);
         clock.run(clock.now() + next() * 10_000);
       }
-      engine.isAway = false;
+      engine.isDown = false;
       clock.run(clock.now() + HOUR_MS);
-      const ids = engine.kept.map(({ id }) => id);
+      const ids = engine.stored.map(({ id }) => id);
       expect(ids).toHaveLength(200);
       expect(new Set(ids).size).toBe(200);
     },
@@ -88,22 +88,22 @@ describe('event delivery from a gateway to its server', () => {
 
   test('after an outage that overflows the outbox, the number of lost events is reported', () => {
     const clock = new VirtualClock(1_000);
-    const engine = new PlayedEngine(clock, 1);
-    engine.isAway = true;
+    const engine = new FakeEngine(clock, 1);
+    engine.isDown = true;
     const gateway = open(engine, clock, 'one');
-    for (let index = 1; index <= WAITING_MAX + 1; index += 1) commit(gateway, index);
+    for (let index = 1; index <= QUEUED_EVENTS_MAX + 1; index += 1) commit(gateway, index);
     clock.run(clock.now() + 60_000);
-    engine.isAway = false;
+    engine.isDown = false;
     clock.run(clock.now() + 4 * HOUR_MS);
-    const lost = engine.kept.filter(({ kind }) => kind === 'unwatched');
+    const lost = engine.stored.filter(({ kind }) => kind === 'unwatched');
     expect(lost.map(({ text }) => text)).toEqual(['200 events were lost']);
-    expect(engine.kept[0]?.text).toBe('preemption p201 cleared');
-    expect(engine.kept).toHaveLength(WAITING_MAX - 200 + 2);
+    expect(engine.stored[0]?.text).toBe('preemption p201 cleared');
+    expect(engine.stored).toHaveLength(QUEUED_EVENTS_MAX - 200 + 2);
   });
 
   test('a starting gateway reports how long the district was unmonitored', () => {
     const clock = new VirtualClock(1_000);
-    const engine = new PlayedEngine(clock, 1);
+    const engine = new FakeEngine(clock, 1);
     const first = open(engine, clock, 'one');
     clock.run(60_500);
     first.close();
@@ -112,10 +112,10 @@ describe('event delivery from a gateway to its server', () => {
     clock.run(HOUR_MS);
     open(engine, clock, 'late');
     clock.run(2 * HOUR_MS);
-    expect(engine.kept).toMatchObject([
+    expect(engine.stored).toMatchObject([
       { kind: 'unwatched', text: 'no gateway was monitoring the district', atMs: HOUR_MS },
     ]);
-    const gapMs = HOUR_MS - (engine.kept[0]?.sinceMs ?? 0);
+    const gapMs = HOUR_MS - (engine.stored[0]?.sinceMs ?? 0);
     expect(gapMs).toBeGreaterThan(HOUR_MS - 81_500);
   });
 });

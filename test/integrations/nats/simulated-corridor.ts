@@ -6,23 +6,23 @@
 import { type Actor, createActor } from 'xstate';
 import { corridorMachine } from '../../../integrations/nats/corridor/corridor.ts';
 import { corridorCheck } from '../../../integrations/nats/corridor/corridor-messages.ts';
-import { bytesOf, read } from '../../../integrations/nats/messages.ts';
+import { encodeJson, decodeJson } from '../../../integrations/nats/messages.ts';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import type { LampsSeen } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Border, Intersection, Link } from '../../../protocol/district/district.ts';
 import { discoveryDefault, lan, type Timing } from '../../../protocol/district/timing.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
-import { crossroads } from '../../../simulation/district/town.ts';
-import type { Lit, Street } from '../../machines/coordination/exhaustive-bandwidth.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { createCrossroads } from '../../../simulation/district/town.ts';
+import type { GreenWindow, Street } from '../../machines/coordination/exhaustive-bandwidth.ts';
 
 const SPEED_MPS = 14;
-const LOOK_MS = 10_000;
+const POLL_INTERVAL_MS = 10_000;
 /** Wall-clock time at the start of the simulation. */
 const BEGIN_MS = Date.UTC(2026, 0, 5, 8);
 
 /** Position of each intersection along the street, and its green time for that street. */
-export const PLACES = [
+export const INTERSECTIONS = [
   ...[0, 410, 800, 1250, 1640, 2080].map((atM, k) => ({ atM, greenS: 24 + (k % 3) })),
   ...[2500, 2890, 3330, 3720, 4150, 4560].map((atM, k) => ({ atM, greenS: 25 + (k % 2) })),
 ] as const;
@@ -31,7 +31,7 @@ export const PLACES = [
  * Timing with longer message intervals than usual. It speeds up the simulation, and no test depends
  * on the intervals.
  */
-const calm = (): Timing => ({
+const relaxedTiming = (): Timing => ({
   ...lan(),
   beatMs: 1_600,
   heartbeatTimeoutMs: 15_000,
@@ -44,12 +44,12 @@ const calm = (): Timing => ({
   clockDriftPpmMax: 200,
 });
 
-const nameOf = (place: number) => `x${String(place + 1).padStart(2, '0')}`;
+const nameOf = (index: number) => `x${String(index + 1).padStart(2, '0')}`;
 
 /** Creates an intersection on the west-east street, with longer greens than the default. */
-const intersectionAt = (place: number): Intersection => {
-  const { atM, greenS } = PLACES[place] ?? { atM: 0, greenS: 0 };
-  const plain = crossroads(nameOf(place).slice(1), place, PLACES.length);
+const intersectionAt = (index: number): Intersection => {
+  const { atM, greenS } = INTERSECTIONS[index] ?? { atM: 0, greenS: 0 };
+  const plain = createCrossroads(nameOf(index).slice(1), index, INTERSECTIONS.length);
   return {
     ...plain,
     position: [atM, 0],
@@ -59,7 +59,7 @@ const intersectionAt = (place: number): Intersection => {
         id: '0',
         offsetS: 0,
         steps: [
-          { stage: 'ns', greenS: 22 + (place % 4) },
+          { stage: 'ns', greenS: 22 + (index % 4) },
           { stage: 'ew', greenS },
         ],
       },
@@ -67,9 +67,9 @@ const intersectionAt = (place: number): Intersection => {
   };
 };
 
-const linksAfter = (place: number): Link[] => {
-  const [here, next] = [nameOf(place), nameOf(place + 1)];
-  const lengthM = (PLACES[place + 1]?.atM ?? 0) - (PLACES[place]?.atM ?? 0);
+const linksAfter = (index: number): Link[] => {
+  const [here, next] = [nameOf(index), nameOf(index + 1)];
+  const lengthM = (INTERSECTIONS[index + 1]?.atM ?? 0) - (INTERSECTIONS[index]?.atM ?? 0);
   const street = { lengthM, speedMps: SPEED_MPS, fromGroups: ['EW'], toGroups: ['EW'] };
   return [
     { from: here, to: next, ...street },
@@ -82,21 +82,21 @@ export interface DistrictOnStreet extends District {
 }
 
 /** Splits the street into districts of equal size, one for each name. */
-export const streetOf = (names: readonly string[]): DistrictOnStreet[] => {
-  const size = PLACES.length / names.length;
+export const splitStreet = (names: readonly string[]): DistrictOnStreet[] => {
+  const size = INTERSECTIONS.length / names.length;
   return names.map((name, k) => {
     const [from, until] = [k * size, (k + 1) * size];
-    const places = Array.from({ length: size }, (_, j) => from + j);
-    const borderTo = (district: string | undefined, place: number): Border[] =>
-      district === undefined ? [] : linksAfter(place).map((link) => ({ ...link, district }));
+    const indexes = Array.from({ length: size }, (_, j) => from + j);
+    const borderTo = (district: string | undefined, index: number): Border[] =>
+      district === undefined ? [] : linksAfter(index).map((link) => ({ ...link, district }));
     return {
       name,
       expect: size,
       plans: [],
-      timing: calm(),
+      timing: relaxedTiming(),
       discovery: discoveryDefault,
-      intersections: places.map(intersectionAt),
-      links: places.slice(1).flatMap((place) => linksAfter(place - 1)),
+      intersections: indexes.map(intersectionAt),
+      links: indexes.slice(1).flatMap((index) => linksAfter(index - 1)),
       borders: [...borderTo(names[k - 1], from - 1), ...borderTo(names[k + 1], until - 1)],
     };
   });
@@ -104,7 +104,7 @@ export const streetOf = (names: readonly string[]): DistrictOnStreet[] => {
 
 interface Member {
   readonly filed: DistrictOnStreet;
-  readonly city: City;
+  readonly city: Simulation;
   readonly gateway: Actor<typeof corridorMachine>;
   /**
    * The actual error of the gateway's wall clock. `boundMs` is the error bound that the gateway
@@ -134,11 +134,11 @@ export class SimulatedStreet {
   readonly refused: string[] = [];
 
   constructor(names: readonly string[], { seed = 1, boundMs = 50 } = {}) {
-    this.members = streetOf(names).map((filed, k) => {
-      const city = createCity({
+    this.members = splitStreet(names).map((filed, k) => {
+      const city = createSimulation({
         seed: seed + k,
         district: filed,
-        shown: (seen) => this.#see(seen),
+        shown: (seen) => this.#recordLamps(seen),
         clocks: { offsetMsMax: 1e6, driftPpmMax: 50 },
       });
       const gateway = createActor(corridorMachine, { input: { corridor: 'main', filed } });
@@ -150,7 +150,7 @@ export class SimulatedStreet {
         isGone: false,
         wrongMs: k % 2 === 0 ? boundMs : -boundMs,
       };
-      gateway.on('corridor.tell', ({ message }) => this.#messages.push(bytesOf(message)));
+      gateway.on('corridor.tell', ({ message }) => this.#messages.push(encodeJson(message)));
       gateway.on('corridor.refuse', ({ problems }) => this.refused.push(...problems));
       gateway.on('corridor.adopt', ({ plan }) => {
         this.adopted.push(`${filed.name} ${plan.id}`);
@@ -190,12 +190,12 @@ export class SimulatedStreet {
   async run(minutes: number): Promise<void> {
     const untilMs = this.#nowMs + minutes * 60_000;
     while (this.#nowMs < untilMs) {
-      this.#nowMs += LOOK_MS;
+      this.#nowMs += POLL_INTERVAL_MS;
       for (const { city } of this.members) {
         await city.run(this.#nowMs);
         if (city.violations.length > 0) throw new Error(JSON.stringify(city.violations));
       }
-      for (const member of this.members) if (!member.isGone) this.#look(member);
+      for (const member of this.members) if (!member.isGone) this.#poll(member);
       this.#deliver();
     }
   }
@@ -203,15 +203,15 @@ export class SimulatedStreet {
   /** Returns the street with the last completed green that each intersection showed. */
   seen(names: readonly string[] = this.members.map(({ filed }) => filed.name)): Street {
     const cycleS = this.planOf(names[0] ?? '')?.cycleS ?? Number.NaN;
-    const places = names.flatMap((name) => this.member(name).filed.intersections);
-    const firstM = places[0]?.position[0] ?? 0;
+    const intersections = names.flatMap((name) => this.member(name).filed.intersections);
+    const firstM = intersections[0]?.position[0] ?? 0;
     return {
       cycleS,
-      lights: places.map(({ id, position: [atM] }) => {
+      lights: intersections.map(({ id, position: [atM] }) => {
         const isOver = ({ untilMs }: Green) => Number.isFinite(untilMs);
         const last = this.#greens.get(id)?.findLast(isOver);
         const { fromMs, untilMs } = last ?? { fromMs: 0, untilMs: 0 };
-        const green: Lit = [(fromMs / 1000) % cycleS, (untilMs - fromMs) / 1000];
+        const green: GreenWindow = [(fromMs / 1000) % cycleS, (untilMs - fromMs) / 1000];
         const travelS = (atM - firstM) / SPEED_MPS;
         return { out: green, outS: travelS, back: green, backS: travelS };
       }),
@@ -225,7 +225,7 @@ export class SimulatedStreet {
       : (city.place(node).stateOf('replica')?.context as Replica | undefined);
   }
 
-  #look(member: Member): void {
+  #poll(member: Member): void {
     const { city, gateway, wrongMs, boundMs } = member;
     const [node = ''] = city.running();
     const state = this.#replicaOf(member)?.state;
@@ -249,7 +249,7 @@ export class SimulatedStreet {
 
   #deliver(): void {
     for (const bytes of this.#messages.splice(0)) {
-      const message = read(bytes, corridorCheck);
+      const message = decodeJson(bytes, corridorCheck);
       if (!message) throw new Error('a gateway sent an invalid corridor message');
       for (const { gateway, wrongMs, isGone } of this.members) {
         const atMs = BEGIN_MS + this.#nowMs + wrongMs;
@@ -258,7 +258,7 @@ export class SimulatedStreet {
     }
   }
 
-  #see({ t, intersection, lamps }: LampsSeen): void {
+  #recordLamps({ t, intersection, lamps }: LampObservation): void {
     const greens = this.#greens.get(intersection) ?? [];
     this.#greens.set(intersection, greens);
     const last = greens.at(-1);

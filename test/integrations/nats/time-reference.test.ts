@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
-  boundOfChrony,
-  isGoodReference,
+  parseChronyBound,
+  isAccurateEnough,
 } from '../../../integrations/nats/corridor/time-reference.ts';
 
 const line = (fields: Readonly<Record<number, string>> = {}) =>
@@ -25,11 +25,11 @@ const line = (fields: Readonly<Record<number, string>> = {}) =>
     '64.2',
     'Normal',
   ]
-    .map((field, place) => fields[place] ?? field)
+    .map((field, index) => fields[index] ?? field)
     .join(',');
 
 test('the error bound is the sum of the offset, the root dispersion and half the root delay', () => {
-  expect(boundOfChrony(`${line()}\n`)).toBeCloseTo(20, 6);
+  expect(parseChronyBound(`${line()}\n`)).toBeCloseTo(20, 6);
 });
 
 describe('the error bound is unknown', () => {
@@ -41,7 +41,7 @@ describe('the error bound is unknown', () => {
     ['an error message', '506 Cannot talk to daemon'],
     ['empty output', ''],
   ])('for %s', (_, output) => {
-    expect(boundOfChrony(output)).toBeNull();
+    expect(parseChronyBound(output)).toBeNull();
   });
 });
 
@@ -51,5 +51,5 @@ test.each([
   [251, false],
   [null, false],
 ])('a clock with an error bound of %s ms is accurate enough: %s', (boundMs, isGood) => {
-  expect(isGoodReference(boundMs)).toBe(isGood);
+  expect(isAccurateEnough(boundMs)).toBe(isGood);
 });

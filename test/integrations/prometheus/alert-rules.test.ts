@@ -46,7 +46,7 @@ const node = 'district="d", node="n1", intersection="x1"';
 const lamps = 'district="d", intersection="x1"';
 
 /** The input series that trigger each alert. A leading number gives the series a constant value. */
-const trouble: Readonly<Record<string, readonly string[]>> = {
+const faultSeries: Readonly<Record<string, readonly string[]>> = {
   LampsLatched: [`greenwave_lamps_latched{${lamps}}`],
   LampsMismatched: [`greenwave_alarm{${node}, alarm="lampsMismatched"}`],
   StoreFailed: [`greenwave_alarm{${node}, alarm="storeFailed"}`],
@@ -77,7 +77,7 @@ const seriesOf = (text: string) => {
 
 test('every alert has a test case', () => {
   expect(
-    Object.keys(trouble)
+    Object.keys(faultSeries)
       .map((name) => `Greenwave${name}`)
       .sort(),
   ).toEqual([...alerts].sort());
@@ -92,18 +92,18 @@ test.skipIf(!promtool)('each alert is inactive at first, and fires when the faul
     expr: `count(ALERTS{alertname="Greenwave${name}", alertstate="firing"}) or vector(0)`,
     exp_samples: [{ labels: '{}', value: count }],
   });
-  const trials = {
+  const ruleTests = {
     rule_files: [file],
     evaluation_interval: '1m',
-    tests: Object.entries(trouble).map(([name, series]) => ({
+    tests: Object.entries(faultSeries).map(([name, series]) => ({
       interval: '1m',
       input_series: series.map(seriesOf),
       promql_expr_test: [firing(name, 0, 0), firing(name, 30, 1)],
     })),
   };
   // JSON is valid YAML.
-  const trial = join(folder, 'tests.yml');
-  writeFileSync(trial, JSON.stringify(trials));
+  const testFile = join(folder, 'tests.yml');
+  writeFileSync(testFile, JSON.stringify(ruleTests));
   expect(runPromtool(['check', 'rules', file])).toContain(`${alerts.length} rules found`);
-  expect(runPromtool(['test', 'rules', trial])).toContain('SUCCESS');
+  expect(runPromtool(['test', 'rules', testFile])).toContain('SUCCESS');
 });

@@ -6,12 +6,12 @@ import { exposition } from '../../../integrations/prometheus/exposition.ts';
 import type { HostReading } from '../../../integrations/prometheus/host-reader.ts';
 import { metricTable } from '../../../integrations/prometheus/metric-table.ts';
 import { alarmTable } from '../../../protocol/alarms.ts';
-import type { NodeStatus, ProcessFigures } from '../../../protocol/host-status.ts';
+import type { NodeStatus, ProcessMetrics } from '../../../protocol/host-status.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { ROOT } from '../../source-text.ts';
 import { promtool, runPromtool } from './prometheus-tools.ts';
 
-const process: ProcessFigures = { pid: 7, cpuS: 1.5, memoryBytes: 5e7, lateMs: 12 };
+const process: ProcessMetrics = { pid: 7, cpuS: 1.5, memoryBytes: 5e7, lateMs: 12 };
 
 const status: NodeStatus = {
   type: 'node.status',
@@ -59,7 +59,7 @@ const host: HostReading = {
   drivers: [lamps('a1', 'latched'), lamps('a2', 'steady')],
 };
 
-const written = await exposition(host);
+const output = await exposition(host);
 const at = 'district="arterial",node="n1",intersection="a1"';
 
 test.each([
@@ -82,15 +82,15 @@ test.each([
   `greenwave_event_loop_lateness_seconds{${at},process="node"} 0.012`,
   'greenwave_process_cpu_seconds_total{district="arterial",node="",intersection="a1",process="lamps"} 1.5',
 ])('the output contains %s', (line) => {
-  expect(written.split('\n')).toContain(line);
+  expect(output.split('\n')).toContain(line);
 });
 
 test('a lamp driver that serves several intersections is reported as one process', () => {
-  expect(written.match(/_cpu_seconds_total\{.*process="lamps"/g)).toHaveLength(1);
+  expect(output.match(/_cpu_seconds_total\{.*process="lamps"/g)).toHaveLength(1);
 });
 
 test.skipIf(!promtool)('promtool reports no problems with the metrics', () => {
-  expect(runPromtool(['check', 'metrics'], written)).toBe('');
+  expect(runPromtool(['check', 'metrics'], output)).toBe('');
 });
 
 test('docs/metrics.md has a row for each metric and each alarm type', () => {

@@ -14,7 +14,7 @@ export const hasOfficialSchemas = existsSync(FOLDER);
 
 type Json = Readonly<Record<string, unknown>>;
 
-const partAt = (file: string, pointer: string): unknown => {
+const readAtPointer = (file: string, pointer: string): unknown => {
   const whole: unknown = JSON.parse(readFileSync(file, 'utf8'));
   const steps = pointer.split('/').filter((step) => step !== '');
   return steps.reduce<unknown>((part, step) => (part as Json)[step], whole);
@@ -24,29 +24,29 @@ const partAt = (file: string, pointer: string): unknown => {
  * Converts a pattern from Ruby syntax. A pattern with a subexpression call (`\g<…>`) is dropped,
  * because JavaScript cannot express it.
  */
-const patternOf = (pattern: unknown): { readonly pattern?: string } =>
+const convertPattern = (pattern: unknown): { readonly pattern?: string } =>
   typeof pattern === 'string' && !pattern.includes('\\g<')
     ? { pattern: pattern.replaceAll('\\-', '-').replace('(?-mix:', '(?:') }
     : {};
 
-const withParts = (part: unknown, file: string): unknown => {
-  if (Array.isArray(part)) return part.map((one) => withParts(one, file));
+const inlineRefs = (part: unknown, file: string): unknown => {
+  if (Array.isArray(part)) return part.map((one) => inlineRefs(one, file));
   if (typeof part !== 'object' || part === null) return part;
   const { $ref, pattern, ...rest } = part as Json;
   const own = Object.fromEntries(
-    Object.entries(rest).map(([key, value]) => [key, withParts(value, file)]),
+    Object.entries(rest).map(([key, value]) => [key, inlineRefs(value, file)]),
   );
-  Object.assign(own, patternOf(pattern));
+  Object.assign(own, convertPattern(pattern));
   if (typeof $ref !== 'string') return own;
   const [name = '', pointer = ''] = $ref.split('#');
-  const there = name === '' ? file : resolve(dirname(file), name);
-  return { ...own, allOf: [withParts(partAt(there, pointer), there)] };
+  const targetFile = name === '' ? file : resolve(dirname(file), name);
+  return { ...own, allOf: [inlineRefs(readAtPointer(targetFile, pointer), targetFile)] };
 };
 
 const checks = hasOfficialSchemas
   ? FILES.map((name) => {
       const file = join(FOLDER, name);
-      return Compile(withParts(partAt(file, ''), file) as object);
+      return Compile(inlineRefs(readAtPointer(file, ''), file) as object);
     })
   : [];
 

@@ -6,40 +6,40 @@ import { expect } from 'vitest';
 import { Site, type SiteOptions } from '../../../integrations/rsmp/session/site.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { officialErrors } from './official-schemas.ts';
-import { names, type Sample, sampleEquipment } from './sample-equipment.ts';
+import { names, type SampleEquipment, sampleEquipment } from './sample-equipment.ts';
 
-export type Told = Readonly<Record<string, unknown>> & {
+export type RsmpMessage = Readonly<Record<string, unknown>> & {
   readonly type: string;
   readonly mId?: string;
 };
 
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
-export class PlayedSite {
+export class SiteHarness {
   readonly clock = new VirtualClock();
-  readonly equipment: Sample = sampleEquipment(this.clock.now);
+  readonly equipment: SampleEquipment = sampleEquipment(this.clock.now);
   readonly site: Site;
   readonly notes: string[] = [];
   /** The reason that the site gave for closing the connection. */
   closed: string | undefined;
   /** True if the supervisor acknowledges the messages that it receives. */
-  isAttentive = true;
-  #told: Told[] = [];
+  isAcknowledging = true;
+  #received: RsmpMessage[] = [];
   #count = 0;
 
   constructor(options: Partial<SiteOptions> = {}) {
     this.site = new Site({
       names,
-      list: '1.2.1',
+      sxlVersion: '1.2.1',
       clock: this.clock,
       equipment: this.equipment,
       timing: { acknowledgeMs: 30_000, watchdogMs: 60_000 },
       newId: () => this.newId(),
-      write: (text) => this.#hear(JSON.parse(text) as Told),
+      write: (text) => this.#onMessage(JSON.parse(text) as RsmpMessage),
       close: (reason) => {
         this.closed = reason;
       },
-      note: (text) => void this.notes.push(text),
+      onWarning: (text) => void this.notes.push(text),
       ...options,
     });
   }
@@ -49,26 +49,26 @@ export class PlayedSite {
     return `00000000-0000-4000-8000-${`${this.#count}`.padStart(12, '0')}`;
   }
 
-  #hear(message: Told): void {
+  #onMessage(message: RsmpMessage): void {
     expect({ message, errors: officialErrors(message) }).toEqual({ message, errors: [] });
-    this.#told.push(message);
-    if (this.isAttentive && message.mId !== undefined) {
-      this.clock.setTimeout(() => this.say({ type: 'MessageAck', oMId: message.mId }), 1);
+    this.#received.push(message);
+    if (this.isAcknowledging && message.mId !== undefined) {
+      this.clock.setTimeout(() => this.send({ type: 'MessageAck', oMId: message.mId }), 1);
     }
   }
 
   /** Returns the messages that the site has sent since the last call, except acknowledgements. */
-  told(): Told[] {
-    const told = this.#told;
-    this.#told = [];
-    return told.filter(({ type }) => type !== 'MessageAck');
+  takeMessages(): RsmpMessage[] {
+    const messages = this.#received;
+    this.#received = [];
+    return messages.filter(({ type }) => type !== 'MessageAck');
   }
 
   /** Sends a message to the site and returns the message id. */
-  say(message: Told, isOfficial = true): string {
+  send(message: RsmpMessage, shouldValidate = true): string {
     const mId = this.newId();
     const whole = { mType: 'rSMsg', ...('oMId' in message ? {} : { mId }), ...message };
-    if (isOfficial) {
+    if (shouldValidate) {
       expect({ whole, errors: officialErrors(whole) }).toEqual({ whole, errors: [] });
     }
     this.site.receive(JSON.stringify(whole));
@@ -76,16 +76,16 @@ export class PlayedSite {
   }
 
   /** Advances virtual time and lets pending promises settle. */
-  async pass(ms: number): Promise<void> {
+  async advance(ms: number): Promise<void> {
     const untilMs = this.clock.now() + ms;
     while (this.clock.now() < untilMs) {
-      this.clock.run(Math.min(untilMs, this.clock.now() + LOOK_MS));
+      this.clock.run(Math.min(untilMs, this.clock.now() + POLL_INTERVAL_MS));
       for (let k = 0; k < 5; k += 1) await Promise.resolve();
-      this.site.look();
+      this.site.poll();
     }
   }
 
-  version(): Told {
+  version(): RsmpMessage {
     return {
       type: 'Version',
       RSMP: [{ vers: '3.2.2' }],
@@ -96,11 +96,11 @@ export class PlayedSite {
 
   /** Opens the connection and completes the version and watchdog handshake. */
   async connect(): Promise<void> {
-    this.site.opened();
-    await this.pass(LOOK_MS);
-    this.say(this.version());
-    await this.pass(LOOK_MS);
-    this.say({ type: 'Watchdog', wTs: '2026-12-24T12:00:00.000Z' });
-    await this.pass(LOOK_MS);
+    this.site.handleOpen();
+    await this.advance(POLL_INTERVAL_MS);
+    this.send(this.version());
+    await this.advance(POLL_INTERVAL_MS);
+    this.send({ type: 'Watchdog', wTs: '2026-12-24T12:00:00.000Z' });
+    await this.advance(POLL_INTERVAL_MS);
   }
 }

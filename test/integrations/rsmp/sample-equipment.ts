@@ -16,8 +16,8 @@ export const controller: Controller = {
   nowMs: START_MS,
   position: 'control',
   groups: [
-    { number: 1, lamp: 'green', sinceS: 1, minGreenS: 5, isWanted: true },
-    { number: 2, lamp: 'red', sinceS: 9, minGreenS: 5, isWanted: false },
+    { number: 1, lamp: 'green', sinceS: 1, minGreenS: 5, hasDemand: true },
+    { number: 2, lamp: 'red', sinceS: 9, minGreenS: 5, hasDemand: false },
   ],
   detectors: [{ number: 1, isOn: true, isForced: false }],
   inputs: [{ number: 1, isOn: false, isForced: false }],
@@ -27,7 +27,7 @@ export const controller: Controller = {
   isCoordinated: true,
   stage: 1,
   plan: 1,
-  isPlanOrdered: false,
+  isPlanForced: false,
   cycleS: 70,
   baseCycleS: 12,
   ownCycleS: 7,
@@ -39,7 +39,7 @@ export const controller: Controller = {
   routes: [],
   lastRoute: 1,
   priorities: [],
-  bandTimeoutM: 0,
+  bandTimeoutMinutes: 0,
   version: 'Greenwave',
   parameters: { base64: 'e30=', sha256: '44136fa3', sinceMs: START_MS },
   count: () => ({ startMs: START_MS, byDetector: new Map([[1, { vehicles: 3, occupancy: 20 }]]) }),
@@ -57,29 +57,29 @@ export const names: SiteNames = {
   },
 };
 
-export interface Sample extends Equipment {
-  present: Partial<Controller>;
-  standing: RaisedAlarm[];
-  readonly given: Command[];
+export interface SampleEquipment extends Equipment {
+  controllerOverrides: Partial<Controller>;
+  activeAlarms: RaisedAlarm[];
+  readonly receivedCommands: Command[];
   /** Produces the district's response to a command. */
-  answer: () => Promise<void>;
+  respond: () => Promise<void>;
 }
 
-export const sampleEquipment = (now: () => number): Sample => {
-  const sample: Sample = {
-    present: {},
-    standing: [],
-    given: [],
-    answer: async () => {},
+export const sampleEquipment = (now: () => number): SampleEquipment => {
+  const sample: SampleEquipment = {
+    controllerOverrides: {},
+    activeAlarms: [],
+    receivedCommands: [],
+    respond: async () => {},
     nowMs: () => START_MS + now(),
-    controller: () => ({ ...controller, nowMs: START_MS + now(), ...sample.present }),
-    alarms: () => sample.standing,
+    controller: () => ({ ...controller, nowMs: START_MS + now(), ...sample.controllerOverrides }),
+    alarms: () => sample.activeAlarms,
     acknowledge: () => {},
-    refusal: ({ values: { securityCode } }) =>
+    authorise: ({ values: { securityCode } }) =>
       securityCode === 'wrong' ? 'Incorrect security code' : undefined,
-    carryOut: (command) => {
-      sample.given.push(command);
-      return sample.answer();
+    execute: (command) => {
+      sample.receivedCommands.push(command);
+      return sample.respond();
     },
   };
   return sample;

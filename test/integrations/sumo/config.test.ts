@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { readSumoConfig } from '../../../integrations/sumo/config.ts';
 import { SumoError } from '../../../integrations/sumo/error.ts';
 
-const configured = (...options: string[]) =>
+const parseOptions = (...options: string[]) =>
   readSumoConfig(`<configuration>\n<input>${options.join('')}</input>\n</configuration>`);
 
 test('the network, the additional files and the begin and end times are parsed', () => {
   expect(
-    configured(
+    parseOptions(
       '<net-file value="town.net.xml"/>',
       '<additional-files value="a.xml, b.xml,c.xml"/>',
       '<begin value="25200"/><end value="1:08:00:00.5"/>',
@@ -24,7 +24,7 @@ test('the network, the additional files and the begin and end times are parsed',
 });
 
 test('SUMO’s short option names are accepted, and an end time of -1 means no end', () => {
-  expect(configured('<n value="x.net.xml"/>', '<a value="d.xml"/>', '<e value="-1"/>')).toEqual({
+  expect(parseOptions('<n value="x.net.xml"/>', '<a value="d.xml"/>', '<e value="-1"/>')).toEqual({
     values: expect.any(Map),
     network: 'x.net.xml',
     additional: ['d.xml'],
@@ -57,7 +57,7 @@ test('CDATA sections, character references and percent-encoding are decoded', ()
 });
 
 test('file names are separated only by commas', () => {
-  const { additional } = configured(
+  const { additional } = parseOptions(
     '<n v="x"/>',
     '<additional-files value="my types.xml, b.xml"/>',
   );

@@ -3,13 +3,13 @@
  */
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { crossing, twoLights } from './read-fixture.ts';
+import { importTwoLights, twoLights } from './read-fixture.ts';
 
 const NIGHT = 'GGgrGGG';
 
 describe('a program with a conflict', () => {
   test('is reported with its location and links, and is not imported', async () => {
-    const { west, warnings } = await crossing();
+    const { west, warnings } = await importTwoLights();
     expect(west.programs?.map(({ id }) => id)).toEqual(['day']);
     expect(warnings).toEqual([
       {
@@ -25,7 +25,7 @@ describe('a program with a conflict', () => {
 
   test('provides the stages, without the conflicting links, if it is the only program', async () => {
     const onlyNight = twoLights.replace(/<tlLogic id="west"[^>]*"day"[\s\S]*?<\/tlLogic>/, '');
-    const { district, west, warnings } = await crossing(onlyNight);
+    const { district, west, warnings } = await importTwoLights(onlyNight);
     expect(checkDistrict(district)).toHaveProperty('district');
     expect(west.stages).toEqual([
       { id: 's1', green: ['E-s', 'W-sr'], permissive: ['S-r'] },
@@ -41,7 +41,7 @@ describe('a program with a conflict', () => {
 
   test('is run with generated transitions if only a yellow phase has the conflict', async () => {
     const text = twoLights.replace('rryysrr', 'rryysrG');
-    const { west, warnings } = await crossing(text);
+    const { west, warnings } = await importTwoLights(text);
     expect(west.programs).toMatchObject([{ id: 'day' }]);
     expect(west.stages.map(({ id }) => id)).toEqual(['s1', 's2', 's3']);
     expect(warnings.some(({ place }) => place === 'west program day phase 6 (rryysrG)')).toBe(true);
@@ -49,7 +49,7 @@ describe('a program with a conflict', () => {
 
   test('includes a permissive green that is not required to yield to a green foe', async () => {
     // Link 5 has priority over link 1, so it does not yield even in state `g`.
-    const { west, warnings } = await crossing(twoLights.replaceAll('GggrGGG', 'GGgrggg'));
+    const { west, warnings } = await importTwoLights(twoLights.replaceAll('GggrGGG', 'GGgrggg'));
     expect(west.stages.some(({ green }) => green.includes('E-l') && green.includes('W-s'))).toBe(
       false,
     );

@@ -1,7 +1,7 @@
 /** Tests the placement of detectors, and the content of the generated detector file. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type ApproachLane, approachLanes } from '../../../integrations/sumo/approach.ts';
-import { areaSites, detectorsFile, loopSites } from '../../../integrations/sumo/detectors.ts';
+import { type ApproachLane, findApproachLanes } from '../../../integrations/sumo/approach.ts';
+import { computeAreaSites, formatDetectorsFile, computeLoopSites } from '../../../integrations/sumo/detectors.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import { importText, twoLights } from './read-fixture.ts';
 
@@ -9,7 +9,7 @@ let lanes: readonly ApproachLane[];
 
 beforeAll(async () => {
   const { district } = await importText(twoLights);
-  lanes = approachLanes(district.intersections, await readSumoNetwork([twoLights]));
+  lanes = findApproachLanes(district.intersections, await readSumoNetwork([twoLights]));
 });
 
 describe('approach lanes', () => {
@@ -32,15 +32,15 @@ describe('approach lanes', () => {
   });
 
   test('extend upstream through unsignalised junctions, and end at a merge', () => {
-    const ways = new Map(lanes.map((one) => [one.id, one]));
-    expect(ways.get('ew2_0')?.stretches.map(({ lane, endM }) => [lane.id, endM])).toEqual([
+    const lanesById = new Map(lanes.map((one) => [one.id, one]));
+    expect(lanesById.get('ew2_0')?.stretches.map(({ lane, endM }) => [lane.id, endM])).toEqual([
       ['ew2_0', 0],
       ['ew1_0', 138],
     ]);
-    expect(ways.get('ew2_0')?.reachM).toBe(200);
+    expect(lanesById.get('ew2_0')?.reachM).toBe(200);
     // Two lanes merge into we2_0.
-    expect(ways.get('we2_0')?.stretches.map(({ lane }) => lane.id)).toEqual(['we2_0']);
-    expect(ways.get('we2_0')?.reachM).toBe(138);
+    expect(lanesById.get('we2_0')?.stretches.map(({ lane }) => lane.id)).toEqual(['we2_0']);
+    expect(lanesById.get('we2_0')?.reachM).toBe(138);
   });
 });
 
@@ -49,14 +49,14 @@ describe('loops', () => {
     const stretches = (one: ApproachLane) =>
       one.stretches.map((part) => ({ ...part, lane: { ...part.lane, kind: 'bicycle' as const } }));
     const cycling = lanes.map((one) => ({ ...one, stretches: stretches(one) }));
-    const site = loopSites(cycling).find(({ id }) => id.endsWith('in_0'));
+    const site = computeLoopSites(cycling).find(({ id }) => id.endsWith('in_0'));
     expect(site).toMatchObject({ positionM: 180, lengthM: 9.9, distanceM: 2 });
-    expect(detectorsFile(site ? [site] : [], [])).toContain('pos="180" length="9.9"');
+    expect(formatDetectorsFile(site ? [site] : [], [])).toContain('pos="180" length="9.9"');
   });
 
   test('are placed at each stop line, and five seconds upstream of it', () => {
     const at = (lane: string) =>
-      loopSites(lanes)
+      computeLoopSites(lanes)
         .filter((site) => site.lanes.includes(lane))
         .map(({ place, lane: where, positionM, distanceM }) => [
           place,
@@ -76,7 +76,7 @@ describe('loops', () => {
 
   describe('upstream', () => {
     const lane = { kind: 'vehicle', speedMps: 10, shape: [] } as const;
-    const way = (id: string, parts: readonly (readonly [number, boolean])[]): ApproachLane => {
+    const approach = (id: string, parts: readonly (readonly [number, boolean])[]): ApproachLane => {
       let endM = 0;
       const stretches = parts.map(([lengthM, isJoined], k) => {
         const part = { lane: { ...lane, id: `${id}${k}`, lengthM }, endM, isJoined };
@@ -87,15 +87,15 @@ describe('loops', () => {
       return { ...about, id, stretches, reachM: endM };
     };
     const distances = (lanes: readonly ApproachLane[]) =>
-      loopSites(lanes).flatMap(({ place, distanceM }) => (place === 'advance' ? [distanceM] : []));
+      computeLoopSites(lanes).flatMap(({ place, distanceM }) => (place === 'advance' ? [distanceM] : []));
 
     test('are aligned across all lanes of a street', () => {
-      expect(distances([way('a', [[200, false]]), way('b', [[40, false]])])).toEqual([26, 26]);
+      expect(distances([approach('a', [[200, false]]), approach('b', [[40, false]])])).toEqual([26, 26]);
     });
 
     test('are placed downstream of a merge, unless the merge is too close to the stop line', () => {
       const from = (lengthM: number) => [
-        way('a', [
+        approach('a', [
           [lengthM, true],
           [200, false],
         ]),
@@ -105,8 +105,8 @@ describe('loops', () => {
     });
 
     test('are placed beyond the first metres of a long lane, where vehicles are inserted', () => {
-      expect(distances([way('a', [[50, false]])])).toEqual([36]);
-      expect(distances([way('a', [[20, false]])])).toEqual([19.9]);
+      expect(distances([approach('a', [[50, false]])])).toEqual([36]);
+      expect(distances([approach('a', [[20, false]])])).toEqual([19.9]);
     });
   });
 
@@ -125,7 +125,7 @@ describe('loops', () => {
       ],
     });
     const pockets = [pocket('left_0', 'W-l'), pocket('through_0', 'W-s')];
-    const sites = loopSites(pockets).filter(({ place }) => place === 'advance');
+    const sites = computeLoopSites(pockets).filter(({ place }) => place === 'advance');
     expect(sites).toMatchObject([
       {
         lane: 'far_0',
@@ -136,7 +136,7 @@ describe('loops', () => {
       },
     ]);
     expect(
-      areaSites(pockets).map(({ lane, nearM, farM, groups }) => [lane, nearM, farM, groups]),
+      computeAreaSites(pockets).map(({ lane, nearM, farM, groups }) => [lane, nearM, farM, groups]),
     ).toEqual([
       ['left_0', 0, 30, ['W-l']],
       ['far_0', 40, 200, ['W-l', 'W-s']],
@@ -154,14 +154,14 @@ describe('loops', () => {
       speedMps: 10,
       reachM: 1,
     };
-    const sites = loopSites([{ ...short, stretches: [{ lane, endM: 0, isJoined: false }] }]);
+    const sites = computeLoopSites([{ ...short, stretches: [{ lane, endM: 0, isJoined: false }] }]);
     expect(sites.map(({ positionM }) => positionM)).toEqual([0.1, 0.1]);
   });
 });
 
 test('the detector file lists each detector with its lane and position, and disables its output', () => {
-  const sites = loopSites(lanes.filter(({ id }) => id === 'south_0'));
-  const text = detectorsFile(sites, []);
+  const sites = computeLoopSites(lanes.filter(({ id }) => id === 'south_0'));
+  const text = formatDetectorsFile(sites, []);
   expect(text.split('\n')).toEqual([
     '<additional>',
     '  <inductionLoop id="greenwave~stopLine~west~south_0" lane="south_0" pos="188" friendlyPos="true" period="1000000" file="NUL"/>',

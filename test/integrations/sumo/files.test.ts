@@ -6,20 +6,20 @@ import { fileURLToPath } from 'node:url';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SumoError } from '../../../integrations/sumo/error.ts';
-import { CONFIG_BYTES_MAX, networkText } from '../../../integrations/sumo/files.ts';
+import { CONFIG_BYTES_MAX, streamNetworkText } from '../../../integrations/sumo/files.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 
 const network = fileURLToPath(new URL('./two-lights.net.xml', import.meta.url));
-let around: string;
+let parent: string;
 let folder: string;
 
 beforeEach(() => {
-  around = mkdtempSync(join(tmpdir(), 'greenwave-scenario-'));
-  folder = join(around, 'town');
+  parent = mkdtempSync(join(tmpdir(), 'greenwave-scenario-'));
+  folder = join(parent, 'town');
   mkdirSync(folder);
   cpSync(network, join(folder, 'town.net.xml'));
 });
-afterEach(() => rmSync(around, { recursive: true }));
+afterEach(() => rmSync(parent, { recursive: true }));
 
 const scenario = (...options: string[]): string => {
   const file = join(folder, 'town.sumocfg');
@@ -63,12 +63,12 @@ describe('a scenario', () => {
   });
 
   test('may reference files in the directory given by --reach', async () => {
-    cpSync(network, join(around, 'other.net.xml'));
+    cpSync(network, join(parent, 'other.net.xml'));
     const above = '<net-file value="../other.net.xml"/>';
-    const read = await readScenario(scenario(above), { reach: around });
-    expect(read.network).toBe(join(around, 'other.net.xml'));
+    const read = await readScenario(scenario(above), { reach: parent });
+    expect(read.network).toBe(join(parent, 'other.net.xml'));
     const farther = scenario(above, '<log value="../../log.txt"/>');
-    await expect(readScenario(farther, { reach: around })).rejects.toThrow('../../log.txt');
+    await expect(readScenario(farther, { reach: parent })).rejects.toThrow('../../log.txt');
   });
 
   test.each(['town.rou.xml', 'more.xml'])(
@@ -91,13 +91,13 @@ describe('a scenario', () => {
   });
 
   test('that escapes its directory through a symbolic link is rejected', async () => {
-    cpSync(network, join(around, 'other.net.xml'));
-    symlinkSync(join(around, 'other.net.xml'), join(folder, 'linked.net.xml'));
+    cpSync(network, join(parent, 'other.net.xml'));
+    symlinkSync(join(parent, 'other.net.xml'), join(folder, 'linked.net.xml'));
     const file = scenario('<net-file value="linked.net.xml"/>');
     // The message suggests the shorter of the relative and absolute paths, which depends on the
     // location of the checkout.
-    const nearby = relative('', around);
-    const reach = nearby.length < around.length ? nearby : around;
+    const nearby = relative('', parent);
+    const reach = nearby.length < parent.length ? nearby : parent;
     await expect(readScenario(file)).rejects.toThrow(
       `${file}: options reference files outside the scenario's directory: ` +
         `<net-file value="linked.net.xml"/>; if you trust the scenario, add --reach ${reach}`,
@@ -105,12 +105,12 @@ describe('a scenario', () => {
   });
 
   test('that writes through a symbolic link is rejected, even if the target does not exist yet', async () => {
-    symlinkSync(around, join(folder, 'out'));
-    symlinkSync(join(around, 'new.xml'), join(folder, 'trips.xml'));
+    symlinkSync(parent, join(folder, 'out'));
+    symlinkSync(join(parent, 'new.xml'), join(folder, 'trips.xml'));
     for (const name of ['out/trips.xml', 'trips.xml']) {
       const file = scenario(`<tripinfo-output value="${name}"/>`);
       await expect(readScenario(file)).rejects.toThrow(`<tripinfo-output value="${name}"/>`);
-      await readScenario(file, { reach: around });
+      await readScenario(file, { reach: parent });
     }
   });
 
@@ -209,7 +209,7 @@ test.each([
 describe('a compressed network', () => {
   const read = async (file: string, charactersMax?: number) => {
     let length = 0;
-    for await (const piece of networkText(file, charactersMax)) length += piece.length;
+    for await (const piece of streamNetworkText(file, charactersMax)) length += piece.length;
     return length;
   };
 
@@ -250,7 +250,7 @@ describe('a network is decoded', () => {
       const file = join(folder, name);
       writeFileSync(file, bytes);
       let read = '';
-      for await (const piece of networkText(file)) read += piece;
+      for await (const piece of streamNetworkText(file)) read += piece;
       expect(read).toBe(text(encoding));
     }
   });

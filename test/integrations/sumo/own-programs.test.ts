@@ -3,7 +3,7 @@
  * the other control modes.
  */
 import { expect, test } from 'vitest';
-import { type OwnTimes, ownProgramsFile } from '../../../integrations/sumo/own-programs.ts';
+import { type BaselineTiming, formatBaselinePrograms } from '../../../integrations/sumo/own-programs.ts';
 import type { SumoPhase } from '../../../integrations/sumo/signal-programs.ts';
 
 const phase = (durationS: number, state: string): SumoPhase => ({ durationS, state });
@@ -12,9 +12,9 @@ const phase = (durationS: number, state: string): SumoPhase => ({ durationS, sta
  * Returns the phases of the baseline program as text. The default program serves two streets, and
  * has a permissive turn in its second green.
  */
-const phasesBy = (times: OwnTimes, phases = plain): string[] => {
+const phasesBy = (times: BaselineTiming, phases = plain): string[] => {
   const program = { light: 'a&b', id: '0', type: 'static', offsetS: 7, phases };
-  const file = ownProgramsFile({ programs: [program] }, times);
+  const file = formatBaselinePrograms({ programs: [program] }, times);
   const rows = file.matchAll(/<phase duration="([^"]*)" state="([^"]*)"(.*)\/>/g);
   return [...rows].map(([, seconds, state, bounds]) => `${seconds} ${state}${bounds}`);
 };
@@ -41,8 +41,8 @@ test('actuated greens get SUMO’s default duration bounds, and transition phase
 });
 
 test('red clearance is inserted after a yellow, and is subtracted from the next green', () => {
-  const goesOn = [phase(30, 'GGr'), phase(4, 'Gyr'), phase(20, 'GrG'), phase(4, 'yry')];
-  expect(phasesBy({ control: 'sumo-fixed', redClearanceS: 1 }, goesOn)).toEqual([
+  const overlapping = [phase(30, 'GGr'), phase(4, 'Gyr'), phase(20, 'GrG'), phase(4, 'yry')];
+  expect(phasesBy({ control: 'sumo-fixed', redClearanceS: 1 }, overlapping)).toEqual([
     '1 rrr',
     '29 GGr',
     '4 Gyr',
@@ -81,7 +81,7 @@ test('concurrent ring phases are merged, and each is followed by its yellow and 
   ]);
   const phases = [ring('2', 'Grr'), ring('4', 'rrG'), ring('6', 'rGr'), ring('8', 'rrG')];
   const program = { light: 'a', id: '0', type: 'NEMA', offsetS: 0, params, phases };
-  const file = ownProgramsFile({ programs: [program] }, { control: 'sumo-fixed' });
+  const file = formatBaselinePrograms({ programs: [program] }, { control: 'sumo-fixed' });
   const shown = [...file.matchAll(/duration="(\d+)" state="(\w+)"/g)].map(([, s, state]) => [
     s,
     state,

@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { findSumo, hasSumo } from '../../../integrations/sumo/program.ts';
-import { isInstalled, tellSumoLeftOut } from '../../simulation/traffic/small-town.ts';
+import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 import { compareStates } from './import/shown-states.ts';
-import { hasScenarios, SCENARIOS, scenarioFile, tellLeftOut } from './read-fixture.ts';
+import { hasScenarios, SCENARIOS, scenarioFile, warnIfScenariosMissing } from './read-fixture.ts';
 
-const isHere = isInstalled && hasSumo('netgenerate', process.env);
-tellSumoLeftOut('the comparison of generated signal programs with SUMO');
-tellLeftOut('the comparison of real signal programs with SUMO');
+const canRun = isInstalled && hasSumo('netgenerate', process.env);
+warnIfSumoMissing('the comparison of generated signal programs with SUMO');
+warnIfScenariosMissing('the comparison of real signal programs with SUMO');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-types-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -39,7 +39,7 @@ const generate = (options: string): string => {
 const same = { differing: {}, unsafe: 0, warned: [] };
 const walks = '--default.lanenumber 2 --sidewalks.guess --crossings.guess';
 
-describe.skipIf(!isHere)('signal states match SUMO’s in generated networks', () => {
+describe.skipIf(!canRun)('signal states match SUMO’s in generated networks', () => {
   test.each([
     ['with split phasing', '--tls.layout incoming'],
     ['with pedestrian crossings', walks],
@@ -97,7 +97,7 @@ const shared = (path: string) =>
 /** Networks with many traffic lights need a longer timeout. */
 const long = { tags: 'long', timeout: 300_000 };
 
-describe.skipIf(!isHere || !hasScenarios)('signal states match SUMO’s in real networks', () => {
+describe.skipIf(!canRun || !hasScenarios)('signal states match SUMO’s in real networks', () => {
   test.each(SCENARIOS)('%s', long, async (name) => {
     expect(await compareStates(scenarioFile(name))).toMatchObject(same);
   });

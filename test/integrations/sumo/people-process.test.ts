@@ -4,22 +4,22 @@
  */
 import { describe, expect, test } from 'vitest';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
-import { districtOf } from '../../../integrations/sumo/drive/driven-district.ts';
+import { buildScenarioDistrict } from '../../../integrations/sumo/drive/driven-district.ts';
 import { hasSumo } from '../../../integrations/sumo/program.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { SENSING, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../protocol/district/district.ts';
-import { isInstalled, tellSumoLeftOut } from '../../simulation/traffic/small-town.ts';
+import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 import { makeCrossing } from './crossing-network.ts';
 
-const isHere = isInstalled && hasSumo('netgenerate', process.env);
+const canRun = isInstalled && hasSumo('netgenerate', process.env);
 
-tellSumoLeftOut('pedestrians and bicycles at traffic lights');
+warnIfSumoMissing('pedestrians and bicycles at traffic lights');
 
-const driven = async (file: string, control: Control, sensing: Sensing) => {
+const runScenario = async (file: string, control: Control, sensing: Sensing) => {
   const scenario = await readScenario(file);
   const times = { amber: 3, redClearance: 0, minGreen: 5, forecasts: true };
-  const district = districtOf(scenario, { control, ...times });
+  const district = buildScenarioDistrict(scenario, { control, ...times });
   return drive({ scenario, district, sensing, seed: 1, endS: scenario.endS, teleportS: -1 });
 };
 
@@ -39,11 +39,11 @@ const bicycles = [
   `<flow id="b" type="bicycle" ${from('from="top0A0" to="A0bottom0"', 'period="70"')}/>`,
 ];
 
-describe.skipIf(!isHere)('pedestrians at a crossing', () => {
-  const file = isHere ? makeCrossing([...cars, people], END_S) : '';
+describe.skipIf(!canRun)('pedestrians at a crossing', () => {
+  const file = canRun ? makeCrossing([...cars, people], END_S) : '';
 
   test.each(SENSING)('place calls with sensing level %s', async (sensing) => {
-    const outcome = await driven(file, 'adaptive', sensing);
+    const outcome = await runScenario(file, 'adaptive', sensing);
     expect(outcome).toMatchObject({ unsafe: 0, people: 8 });
     expect(outcome.meanPeopleWaitingS).toBeGreaterThan(1);
     expect(outcome.longestPeopleWaitingS).toBeLessThan(90);
@@ -51,17 +51,17 @@ describe.skipIf(!isHere)('pedestrians at a crossing', () => {
   });
 
   test('place calls under actuated control', async () => {
-    const outcome = await driven(file, 'actuated', 'loops');
+    const outcome = await runScenario(file, 'actuated', 'loops');
     expect(outcome).toMatchObject({ unsafe: 0, people: 8 });
     expect(outcome.longestPeopleWaitingS).toBeLessThan(90);
   });
 });
 
-describe.skipIf(!isHere)('bicycles in a dedicated lane', () => {
-  const file = isHere ? makeCrossing([...bicycles, ...cars], END_S) : '';
+describe.skipIf(!canRun)('bicycles in a dedicated lane', () => {
+  const file = canRun ? makeCrossing([...bicycles, ...cars], END_S) : '';
 
   test.each(SENSING)('place calls with sensing level %s', async (sensing) => {
-    const outcome = await driven(file, 'adaptive', sensing);
+    const outcome = await runScenario(file, 'adaptive', sensing);
     expect(outcome.unsafe).toBe(0);
     expect(outcome.longestRedS).toBeGreaterThan(1);
     expect(outcome.longestRedS).toBeLessThan(100);

@@ -1,7 +1,7 @@
 /** Tests how phases with conflicting greens are made safe. */
 import { expect, test } from 'vitest';
 import type { Light } from '../../../integrations/sumo/import/lights.ts';
-import { phasesInForce } from '../../../integrations/sumo/import/phases.ts';
+import { selectSafePhases } from '../../../integrations/sumo/import/phases.ts';
 
 /**
  * Builds a traffic light with one link per direction. Each pair of links conflicts, and its first
@@ -50,9 +50,9 @@ const letterOf = (isPermissive: boolean | undefined): string => {
 /**
  * Returns the corrected state of each phase: `G` is protected, `g` is permissive and `r` is red.
  */
-const shown = (given: Light) =>
-  phasesInForce(given).phases.map(({ lit }) =>
-    given.signals.map(({ link }) => letterOf(lit.get(link))).join(''),
+const shown = (trafficLight: Light) =>
+  selectSafePhases(trafficLight).phases.map(({ lit }) =>
+    trafficLight.signals.map(({ link }) => letterOf(lit.get(link))).join(''),
   );
 
 test('a right turn that is always green becomes permissive in every stage, and no stage is lost', () => {
@@ -65,8 +65,8 @@ test('a link that controls both a turn and the crossing that it conflicts with i
 });
 
 test('otherwise, the link with the most conflicts is removed from the stage', () => {
-  const given = light('lsss', ['0 1', '0 2'], ['GGGr', 'GrrG']);
-  expect(shown(given)).toEqual(['rGGr', 'GrrG']);
-  expect(phasesInForce(given)).toMatchObject({ isWhole: true });
-  expect(phasesInForce(light('lsss', ['0 1', '0 2'], ['GGGr']))).toMatchObject({ isWhole: false });
+  const trafficLight = light('lsss', ['0 1', '0 2'], ['GGGr', 'GrrG']);
+  expect(shown(trafficLight)).toEqual(['rGGr', 'GrrG']);
+  expect(selectSafePhases(trafficLight)).toMatchObject({ isWhole: true });
+  expect(selectSafePhases(light('lsss', ['0 1', '0 2'], ['GGGr']))).toMatchObject({ isWhole: false });
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { City } from '../../../simulation/district/city.ts';
+import { Simulation } from '../../../simulation/district/city.ts';
 import { importText, twoLights } from './read-fixture.ts';
 
 const phases = (list: readonly [number, string, string?][]) =>
@@ -14,11 +14,11 @@ const withProgram = (offsetS: number, list: readonly [number, string, string?][]
     '</net>',
     `<tlLogic id="east" type="static" programID="a" offset="${offsetS}">${phases(list)}</tlLogic></net>`,
   );
-const imported = async (offsetS: number, list: readonly [number, string, string?][]) =>
+const importProgram = async (offsetS: number, list: readonly [number, string, string?][]) =>
   (await importText(withProgram(offsetS, list))).district.intersections[1]?.programs?.[0];
 
 test('a transition belongs to the preceding stage, even if the program starts with it', async () => {
-  const program = await imported(10, [
+  const program = await importProgram(10, [
     [4, 'yyyrr'],
     [9, 'rrrGr'],
     [8, 'rrrrr'],
@@ -34,7 +34,7 @@ test('a transition belongs to the preceding stage, even if the program starts wi
 });
 
 test('a short green between two stages is part of the transition', async () => {
-  const program = await imported(0, [
+  const program = await importProgram(0, [
     [30, 'GGGrr'],
     [3, 'yyGrr'],
     [2, 'rrGrr'],
@@ -46,7 +46,7 @@ test('a short green between two stages is part of the transition', async () => {
 });
 
 test('a stage that wraps around the end of the program is imported as one step', async () => {
-  const program = await imported(50, [
+  const program = await importProgram(50, [
     [12, 'GGGrr'],
     [3, 'yyyrr'],
     [9, 'rrrGr'],
@@ -63,7 +63,7 @@ test('a stage that wraps around the end of the program is imported as one step',
 });
 
 test('phases that `next` skips are not run', async () => {
-  const program = await imported(0, [
+  const program = await importProgram(0, [
     [30, 'GGGrr'],
     [3, 'yyyrr'],
     [9, 'rrrGr'],
@@ -85,30 +85,30 @@ test('under fixed-time control, the lamps keep the cycle length and offset', asy
   const intersections = file.intersections.map((one) => ({ ...one, control: 'fixed' as const }));
   const result = checkDistrict({ ...file, intersections });
   if (!('district' in result)) throw new Error('the district is invalid');
-  const begun = new Map<string, number[]>([
+  const greenStarts = new Map<string, number[]>([
     ['west', []],
     ['east', []],
   ]);
   const before = new Map<string, Lamps>();
   const first = { west: 'E-s', east: 'W-l' };
-  const city = new City({
+  const city = new Simulation({
     seed: 1,
     district: result.district,
     shown: ({ intersection, lamps, t }) => {
       const group = first[intersection as keyof typeof first];
       if (lamps[group] === 'green' && before.get(intersection)?.[group] !== 'green') {
-        begun.get(intersection)?.push(t / 1000);
+        greenStarts.get(intersection)?.push(t / 1000);
       }
       before.set(intersection, lamps);
     },
   });
   city.start();
   await city.run(city.now() + 600_000);
-  const last = (id: string) => (begun.get(id) ?? []).slice(-4);
+  const last = (id: string) => (greenStarts.get(id) ?? []).slice(-4);
   const cycles = (id: string) => last(id).flatMap((at, k, all) => (k > 0 ? at - all[k - 1]! : []));
   for (const cycleS of cycles('west')) expect(cycleS).toBeCloseTo(72, 0);
   for (const cycleS of cycles('east')) expect(cycleS).toBeCloseTo(47, 0);
-  const place = (id: string, cycleS: number) => (last(id).at(-1) ?? 0) % cycleS;
-  expect(place('west', 72)).toBeCloseTo(7, 0);
-  expect(place('east', 47)).toBeCloseTo(20, 0);
+  const offsetOf = (id: string, cycleS: number) => (last(id).at(-1) ?? 0) % cycleS;
+  expect(offsetOf('west', 72)).toBeCloseTo(7, 0);
+  expect(offsetOf('east', 47)).toBeCloseTo(20, 0);
 });

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { newerThanSumo, unknownToSumo } from '../../../integrations/sumo/program.ts';
+import { explainNewerNetwork, explainUnknownOption } from '../../../integrations/sumo/program.ts';
 
 test('versions are compared numerically, and an unknown option is reported with the installed version', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-program-'));
@@ -11,15 +11,15 @@ test('versions are compared numerically, and an unknown option is reported with 
   writeFileSync(join(folder, 'sumo'), '#!/bin/sh\necho "Eclipse SUMO sumo Version 1.15.0"\n');
   chmodSync(join(folder, 'sumo'), 0o755);
   const environment = { PATH: folder };
-  expect(await newerThanSumo('1.20', environment)).toBe(
+  expect(await explainNewerNetwork('1.20', environment)).toBe(
     'the network was built for SUMO 1.20, but SUMO 1.15.0 is installed; upgrade SUMO',
   );
   for (const version of ['1.9', '1.15', undefined]) {
-    expect(await newerThanSumo(version, environment)).toBeUndefined();
+    expect(await explainNewerNetwork(version, environment)).toBeUndefined();
   }
-  expect(await newerThanSumo('1.20', { PATH: '' })).toBeUndefined();
-  expect(await unknownToSumo("No option with the name 'output.format' exists.", environment)).toBe(
+  expect(await explainNewerNetwork('1.20', { PATH: '' })).toBeUndefined();
+  expect(await explainUnknownOption("No option with the name 'output.format' exists.", environment)).toBe(
     'SUMO 1.15.0 is installed; remove the option, or install a version that supports it',
   );
-  expect(await unknownToSumo('another error', environment)).toBeUndefined();
+  expect(await explainUnknownOption('another error', environment)).toBeUndefined();
 });

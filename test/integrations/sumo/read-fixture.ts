@@ -9,7 +9,7 @@ import {
   importNetwork,
 } from '../../../integrations/sumo/import/import-network.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
-import type { Import } from '../../../runtime/import/imported-district.ts';
+import type { ImportedDistrict } from '../../../runtime/import/imported-district.ts';
 
 /** The XML of the small hand-written test network. */
 export const twoLights = readFileSync(new URL('two-lights.net.xml', import.meta.url), 'utf8');
@@ -17,7 +17,7 @@ export const twoLights = readFileSync(new URL('two-lights.net.xml', import.meta.
 export const importText = async (
   text: string,
   options: Partial<ImportOptions> = {},
-): Promise<Import> => importNetwork(await readSumoNetwork([text]), { name: 'test', ...options });
+): Promise<ImportedDistrict> => importNetwork(await readSumoNetwork([text]), { name: 'test', ...options });
 
 export const SCENARIOS = [
   'arterial4x4',
@@ -38,12 +38,12 @@ export const scenarioFile = (name: Scenario): string =>
   fileURLToPath(new URL(`${name}/${name}.net.xml`, folder));
 
 /** Warns that the described tests are skipped if the shared scenarios are missing. */
-export const tellLeftOut = (what: string): void => {
-  if (!hasScenarios) console.warn(`skipped because ${folder.pathname} does not exist: ${what}`);
+export const warnIfScenariosMissing = (description: string): void => {
+  if (!hasScenarios) console.warn(`skipped because ${folder.pathname} does not exist: ${description}`);
 };
 
 /** Imports the two-light network, and returns the district, both intersections and the warnings. */
-export const crossing = async (text = twoLights, options = {}) => {
+export const importTwoLights = async (text = twoLights, options = {}) => {
   const { district, warnings } = await importText(text, options);
   const [west, east] = district.intersections;
   if (!west || !east) throw new Error('expected two traffic lights');

@@ -33,9 +33,9 @@ const run = async (options: Record<string, string>, prefix = '', times = 1) => {
     ['--tripinfo-output', text],
     ['--statistic-output', STATISTICS],
   ] as const) {
-    const place = results.args[results.args.indexOf(option) + 1] ?? '';
+    const path = results.args[results.args.indexOf(option) + 1] ?? '';
     writeFileSync(
-      join(dirname(place), `${prefix}${place.slice(dirname(place).length + 1)}`),
+      join(dirname(path), `${prefix}${path.slice(dirname(path).length + 1)}`),
       content,
     );
   }
@@ -53,8 +53,8 @@ test('an output prefix does not change the results', async () => {
 test('large tripinfo files are parsed and copied in chunks', async () => {
   const { around, figures } = await run({ tripinfo: 'trips.xml' }, '', 5000);
   expect(figures).toMatchObject({ vehicles: 5001, arrived: 5000, co2Kg: 5000 });
-  const handed = readFileSync(join(around, 'trips.xml'), 'utf8');
-  expect(handed).toBe(trips(...Array.from({ length: 5000 }, () => `${DONE}/>`)));
+  const copied = readFileSync(join(around, 'trips.xml'), 'utf8');
+  expect(copied).toBe(trips(...Array.from({ length: 5000 }, () => `${DONE}/>`)));
 });
 
 test('delays are not rounded to whole seconds', async () => {

@@ -26,7 +26,7 @@ import {
   type LoopReading,
   type Reading,
   readingSchema,
-  SENSED_M_MAX,
+  SENSOR_RANGE_M,
   SENSING,
   type Sensing,
   type VehicleReading,
@@ -34,14 +34,14 @@ import {
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   isInstalled,
-  lives,
+  isProcessAlive,
   makeSmallTown,
-  tellSumoLeftOut,
+  warnIfSumoMissing,
 } from '../../simulation/traffic/small-town.ts';
-import { hasScenarios, SCENARIOS, scenarioFile, tellLeftOut } from './read-fixture.ts';
+import { hasScenarios, SCENARIOS, scenarioFile, warnIfScenariosMissing } from './read-fixture.ts';
 
-tellSumoLeftOut('lamps and sensors in a running simulation');
-tellLeftOut('lamps and sensors in the seven scenarios');
+warnIfSumoMissing('lamps and sensors in a running simulation');
+warnIfScenariosMissing('lamps and sensors in the seven scenarios');
 
 const isReading = Compile(readingSchema);
 
@@ -60,7 +60,7 @@ const open = async (
   });
   onTestFinished(async () => {
     await street.close();
-    expect(lives(street.sumo.pid)).toBe(false);
+    expect(isProcessAlive(street.sumo.pid)).toBe(false);
   });
   return { street, intersections };
 };
@@ -72,7 +72,7 @@ const all = ({ groups }: Intersection, lamp: Lamp): Lamps =>
  * Returns the lamp states of a fixed cycle through the stages: 20 s of green, 4 s of amber and 2 s
  * of red each.
  */
-const staged = (intersection: Intersection, timeS: number): Lamps => {
+const stageLamps = (intersection: Intersection, timeS: number): Lamps => {
   const { stages } = intersection;
   const { green = [], permissive = [] } = stages[Math.floor(timeS / 26) % stages.length] ?? {};
   const phaseS = timeS % 26;
@@ -86,7 +86,7 @@ const staged = (intersection: Intersection, timeS: number): Lamps => {
 interface Run {
   readonly readings: readonly (readonly Reading[])[];
   readonly arrived: number;
-  readonly troubles: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /**
@@ -99,21 +99,21 @@ const run = async (
   { steps, lampsAt }: { steps: number; lampsAt: (one: Intersection, timeS: number) => Lamps },
 ): Promise<Run> => {
   const readings: Reading[][] = [];
-  const troubles: string[] = [];
+  const errors: string[] = [];
   let arrived = 0;
   for (let k = 0; k < steps; k++) {
     for (const one of intersections) street.show(one.id, lampsAt(one, k));
     const step = await street.step();
     for (const { id } of intersections) expect(street.fault(id)).toBeUndefined();
-    const heard = [...step.readings.values()].flat();
-    for (const reading of heard)
+    const received = [...step.readings.values()].flat();
+    for (const reading of received)
       expect(isReading.Check(reading), JSON.stringify(reading)).toBe(true);
     expect(step.colliding).toEqual([]);
-    readings.push(heard);
-    troubles.push(...step.troubles);
+    readings.push(received);
+    errors.push(...step.errors);
     arrived += step.arrived.length;
   }
-  return { readings, arrived, troubles };
+  return { readings, arrived, errors };
 };
 
 describe.skipIf(!isInstalled)('a small scenario', () => {
@@ -134,10 +134,10 @@ describe.skipIf(!isInstalled)('a small scenario', () => {
     const { street, crossing } = await town();
     await street.step();
     const { client } = street.sumo;
-    expect(await client.ask(get(trafficLight, 'program', 'C'))).toBe('0');
+    expect(await client.request(get(trafficLight, 'program', 'C'))).toBe('0');
     street.show(crossing.id, all(crossing, 'red'));
     await street.step();
-    expect(await client.ask(get(trafficLight, 'state', 'C'))).toBe('r'.repeat(12));
+    expect(await client.request(get(trafficLight, 'state', 'C'))).toBe('r'.repeat(12));
     await street.step(10);
     expect(street.timeS).toBe(10);
     expect(street.fault(crossing.id)).toBeUndefined();
@@ -147,7 +147,7 @@ describe.skipIf(!isInstalled)('a small scenario', () => {
     const { street, crossing } = await town();
     street.show(crossing.id, all(crossing, 'red'));
     await street.step();
-    await street.sumo.client.ask(setTrafficLight('C', 'state', 'G'.repeat(12)));
+    await street.sumo.client.request(setTrafficLight('C', 'state', 'G'.repeat(12)));
     await street.step();
     expect(street.fault(crossing.id)).toBe(
       `SUMO shows ${'G'.repeat(12)} at C, but was set to ${'r'.repeat(12)}`,
@@ -158,17 +158,17 @@ describe.skipIf(!isInstalled)('a small scenario', () => {
 
   test('has vehicles that move on green and stop on red', async () => {
     const { street, intersections } = await town();
-    const moving = await run(street, intersections, { steps: 300, lampsAt: staged });
+    const moving = await run(street, intersections, { steps: 300, lampsAt: stageLamps });
     expect(moving.arrived).toBeGreaterThan(50);
-    expect(moving.troubles).toEqual([]);
+    expect(moving.errors).toEqual([]);
     const still = await run(street, intersections, {
       steps: 60,
       lampsAt: (one) => all(one, 'red'),
     });
-    const heard = (still.readings.at(-1) ?? []) as VehicleReading[];
-    expect(heard.length).toBeGreaterThan(5);
-    expect(heard.every(({ place }) => place === 'approach')).toBe(true);
-    expect(Math.min(...heard.map(({ distanceM }) => distanceM))).toBeLessThan(2);
+    const received = (still.readings.at(-1) ?? []) as VehicleReading[];
+    expect(received.length).toBeGreaterThan(5);
+    expect(received.every(({ place }) => place === 'approach')).toBe(true);
+    expect(Math.min(...received.map(({ distanceM }) => distanceM))).toBeLessThan(2);
   });
 
   test.each<Lamp>(['flashingAmber', 'flashingRed', 'dark'])(
@@ -186,10 +186,10 @@ describe.skipIf(!isInstalled)('a small scenario', () => {
     const { client } = street.sumo;
     for (let k = 0; k < 40; k++) {
       const { readings } = await street.step();
-      const heard = [...(readings.get('C') ?? [])] as VehicleReading[];
-      for (const reading of heard) {
-        expect(reading.distanceM).toBeLessThanOrEqual(SENSED_M_MAX);
-        const [speed, at, position] = await client.askAll([
+      const received = [...(readings.get('C') ?? [])] as VehicleReading[];
+      for (const reading of received) {
+        expect(reading.distanceM).toBeLessThanOrEqual(SENSOR_RANGE_M);
+        const [speed, at, position] = await client.requestAll([
           get(vehicle, 'speedMps', reading.vehicle),
           get(vehicle, 'lane', reading.vehicle),
           get(vehicle, 'lanePositionM', reading.vehicle),
@@ -200,18 +200,18 @@ describe.skipIf(!isInstalled)('a small scenario', () => {
           continue;
         }
         expect(at).toEqual({ value: reading.lane });
-        const lengthM = await client.ask(get(lane, 'lengthM', reading.lane));
+        const lengthM = await client.request(get(lane, 'lengthM', reading.lane));
         expect(position).toEqual({ value: expect.closeTo(lengthM - reading.distanceM, 1) });
         const group = intersections[0]?.groups.find(({ id }) => id === reading.group);
         expect(group?.movements?.map(({ from }) => from)).toContain(reading.lane);
       }
-      if (k === 39) expect(heard.length).toBeGreaterThan(3);
+      if (k === 39) expect(received.length).toBeGreaterThan(3);
     }
   });
 
   test('counts each passing vehicle once per loop', async () => {
     const { street, intersections } = await town('loops');
-    const { readings } = await run(street, intersections, { steps: 200, lampsAt: staged });
+    const { readings } = await run(street, intersections, { steps: 200, lampsAt: stageLamps });
     const passed = (place: LoopReading['place']) =>
       (readings.flat() as LoopReading[])
         .filter((one) => one.place === place && one.lanes.includes('EC_0'))
@@ -248,7 +248,7 @@ describe.skipIf(!isInstalled)('a small scenario', () => {
 
   test('loads the scenario’s own additional files', async () => {
     const { street } = await town('loops');
-    expect(await street.sumo.client.ask(get(inductionLoop, 'ids'))).toContain('own');
+    expect(await street.sumo.client.request(get(inductionLoop, 'ids'))).toContain('own');
   });
 
   test('rejects a district from another network, and leaves no process running', async () => {
@@ -283,8 +283,8 @@ describe.skipIf(!isInstalled || !hasScenarios).each(SCENARIOS)('%s', (name) => {
     async (sensing) => {
       const config = scenarioFile(name).replace('.net.xml', '.sumocfg');
       const { street, intersections } = await open(await readScenario(config), { sensing });
-      const seen = await run(street, intersections, { steps: 150, lampsAt: staged });
-      expect(seen.troubles).toEqual([]);
+      const seen = await run(street, intersections, { steps: 150, lampsAt: stageLamps });
+      expect(seen.errors).toEqual([]);
       const kinds = new Set(seen.readings.flat().map(({ kind }) => kind));
       expect([...kinds]).toEqual([{ loops: 'loop', lanes: 'lane', vehicles: 'vehicle' }[sensing]]);
     },

@@ -15,10 +15,10 @@ import {
   SCENARIOS,
   type Scenario,
   scenarioFile,
-  tellLeftOut,
+  warnIfScenariosMissing,
 } from './read-fixture.ts';
 
-tellLeftOut('the check of the seven imported scenarios against their right-of-way matrices');
+warnIfScenariosMissing('the check of the seven imported scenarios against their right-of-way matrices');
 
 /**
  * Number of conflicting pairs in which a `g` link yields to a `G` link, according to the scenarios'
@@ -34,17 +34,17 @@ const FILTERED: Record<Scenario, number> = {
   ingolstadt7: 27,
 };
 
-const known = new Map<Scenario, ReturnType<typeof bothWays>>();
+const cache = new Map<Scenario, ReturnType<typeof parseAndImport>>();
 
-const bothWays = async (name: Scenario) => {
+const parseAndImport = async (name: Scenario) => {
   const text = readFileSync(scenarioFile(name), 'utf8');
   return { lights: rawLights(text), ...(await importText(text)) };
 };
 
 /** Returns the output of both the importer and the reference parser. Results are cached. */
-const imported = (name: Scenario) => {
-  const reading = known.get(name) ?? bothWays(name);
-  known.set(name, reading);
+const loadScenario = (name: Scenario) => {
+  const reading = cache.get(name) ?? parseAndImport(name);
+  cache.set(name, reading);
   return reading;
 };
 
@@ -54,14 +54,14 @@ const groupsByLink = ({ groups }: Intersection): Map<number, string> =>
 
 describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
   test('is imported as a valid district, without warnings', async () => {
-    const { district, warnings, lights } = await imported(name);
+    const { district, warnings, lights } = await loadScenario(name);
     expect(checkDistrict(district)).toHaveProperty('district');
     expect(warnings).toEqual([]);
     expect(district.intersections.map(({ id }) => id)).toEqual([...lights.keys()]);
   });
 
   test('gives green to two conflicting links only if one is permissive and must yield', async () => {
-    const { district, lights } = await imported(name);
+    const { district, lights } = await loadScenario(name);
     for (const intersection of district.intersections) {
       const raw = lights.get(intersection.id);
       expect(raw?.foes.size).toBeGreaterThan(0);
@@ -70,14 +70,14 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
           [...groupsByLink(intersection)].filter(([, group]) => groups.includes(group));
         const protectedLinks = linksOf(green).map(([link]) => link);
         const permissiveLinks = linksOf(permissive).map(([link]) => link);
-        const place = `${intersection.id} ${id}`;
+        const location = `${intersection.id} ${id}`;
         for (const a of [...protectedLinks, ...permissiveLinks]) {
           for (const b of raw?.foes.get(a) ?? []) {
-            expect(protectedLinks.includes(a) && protectedLinks.includes(b), place).toBe(false);
+            expect(protectedLinks.includes(a) && protectedLinks.includes(b), location).toBe(false);
             const isHeld = (x: number, y: number) =>
               permissiveLinks.includes(x) && raw?.response.get(x)?.has(y);
             const isLit = protectedLinks.includes(b) || permissiveLinks.includes(b);
-            expect(!isLit || isHeld(a, b) || isHeld(b, a), `${place}: ${a} and ${b}`).toBe(true);
+            expect(!isLit || isHeld(a, b) || isHeld(b, a), `${location}: ${a} and ${b}`).toBe(true);
           }
         }
       }
@@ -85,7 +85,7 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
   });
 
   test('lists every pair of foes as a conflict, and no other pair', async () => {
-    const { district, lights } = await imported(name);
+    const { district, lights } = await loadScenario(name);
     for (const intersection of district.intersections) {
       const groups = groupsByLink(intersection);
       const pair = (a: string | undefined, b: string | undefined) => [a, b].sort().join(' ');
@@ -98,7 +98,7 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
   });
 
   test('imports each permissive turn as a yield relation between its groups', async () => {
-    const { district, lights } = await imported(name);
+    const { district, lights } = await loadScenario(name);
     let count = 0;
     for (const intersection of district.intersections) {
       const raw = lights.get(intersection.id);
@@ -113,17 +113,17 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
   });
 
   test('has one stage for each network state without yellow', async () => {
-    const { district, lights } = await imported(name);
+    const { district, lights } = await loadScenario(name);
     for (const intersection of district.intersections) {
       const groups = [...groupsByLink(intersection)];
       const as = (state: string, letter: string) =>
         [...new Set(groups.flatMap(([link, id]) => (state[link] === letter ? [id] : [])))].sort();
       const states = lights.get(intersection.id)?.states.filter((state) => !/y/i.test(state)) ?? [];
-      const wanted = states.map((state) => JSON.stringify([as(state, 'G'), as(state, 'g')]));
+      const expected = states.map((state) => JSON.stringify([as(state, 'G'), as(state, 'g')]));
       const stages = intersection.stages.map(({ green, permissive = [] }) =>
         JSON.stringify([[...green].sort(), [...permissive].sort()]),
       );
-      expect(stages.sort()).toEqual([...new Set(wanted)].sort());
+      expect(stages.sort()).toEqual([...new Set(expected)].sort());
       expect(intersection.programs).toHaveLength(1);
     }
   });
@@ -131,7 +131,7 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
 
 describe.skipIf(!hasScenarios)('gneJ210 of ingolstadt7', () => {
   test('lists lanes that leave one edge and merge, and gives them green together', async () => {
-    const { district, lights } = await imported('ingolstadt7');
+    const { district, lights } = await loadScenario('ingolstadt7');
     const junction = district.intersections.find(({ id }) => id === 'gneJ210');
     if (!junction) throw new Error('no gneJ210');
     expect([...(lights.get('gneJ210')?.sameEdge ?? [])].sort(([a], [b]) => a - b)).toEqual([
@@ -153,7 +153,7 @@ describe.skipIf(!hasScenarios)('gneJ210 of ingolstadt7', () => {
 
 describe.skipIf(!hasScenarios)('grid4x4', () => {
   test('marks every right turn as allowed on red after stopping', async () => {
-    const { district } = await imported('grid4x4');
+    const { district } = await loadScenario('grid4x4');
     for (const { groups } of district.intersections) {
       for (const { movements = [] } of groups) {
         for (const { direction, stopThenTurn = false } of movements) {
@@ -164,7 +164,7 @@ describe.skipIf(!hasScenarios)('grid4x4', () => {
   });
 
   test('links each intersection with its neighbours, in both directions', async () => {
-    const { district } = await imported('grid4x4');
+    const { district } = await loadScenario('grid4x4');
     expect(district.links).toHaveLength(48);
     for (const { lengthM } of district.links ?? []) expect(lengthM).toBeCloseTo(300, 0);
   });

@@ -3,12 +3,12 @@
  * is rejected.
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { Lantern } from '../../../integrations/sumo/lantern.ts';
+import { SumoTrafficLight } from '../../../integrations/sumo/lantern.ts';
 import {
-  type LightsSeen,
+  type ControlledLinksByLight,
   type MatchedLight,
   matchLights,
-  stateOf,
+  toStateString,
 } from '../../../integrations/sumo/signal-heads.ts';
 import { readSumoNetwork, type SumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import type { ControlledLink } from '../../../integrations/sumo/traci/value-types.ts';
@@ -19,11 +19,11 @@ import { hexOf } from './traci/recorded-answers.ts';
 
 let network: SumoNetwork;
 let intersections: readonly Intersection[];
-let lights: LightsSeen;
+let lights: ControlledLinksByLight;
 let matched: readonly MatchedLight[];
 
 /** Builds the controlled links that SUMO would report for each traffic light. */
-const seenIn = ({ connections }: SumoNetwork): LightsSeen => {
+const controlledLinksOf = ({ connections }: SumoNetwork): ControlledLinksByLight => {
   const seen = new Map<string, ControlledLink[][]>();
   for (const { signal, from, fromLane, to, toLane, via = '' } of connections) {
     if (!signal) continue;
@@ -38,11 +38,11 @@ const seenIn = ({ connections }: SumoNetwork): LightsSeen => {
 beforeAll(async () => {
   network = await readSumoNetwork([twoLights]);
   ({ intersections } = (await importText(twoLights)).district);
-  lights = seenIn(network);
+  lights = controlledLinksOf(network);
   matched = matchLights(intersections, lights, network);
 });
 
-const place = (id: string) => {
+const lightOf = (id: string) => {
   const light = matched.find(({ intersection }) => intersection === id);
   if (!light) throw new Error(`no traffic light for ${id}`);
   return light;
@@ -55,7 +55,7 @@ const all = (id: string, lamp: Lamp): Lamps =>
 
 describe('the characters of a signal state', () => {
   test('follow the signal group of each link', () => {
-    expect(place('west').heads.map((head) => head?.group)).toEqual([
+    expect(lightOf('west').heads.map((head) => head?.group)).toEqual([
       'E-s',
       'E-l',
       'S-r',
@@ -64,7 +64,7 @@ describe('the characters of a signal state', () => {
       'W-s',
       'W-s',
     ]);
-    expect(place('east').heads.map((head) => head?.kind)).toContain('pedestrian');
+    expect(lightOf('east').heads.map((head) => head?.kind)).toContain('pedestrian');
   });
 
   test('are lower case for a permissive green, and red for a group without a lamp state', () => {
@@ -74,7 +74,7 @@ describe('the characters of a signal state', () => {
       'W-r': 'amber',
       'W-s': 'redAmber',
     };
-    expect(stateOf(place('west').heads, lamps)).toBe('Ggrryuu');
+    expect(toStateString(lightOf('west').heads, lamps)).toBe('Ggrryuu');
   });
 
   test.each<[Lamp, string]>([
@@ -85,20 +85,20 @@ describe('the characters of a signal state', () => {
     ['redAmber', 'uuuuuuu'],
     ['flashingRed', 'sssssss'],
   ])('%s is %s', (lamp, state) => {
-    expect(stateOf(place('west').heads, all('west', lamp))).toBe(state);
+    expect(toStateString(lightOf('west').heads, all('west', lamp))).toBe(state);
   });
 
   test.each<Lamp>(['dark', 'flashingAmber'])('%s falls back to the priority signs', (lamp) => {
-    expect(stateOf(place('west').heads, all('west', lamp))).toBe('OoooOOO');
+    expect(toStateString(lightOf('west').heads, all('west', lamp))).toBe('OoooOOO');
     const connections = network.connections.map((one) => ({ ...one, hasPriority: false }));
     const [dark] = matchLights(intersections, lights, { ...network, connections });
-    expect(stateOf(dark?.heads ?? [], all('west', lamp))).toBe('ooooooo');
+    expect(toStateString(dark?.heads ?? [], all('west', lamp))).toBe('ooooooo');
   });
 
   test('let pedestrians start only on green', () => {
-    const { heads } = place('east');
+    const { heads } = lightOf('east');
     const crossing = heads.findIndex((head) => head?.kind === 'pedestrian');
-    const shown = (lamp: Lamp) => stateOf(heads, all('east', lamp))[crossing];
+    const shown = (lamp: Lamp) => toStateString(heads, all('east', lamp))[crossing];
     expect(
       ['green', 'amber', 'redAmber', 'red', 'flashingRed'].map((lamp) => shown(lamp as Lamp)),
     ).toEqual(['G', 'r', 'r', 'r', 'r']);
@@ -108,8 +108,8 @@ describe('the characters of a signal state', () => {
     const never = twoLights.replaceAll('rrGGsrr', 'rrGGrrr').replaceAll('srr"', 'rrr"');
     const { district } = await importText(never);
     const [west] = matchLights(district.intersections, lights, network);
-    expect(stateOf(west?.heads ?? [], {})).toBe('rrrrrrr');
-    expect(stateOf(place('west').heads, {})).toBe('rrrrsrr');
+    expect(toStateString(west?.heads ?? [], {})).toBe('rrrrrrr');
+    expect(toStateString(lightOf('west').heads, {})).toBe('rrrrsrr');
   });
 });
 
@@ -140,39 +140,39 @@ describe('a district that does not match the network', () => {
 });
 
 describe('a SUMO traffic light', () => {
-  const textOf = (lantern: Lantern) =>
-    lantern
+  const textOf = (trafficLight: SumoTrafficLight) =>
+    trafficLight
       .commands()
       .map(({ bytes }) => Buffer.from(hexOf(bytes), 'hex').toString('latin1').slice(-7));
 
   test('sends no commands until lamp states are set', () => {
-    const lantern = new Lantern(place('west'));
-    expect(lantern.commands()).toEqual([]);
-    lantern.see('anything');
-    expect(lantern.fault).toBeUndefined();
+    const trafficLight = new SumoTrafficLight(lightOf('west'));
+    expect(trafficLight.commands()).toEqual([]);
+    trafficLight.checkState('anything');
+    expect(trafficLight.fault).toBeUndefined();
   });
 
   test('sends the state of all links in one command, and only when it changes', () => {
-    const lantern = new Lantern(place('west'));
-    lantern.show({ 'E-s': 'green' });
-    expect(textOf(lantern)).toEqual(['Grrrsrr']);
-    expect(textOf(lantern)).toEqual([]);
-    lantern.show({ 'E-s': 'green' });
-    expect(textOf(lantern)).toEqual([]);
-    lantern.show({ 'E-s': 'amber' });
-    expect(textOf(lantern)).toEqual(['yrrrsrr']);
+    const trafficLight = new SumoTrafficLight(lightOf('west'));
+    trafficLight.show({ 'E-s': 'green' });
+    expect(textOf(trafficLight)).toEqual(['Grrrsrr']);
+    expect(textOf(trafficLight)).toEqual([]);
+    trafficLight.show({ 'E-s': 'green' });
+    expect(textOf(trafficLight)).toEqual([]);
+    trafficLight.show({ 'E-s': 'amber' });
+    expect(textOf(trafficLight)).toEqual(['yrrrsrr']);
   });
 
   test('reports a fault if SUMO shows a different state, and resends the state', () => {
-    const lantern = new Lantern(place('west'));
-    lantern.show({ 'E-s': 'green' });
-    lantern.commands();
-    lantern.see('Grrrsrr');
-    expect(lantern.fault).toBeUndefined();
-    lantern.see('GGrrrrr');
-    expect(lantern.fault).toBe('SUMO shows GGrrrrr at west, but was set to Grrrsrr');
-    expect(textOf(lantern)).toEqual(['Grrrsrr']);
-    lantern.see('Grrrsrr');
-    expect(lantern.fault).toBeUndefined();
+    const trafficLight = new SumoTrafficLight(lightOf('west'));
+    trafficLight.show({ 'E-s': 'green' });
+    trafficLight.commands();
+    trafficLight.checkState('Grrrsrr');
+    expect(trafficLight.fault).toBeUndefined();
+    trafficLight.checkState('GGrrrrr');
+    expect(trafficLight.fault).toBe('SUMO shows GGrrrrr at west, but was set to Grrrsrr');
+    expect(textOf(trafficLight)).toEqual(['Grrrsrr']);
+    trafficLight.checkState('Grrrsrr');
+    expect(trafficLight.fault).toBeUndefined();
   });
 });

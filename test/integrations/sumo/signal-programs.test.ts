@@ -16,9 +16,9 @@ const program = (id: string, greenS: number) =>
 
 /** Imports the network with the given additional file, and returns the programs of `east`. */
 const withAdditional = async (content: string, beginS = 0) =>
-  (await imported(content, beginS)).district.intersections[1]?.programs;
+  (await importScenario(content, beginS)).district.intersections[1]?.programs;
 
-const imported = async (content: string, beginS: number) => {
+const importScenario = async (content: string, beginS: number) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-programs-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'net.xml'), twoLights);
@@ -65,7 +65,7 @@ test.each([
     const waut =
       '<WAUT id="w" refTime="30" startProg="night"><wautSwitch time="100" to="day"/>' +
       '<wautSwitch time="300" to="night"/></WAUT><wautJunction wautID="w" junctionID="east"/>';
-    const made = await imported(program('night', 33) + program('day', 40) + waut, beginS);
+    const made = await importScenario(program('night', 33) + program('day', 40) + waut, beginS);
     expect(made.district.intersections[1]?.programs).toMatchObject([{ id }]);
     const message = `WAUT w switches the program at ${nextS} s; this switch is ignored`;
     expect(made.warnings.filter(({ place }) => place === 'east')).toEqual(

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import { twoLights } from './read-fixture.ts';
 
-const refused = async (text: string) =>
+const parseError = async (text: string) =>
   readSumoNetwork([text]).then(
     () => 'no error',
     (error: Error) => `${error.name}: ${error.message}`,
@@ -69,17 +69,17 @@ describe('parsing a network', () => {
     ],
     ['a phase outside a program', '<net>\n<phase/></net>', 'line 2: <phase> outside a <tlLogic>'],
   ])('%s is rejected with the line number', async (_, text, message) => {
-    expect(await refused(text)).toContain(message);
+    expect(await parseError(text)).toContain(message);
   });
 
   test('a file that is truncated at any point is rejected with the name of the open element', async () => {
     const end = twoLights.lastIndexOf('</net>');
     for (const length of [60, 700, 5000, twoLights.indexOf('<phase') + 9, end - 30, end]) {
-      expect(await refused(twoLights.slice(0, length))).toMatch(
+      expect(await parseError(twoLights.slice(0, length))).toMatch(
         /^NetworkError: line \d+: (the file is truncated inside <|the file contains no network)/,
       );
     }
-    const message = await refused(twoLights.slice(0, twoLights.indexOf('<request')));
+    const message = await parseError(twoLights.slice(0, twoLights.indexOf('<request')));
     expect(message).toContain('truncated inside <junction>');
   });
 });

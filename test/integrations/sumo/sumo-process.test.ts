@@ -15,14 +15,14 @@ import { get } from '../../../integrations/sumo/traci/commands.ts';
 import { simulation, trafficLight, vehicle } from '../../../integrations/sumo/traci/variables.ts';
 import {
   isInstalled,
-  lives,
+  isProcessAlive,
   makeSmallTown,
-  tellSumoLeftOut,
+  warnIfSumoMissing,
 } from '../../simulation/traffic/small-town.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-tellSumoLeftOut('starting, querying and stopping SUMO');
+warnIfSumoMissing('starting, querying and stopping SUMO');
 
 test('if SUMO is missing, the error explains how to install it', async () => {
   const environment = { PATH: '/nowhere', SUMO_HOME: '/nowhere/else' };
@@ -53,18 +53,18 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     const { client, pid, version, close } = await start();
     expect(version.software).toMatch(/^SUMO /);
     expect(version.api).toBeGreaterThanOrEqual(20);
-    expect(await client.ask(get(trafficLight, 'ids'))).toEqual(['C']);
+    expect(await client.request(get(trafficLight, 'ids'))).toEqual(['C']);
     await client.step([], 30);
-    expect(await client.ask(get(simulation, 'timeS'))).toBe(30);
-    expect(lives(pid)).toBe(true);
+    expect(await client.request(get(simulation, 'timeS'))).toBe(30);
+    expect(isProcessAlive(pid)).toBe(true);
     expect(await close()).toMatchObject({ code: 0, signal: null });
-    expect(lives(pid)).toBe(false);
+    expect(isProcessAlive(pid)).toBe(false);
   });
 
   test('reports the programs and links of a traffic light as defined in the network', async () => {
     const { client } = await start();
-    const [program] = await client.ask(get(trafficLight, 'programs', 'C'));
-    const links = await client.ask(get(trafficLight, 'controlledLinks', 'C'));
+    const [program] = await client.request(get(trafficLight, 'programs', 'C'));
+    const links = await client.request(get(trafficLight, 'controlledLinks', 'C'));
     expect(program?.phases.length).toBeGreaterThan(3);
     for (const { state } of program?.phases ?? []) expect(state).toHaveLength(links.length);
     expect(links[0]).toEqual([{ from: 'NC_0', to: 'CW_0', via: ':C_0_0' }]);
@@ -97,8 +97,8 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     const speeds = async (file: string) => {
       const { client } = await start({ args: ['-c', file, '--seed', '1'] });
       await client.step([], 60);
-      const ids = await client.ask(get(vehicle, 'ids'));
-      return client.askAll(ids.map((id) => get(vehicle, 'speedMps', id)));
+      const ids = await client.request(get(vehicle, 'ids'));
+      return client.requestAll(ids.map((id) => get(vehicle, 'speedMps', id)));
     };
     const seen = await speeds(config);
     expect(seen.length).toBeGreaterThan(1);
@@ -121,8 +121,8 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     // SUMO exits if a signal state has too few characters.
     const command = { ...get(trafficLight, 'state', 'C') };
     const short = Uint8Array.from([14, 0xc2, 0x20, 0, 0, 0, 1, 67, 12, 0, 0, 0, 1, 114]);
-    const asked = client.ask({ ...command, name: 'a short state', code: 0xc2, bytes: short });
-    await expect(asked).rejects.toThrow(
+    const request = client.request({ ...command, name: 'a short state', code: 0xc2, bytes: short });
+    await expect(request).rejects.toThrow(
       /^SUMO exited with code 1:\n {2}Error: Mismatching phase size/,
     );
   });
@@ -132,7 +132,7 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     process.kill(pid, 'SIGSTOP');
     await expect(client.step()).rejects.toMatchObject({ fault: 'late' });
     expect(await close()).toMatchObject({ signal: 'SIGKILL' });
-    expect(lives(pid)).toBe(false);
+    expect(isProcessAlive(pid)).toBe(false);
   });
 
   test('that never starts listening is killed after a timeout', async () => {
@@ -145,18 +145,18 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     await expect(startSumo({ args: [], environment, listenMsMax: 500 })).rejects.toThrow(
       'SUMO did not start listening within 500 ms',
     );
-    expect(lives(Number(readFileSync(join(folder, 'pid'), 'utf8')))).toBe(false);
+    expect(isProcessAlive(Number(readFileSync(join(folder, 'pid'), 'utf8')))).toBe(false);
   });
 
   test('that fails an assertion is reported as an internal error, not as an invalid scenario', async () => {
     const home = join(folder, 'asserting');
     mkdirSync(join(home, 'bin'), { recursive: true });
-    const words = 'sumo: MSLane.cpp:373: Assertion false failed.';
-    const script = `#!/bin/sh\necho 'Warning: no matter\n${words}' >&2\nexit 134\n`;
+    const assertion = 'sumo: MSLane.cpp:373: Assertion false failed.';
+    const script = `#!/bin/sh\necho 'Warning: no matter\n${assertion}' >&2\nexit 134\n`;
     writeFileSync(join(home, 'bin/sumo'), script, { mode: 0o755 });
     const environment = { ...process.env, SUMO_HOME: home };
     await expect(startSumo({ args: [], environment })).rejects.toThrow(
-      `because of an internal error; try another --seed or a newer SUMO:\n  ${words}`,
+      `because of an internal error; try another --seed or a newer SUMO:\n  ${assertion}`,
     );
   });
 
@@ -175,9 +175,9 @@ describe.skipIf(!isInstalled)('SUMO', () => {
       onTestFinished(() => void client.kill('SIGKILL'));
       const [line] = (await once(client.stdout.setEncoding('utf8'), 'data')) as [string];
       const pid = Number(line);
-      expect(lives(pid)).toBe(true);
+      expect(isProcessAlive(pid)).toBe(true);
       client.kill(signal);
-      await vi.waitFor(() => expect(lives(pid)).toBe(false), { timeout: 20_000 });
+      await vi.waitFor(() => expect(isProcessAlive(pid)).toBe(false), { timeout: 20_000 });
     },
   );
 });

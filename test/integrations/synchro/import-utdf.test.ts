@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
 
 const text = readFileSync(new URL('main-street.csv', import.meta.url), 'utf8');
 const districtOf = (from: string) => importUtdf(from, { name: 'main' }).district;
@@ -85,8 +85,8 @@ test.each([
 test.each([
   ['Phase1,2,,2,,,2,,,1,,,1,,,', 'Phase1,2,,2,,,2,,,2,,,1,,,', 'the controller is skipped', ['1']],
   ['Phase1,2,,2,', 'Phase1,2,2,2,', 'turning traffic yields on a circular green', ['1', '2']],
-])('conflicting movements in one phase are detected: %s', (filed, wrong, end, left) => {
-  const { district, warnings } = importUtdf(text.replace(filed, wrong), { name: 'main' });
+])('conflicting movements in one phase are detected: %s', (original, wrong, end, left) => {
+  const { district, warnings } = importUtdf(text.replace(original, wrong), { name: 'main' });
   expect(warnings[0]?.message).toContain(`conflict but are green at the same time: ${end}`);
   expect(district.intersections.map(({ id }) => id)).toEqual(left);
 });
@@ -152,8 +152,8 @@ test('the imported district runs safely in simulation, with exact timing under f
   });
   if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));
   const greens: { atMs: number; lamp: Lamp | undefined }[] = [];
-  let running: City | undefined;
-  const city = createCity({
+  let running: Simulation | undefined;
+  const city = createSimulation({
     seed: 4,
     district: checked.district,
     shown: ({ intersection, lamps }) => {
@@ -174,14 +174,14 @@ test('the imported district runs safely in simulation, with exact timing under f
 
 /** The same network with two timing plans, in Synchro's multi-plan format. */
 const withPlans = text.replace(/\[Timeplans\][\s\S]*/, (timing) => {
-  const planned = (id: string, given: string) =>
-    given.replace(/^([\w ]+,)(\w+,)/gm, (_, name: string, node: string) =>
+  const withPlanId = (id: string, table: string) =>
+    table.replace(/^([\w ]+,)(\w+,)/gm, (_, name: string, node: string) =>
       node === 'INTID,' ? `${name}${node}PLANID,` : `${name}${node}${id},`,
     );
   const evening = timing
     .replace('Offset,1,12.5', 'Offset,1,20')
     .replace('MinGreen,2,10', 'MinGreen,2,12');
-  return planned('AM', timing) + planned('PM', evening);
+  return withPlanId('AM', timing) + withPlanId('PM', evening);
 });
 
 test('only the selected timing plan is imported, or by default all plans compatible with the first', () => {
@@ -238,8 +238,8 @@ test.each([
   ],
 ])(
   'a controller that is incompatible with the first plan is reported and omitted: %s replaced by %s',
-  (filed, other, reason) => {
-    const { district, warnings } = importUtdf(withPlans.replace(filed, other), { name: 'main' });
+  (original, other, reason) => {
+    const { district, warnings } = importUtdf(withPlans.replace(original, other), { name: 'main' });
     expect(warnings).toContainEqual({ place: 'timing plan PM', message: reason });
     expect(district.plans?.[0]?.intersections).toHaveLength(2);
     expect(district.plans?.[1]?.intersections.length ?? 0).toBeLessThan(2);

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { only } from '../play.ts';
-import { isPlain, prove, sends, take, takeAll } from '../table.ts';
+import { isPlain, prove, sends, runStep, runSteps } from '../table.ts';
 import {
   acked,
   advanced,
@@ -40,7 +40,7 @@ const appended = (index: number, term: number, matched: number, commit = 0) => (
 });
 const [one, two, three] = [entry(1), entry(1), entry(1)];
 /** Node a is the leader of term 1, and node b has persisted its three entries. */
-const HOLDING = [elected('a', 1), prepare('a', 1, [0, 0], [one, two, three]), written(1)];
+const REPLICATED = [elected('a', 1), prepare('a', 1, [0, 0], [one, two, three]), written(1)];
 
 describe('a follower', () => {
   const rows = (...table: ReplicaRow[]) =>
@@ -50,7 +50,7 @@ describe('a follower', () => {
     {
       proves: 'persists entries before acknowledging them (thesis 3.8)',
       when: prepare('a', 1, [0, 0], [one, two]),
-      says: [
+      emits: [
         appended(2, 1, 2),
         { type: 'storage.write', owner: 'replica', ticket: 1, puts: [{}, {}] },
       ],
@@ -59,88 +59,88 @@ describe('a follower', () => {
       proves: 'acknowledges entries once they are persisted (section 5.3)',
       given: [prepare('a', 1, [0, 0], [one, two])],
       when: written(1),
-      says: [acked('a', 1, 2)],
+      emits: [acked('a', 1, 2)],
     },
     {
       proves: 'acknowledges duplicate entries again (section 5.5)',
-      given: HOLDING,
+      given: REPLICATED,
       when: prepare('a', 1, [0, 0], [one, two]),
-      says: [acked('a', 1, 3)],
+      emits: [acked('a', 1, 3)],
     },
     {
       proves: 'requests the entries after its last index when it detects a gap (section 5.3)',
-      given: HOLDING,
+      given: REPLICATED,
       when: prepare('a', 1, [1, 5], [entry(1)]),
-      says: [nacked('a', 3)],
+      emits: [nacked('a', 3)],
     },
     {
       proves: 'requests all entries after its commit index when the logs conflict (section 5.3)',
-      given: [...HOLDING, beat('a', 1, { leader: 'a', index: 3, commit: 1 }), elected('c', 3)],
+      given: [...REPLICATED, beat('a', 1, { leader: 'a', index: 3, commit: 1 }), elected('c', 3)],
       when: prepare('c', 3, [2, 3], [entry(3)]),
-      says: [nacked('c', 1)],
+      emits: [nacked('c', 1)],
     },
     {
       proves: 'does not repeat a repair request within repairMs',
-      given: [...HOLDING, prepare('a', 1, [1, 5], [entry(1)])],
+      given: [...REPLICATED, prepare('a', 1, [1, 5], [entry(1)])],
       when: prepare('a', 1, [1, 6], [entry(1)]),
-      says: [],
+      emits: [],
     },
     {
       proves: 'repeats a repair request that gets no response within repairMs',
-      given: [...HOLDING, prepare('a', 1, [1, 5], [entry(1)]), timing.repairMs],
+      given: [...REPLICATED, prepare('a', 1, [1, 5], [entry(1)]), timing.repairMs],
       when: prepare('a', 1, [1, 6], [entry(1)]),
-      says: [nacked('a', 3)],
+      emits: [nacked('a', 3)],
     },
     {
       proves: 'immediately requests the remaining entries after a partial repair',
-      given: [...HOLDING, prepare('a', 1, [1, 9]), prepare('a', 1, [1, 3], [entry(1)])],
+      given: [...REPLICATED, prepare('a', 1, [1, 9]), prepare('a', 1, [1, 3], [entry(1)])],
       when: prepare('a', 1, [1, 10]),
-      says: [nacked('a', 4)],
+      emits: [nacked('a', 4)],
     },
     {
       proves: 'ignores entries sent in an older term (section 5.1)',
       given: [elected('c', 2)],
       when: prepare('a', 1, [0, 0], [one]),
-      says: [],
+      emits: [],
     },
     {
       proves: 'commits up to the leader’s commit index (section 5.3)',
-      given: HOLDING,
+      given: REPLICATED,
       when: beat('a', 1, { leader: 'a', index: 3, commit: 2 }),
-      says: [appended(3, 1, 3, 2), committed(1, 1), committed(2, 1)],
+      emits: [appended(3, 1, 3, 2), committed(1, 1), committed(2, 1)],
     },
     {
       proves: 'never commits beyond the prefix that matches the leader’s log (section 5.3)',
-      given: [...HOLDING, elected('c', 2)],
+      given: [...REPLICATED, elected('c', 2)],
       when: beat('c', 2, { leader: 'c', index: 4, commit: 3 }),
-      says: [nacked('c', 0)],
+      emits: [nacked('c', 0)],
       context: { commit: 0 },
     },
     {
       proves: 'never commits beyond its last entry (section 5.3)',
-      given: HOLDING,
+      given: REPLICATED,
       when: prepare('a', 1, [1, 3], [], 9),
-      says: [appended(3, 1, 3, 3), committed(1, 1), committed(2, 1), committed(3, 1)],
+      emits: [appended(3, 1, 3, 3), committed(1, 1), committed(2, 1), committed(3, 1)],
       context: { commit: 3 },
     },
     {
       proves:
         'requests missing entries when the leader’s heartbeat has a higher index (section 5.3)',
-      given: HOLDING,
+      given: REPLICATED,
       when: beat('a', 1, { leader: 'a', index: 5 }),
-      says: [nacked('a', 3)],
+      emits: [nacked('a', 3)],
     },
     {
       proves: 'ignores heartbeats from nodes other than the leader (section 5.2)',
-      given: HOLDING,
+      given: REPLICATED,
       when: beat('c', 1, { leader: 'a', index: 5, commit: 3 }),
-      says: [],
+      emits: [],
     },
     {
       proves: 'resets its match index to its commit index in a newer term (section 5.1)',
-      given: HOLDING,
+      given: REPLICATED,
       when: advanced(2),
-      says: [appended(3, 1, 0)],
+      emits: [appended(3, 1, 0)],
       context: { term: 2, leader: null, matched: 0 },
     },
     {
@@ -148,86 +148,86 @@ describe('a follower', () => {
         'sends no acknowledgement to the previous leader after entering a newer term (section 5.1)',
       given: [prepare('a', 1, [0, 0], [one]), advanced(2)],
       when: written(1),
-      says: [],
+      emits: [],
     },
     {
       proves: 'ignores the leader of an older term (section 5.1)',
       given: [prepare('c', 3, [0, 0], [entry(3)])],
       when: elected('a', 2),
-      says: [],
+      emits: [],
       context: { term: 3, leader: 'c', matched: 1 },
     },
     {
       proves: 'does not become leader on a late election result from an older term (section 5.1)',
       given: [prepare('c', 3, [0, 0], [entry(3)])],
       when: elected('b', 2),
-      says: [],
+      emits: [],
       state: 'backup',
     },
     {
       proves: 'forwards local requests to the leader (thesis 6.2)',
       when: request(opening('b')),
-      says: [sends('a', { type: 'replica.propose', ticket: 1 })],
+      emits: [sends('a', { type: 'replica.propose', ticket: 1 })],
     },
     {
       proves: 'rejects a request with a transient error when no leader is known',
       given: [advanced(2)],
       when: request(opening('b')),
-      says: [{ ...answered('no leader is known'), transient: true }],
+      emits: [{ ...answered('no leader is known'), transient: true }],
     },
   );
 
   test('replaces a conflicting entry and removes all later entries (section 5.3)', () => {
-    const play = replica({ steps: [formed, ...HOLDING, elected('c', 2)] });
-    const said = take(play, prepare('c', 2, [1, 1], [entry(2)]));
-    expect(termsOf(play)).toEqual([1, 2]);
-    expect(only(said, 'storage.write')).toMatchObject([
+    const runner = replica({ steps: [formed, ...REPLICATED, elected('c', 2)] });
+    const emitted = runStep(runner, prepare('c', 2, [1, 1], [entry(2)]));
+    expect(termsOf(runner)).toEqual([1, 2]);
+    expect(only(emitted, 'storage.write')).toMatchObject([
       { puts: [{ key: 'log/000000000002' }], removes: [{ from: 'log/000000000002' }] },
     ]);
   });
 
   test('does not truncate its log when it receives a duplicate entry (section 5.3)', () => {
-    const play = replica({ steps: [formed, ...HOLDING] });
-    take(play, prepare('a', 1, [0, 0], [one]));
-    expect(termsOf(play)).toEqual([1, 1, 1]);
+    const runner = replica({ steps: [formed, ...REPLICATED] });
+    runStep(runner, prepare('a', 1, [0, 0], [one]));
+    expect(termsOf(runner)).toEqual([1, 1, 1]);
   });
 
   test('does not acknowledge replaced entries when their write completes (section 5.3)', () => {
-    const play = replica({ steps: [formed, elected('a', 1)] });
-    takeAll(play, [prepare('a', 1, [0, 0], [one, two, three]), elected('c', 2)]);
-    take(play, prepare('c', 2, [1, 1], [entry(2)]));
-    expect(take(play, written(1))).toMatchObject([acked('c', 2, 1)]);
-    expect(take(play, written(2))).toMatchObject([acked('c', 2, 2)]);
+    const runner = replica({ steps: [formed, elected('a', 1)] });
+    runSteps(runner, [prepare('a', 1, [0, 0], [one, two, three]), elected('c', 2)]);
+    runStep(runner, prepare('c', 2, [1, 1], [entry(2)]));
+    expect(runStep(runner, written(1))).toMatchObject([acked('c', 2, 1)]);
+    expect(runStep(runner, written(2))).toMatchObject([acked('c', 2, 2)]);
   });
 
   test('applies a voter change on append, and reverts it if the entry is replaced (thesis 4.1)', () => {
-    const play = replica({ steps: [formed, elected('a', 1)] });
+    const runner = replica({ steps: [formed, elected('a', 1)] });
     const more = [...voters, voter('d')];
     const change = { term: 1, command: changing(more) };
-    const said = take(play, prepare('a', 1, [0, 0], [change]));
-    expect(only(said, 'replica.configured')).toMatchObject([
+    const emitted = runStep(runner, prepare('a', 1, [0, 0], [change]));
+    expect(only(emitted, 'replica.configured')).toMatchObject([
       { voters: more, former: voters, index: 1 },
     ]);
-    take(play, elected('c', 2));
-    const undone = take(play, prepare('c', 2, [0, 0], [entry(2)]));
+    runStep(runner, elected('c', 2));
+    const undone = runStep(runner, prepare('c', 2, [0, 0], [entry(2)]));
     expect(only(undone, 'replica.configured')).toMatchObject([{ voters, index: 0 }]);
   });
 
   test('reports the previous voter set until a voter change is committed (thesis 4.2.2)', () => {
-    const play = replica({ steps: [formed, elected('a', 1)] });
+    const runner = replica({ steps: [formed, elected('a', 1)] });
     const fewer = voters.slice(0, 2);
-    take(play, prepare('a', 1, [0, 0], [{ term: 1, command: changing(fewer) }]));
-    const told = take(play, beat('a', 1, { leader: 'a', index: 1, commit: 1 }));
-    const said = only(told, 'replica.configured');
-    expect(said).toMatchObject([{ voters: fewer, index: 1 }]);
-    expect(said[0]).not.toHaveProperty('former');
+    runStep(runner, prepare('a', 1, [0, 0], [{ term: 1, command: changing(fewer) }]));
+    const outputs = runStep(runner, beat('a', 1, { leader: 'a', index: 1, commit: 1 }));
+    const emitted = only(outputs, 'replica.configured');
+    expect(emitted).toMatchObject([{ voters: fewer, index: 1 }]);
+    expect(emitted[0]).not.toHaveProperty('former');
   });
 });
 
 test('the context of a follower is plain JSON', () => {
-  const play = replica();
-  for (const step of [...HOLDING, prepare('a', 1, [1, 9]), advanced(2), elected('c', 2)]) {
-    take(play, step);
-    expect(isPlain(play.snapshot.context)).toBe(true);
+  const runner = replica();
+  for (const step of [...REPLICATED, prepare('a', 1, [1, 9]), advanced(2), elected('c', 2)]) {
+    runStep(runner, step);
+    expect(isPlain(runner.snapshot.context)).toBe(true);
   }
 });

@@ -5,7 +5,7 @@
 import {
   apply,
   initialState,
-  problemsOf,
+  validateCommand,
 } from '../../../machines/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
@@ -39,7 +39,7 @@ export const withdraw = (to = second): Command => ({
 /**
  * Returns the replicated state after admitting nodes a, b and c and applying the given commands.
  */
-export const agreed = (...commands: Command[]): State =>
+export const stateWith = (...commands: Command[]): State =>
   [...['a', 'b', 'c'].map((node) => admitting(node)), ...commands].reduce<State>(
     apply,
     initialState(voters),
@@ -49,4 +49,4 @@ export const change = (to = second, from = first): Command[] => [
   ...['a', 'b', 'c'].map((node) => ready(node, to)),
   switching(to),
 ];
-export const verdict = (state: State, command: Command) => problemsOf(state, command).join('; ');
+export const problemText = (state: State, command: Command) => validateCommand(state, command).join('; ');

@@ -6,8 +6,8 @@ import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard, only, sent } from '../play.ts';
-import { prove, sends, take, takeAll } from '../table.ts';
+import { receivedFrom, only, sent } from '../play.ts';
+import { prove, sends, runStep, runSteps } from '../table.ts';
 import {
   ack,
   admitting,
@@ -43,65 +43,65 @@ describe('a stopping leader', () => {
       proves: 'hands over immediately if another voter has all its entries',
       given: OPEN,
       when: stopping,
-      says: [drained('a')],
+      emits: [drained('a')],
       state: { draining: 'drained' },
     },
     {
       proves: 'retransmits uncommitted entries and waits for a voter to acknowledge them all',
       given: [...OPEN, request(admitting('b'))],
       when: stopping,
-      says: [prepared(ALL, [1, 1], [1])],
+      emits: [prepared(ALL, [1, 1], [1])],
       state: { draining: 'waiting' },
     },
     {
       proves: 'hands over when a voter has acknowledged the last entry',
       given: STOPPED,
       when: ack('c', 1, 2),
-      says: [drained('c')],
+      emits: [drained('c')],
     },
     {
       proves: 'continues to commit entries',
       given: [...STOPPED, written(2)],
       when: ack('c', 1, 2),
-      says: [{ type: 'replica.appended' }, committed(2, 1), {}, drained('c')],
+      emits: [{ type: 'replica.appended' }, committed(2, 1), {}, drained('c')],
     },
     {
       proves: 'ignores acknowledgements from a learner or from a voter with a different store',
       given: [...STOPPED, ack('x', 1, 2)],
       when: ack('c', 1, 2, 'another'),
-      says: [],
+      emits: [],
       state: { draining: 'waiting' },
     },
     {
       proves: 'times out early enough for an election, and reports that no voter has all entries',
       given: STOPPED,
       when: probeTimeoutMs / 2,
-      says: [drained()],
+      emits: [drained()],
       state: { draining: 'drained' },
     },
     {
       proves: 'rejects local commands with a transient error, because a new leader will be elected',
       given: STOPPED,
       when: request(admitting('x')),
-      says: [{ ...answered('this node is not the leader'), transient: true }],
+      emits: [{ ...answered('this node is not the leader'), transient: true }],
     },
     {
       proves: 'also rejects commands forwarded by other nodes',
       given: STOPPED,
-      when: heard('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
-      says: [sends('a', { type: 'replica.answer', ticket: 7, transient: true })],
+      when: receivedFrom('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
+      emits: [sends('a', { type: 'replica.answer', ticket: 7, transient: true })],
     },
     {
       proves: 'still sends missing entries to a node that requests them',
       given: STOPPED,
       when: nack('c', 1, 1),
-      says: [prepared('c', [1, 1], [1])],
+      emits: [prepared('c', [1, 1], [1])],
     },
     {
       proves: 'still retransmits entries to a node that makes no progress',
       given: [...STOPPED, beat('c', 1, { leader: 'b', index: 1 })],
       when: beat('c', 1, { leader: 'b', index: 1 }),
-      says: [prepared('c', [1, 1], [1])],
+      emits: [prepared('c', [1, 1], [1])],
     },
     {
       proves: 'follows its successor',
@@ -127,16 +127,16 @@ describe('a stopping leader', () => {
   );
 
   test('does not wait if it is the only voter', () => {
-    const play = replica({ steps: [{ ...formed, voters: [voter('b')] }, elected('b', 1)] });
-    expect(take(play, stopping)).toContainEqual(drained());
+    const runner = replica({ steps: [{ ...formed, voters: [voter('b')] }, elected('b', 1)] });
+    expect(runStep(runner, stopping)).toContainEqual(drained());
   });
 
   test('writes and sends all queued entries', () => {
-    const play = replica({ steps: [formed, elected('b', 1)] });
-    takeAll(play, [request(admitting('b')), request(admitting('x')), request(admitting('y'))]);
-    const said = take(play, stopping);
-    expect(only(said, 'storage.write')).toMatchObject([{ ticket: 3, puts: [{}, {}] }]);
-    expect(sent(said)).toMatchObject([
+    const runner = replica({ steps: [formed, elected('b', 1)] });
+    runSteps(runner, [request(admitting('b')), request(admitting('x')), request(admitting('y'))]);
+    const emitted = runStep(runner, stopping);
+    expect(only(emitted, 'storage.write')).toMatchObject([{ ticket: 3, puts: [{}, {}] }]);
+    expect(sent(emitted)).toMatchObject([
       { to: ALL, message: { prevIndex: 0, entries: [{}, {}, {}, {}] } },
     ]);
   });

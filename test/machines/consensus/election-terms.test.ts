@@ -4,9 +4,9 @@
  * 5.1).
  */
 import { describe, expect, test } from 'vitest';
-import { takeAll } from '../table.ts';
+import { runSteps } from '../table.ts';
 import {
-  ASKING,
+  REQUESTING_VOTES,
   appended,
   beat,
   claim,
@@ -19,8 +19,8 @@ import {
   OURS,
   refusal,
   rows,
-  STANDING,
-  says,
+  CAMPAIGNING,
+  outputs,
   started,
   timing,
   VOTING,
@@ -41,45 +41,45 @@ const EARLIER = [2, 1] as const;
 const ROLES: readonly [string, readonly ElectionStep[]][] = [
   ['a node without a leader', []],
   ['a follower', FOLLOWER_OF_A],
-  ['a candidate whose vote is being written', STANDING],
-  ['a candidate', ASKING],
+  ['a candidate whose vote is being written', CAMPAIGNING],
+  ['a candidate', REQUESTING_VOTES],
   ['a leader', LEADING],
 ];
 
 describe.each(ROLES)('%s', (role, given) => {
   const isLeader = role === 'a leader';
-  const lostFirst = isLeader ? [says.lost(3)] : role === 'a follower' ? [says.lost(2)] : [];
+  const lostFirst = isLeader ? [outputs.lost(3)] : role === 'a follower' ? [outputs.lost(2)] : [];
 
   test('enters the newer term of a vote rejection, and has no leader in that term', () => {
-    const play = leaderless();
-    takeAll(play, given);
-    const said = play.hear(denial('c', 7, LATER));
-    expect(said).toContainEqual(expect.objectContaining(says.advanced(7)));
-    expect(play.snapshot.context).toMatchObject({ term: 7, leader: null, votedFor: null });
-    expect(play.value).toEqual(LEADERLESS);
-    if (isLeader) expect(said).toMatchObject([...lostFirst, says.advanced(7)]);
+    const runner = leaderless();
+    runSteps(runner, given);
+    const emitted = runner.send(denial('c', 7, LATER));
+    expect(emitted).toContainEqual(expect.objectContaining(outputs.advanced(7)));
+    expect(runner.snapshot.context).toMatchObject({ term: 7, leader: null, votedFor: null });
+    expect(runner.value).toEqual(LEADERLESS);
+    if (isLeader) expect(emitted).toMatchObject([...lostFirst, outputs.advanced(7)]);
   });
 
   test('follows the leader of a newer term after receiving its heartbeat', () => {
-    const play = leaderless();
-    takeAll(play, [...given, beat('c', 7), beat('c', 7, 'c')]);
-    expect(play.snapshot.context).toMatchObject({ term: 7, leader: 'c', followers: {} });
-    expect(play.value).toEqual({ follower: 'following' });
+    const runner = leaderless();
+    runSteps(runner, [...given, beat('c', 7), beat('c', 7, 'c')]);
+    expect(runner.snapshot.context).toMatchObject({ term: 7, leader: 'c', followers: {} });
+    expect(runner.value).toEqual({ follower: 'following' });
   });
 
   test('does not follow a second leader in the same term', () => {
-    const play = leaderless();
-    takeAll(play, [...given, beat('c', 7), beat('c', 7, 'c')]);
-    play.hear(beat('a', 7, 'a'));
-    expect(play.snapshot.context).toMatchObject({ term: 7, leader: 'c' });
+    const runner = leaderless();
+    runSteps(runner, [...given, beat('c', 7), beat('c', 7, 'c')]);
+    runner.send(beat('a', 7, 'a'));
+    expect(runner.snapshot.context).toMatchObject({ term: 7, leader: 'c' });
   });
 
   test('ignores the completion of another machine’s write', () => {
-    const play = leaderless();
-    takeAll(play, given);
-    const before = play.value;
-    expect(play.hear({ type: 'storage.written', owner: 'replica', ticket: 1 })).toEqual([]);
-    expect(play.value).toEqual(before);
+    const runner = leaderless();
+    runSteps(runner, given);
+    const before = runner.value;
+    expect(runner.send({ type: 'storage.written', owner: 'replica', ticket: 1 })).toEqual([]);
+    expect(runner.value).toEqual(before);
   });
 });
 
@@ -89,7 +89,7 @@ describe('a leader', () => {
       proves: 'steps down on a vote request with a newer term and an outdated log, and rejects it',
       given: LEADING,
       when: claim('c', 7, EARLIER),
-      says: [says.lost(3), says.advanced(7), says.vote('c', 7, false)],
+      emits: [outputs.lost(3), outputs.advanced(7), outputs.vote('c', 7, false)],
       state: LEADERLESS,
     },
     {
@@ -97,14 +97,14 @@ describe('a leader', () => {
         'steps down on a vote request with a newer term and a current log, and persists its vote',
       given: LEADING,
       when: claim('c', 7),
-      says: [says.lost(3), says.advanced(7), says.write(2, 7, 'c')],
+      emits: [outputs.lost(3), outputs.advanced(7), outputs.write(2, 7, 'c')],
       state: VOTING,
     },
     {
       proves: 'rejects a vote request from an older term',
       given: LEADING,
       when: claim('c', 2),
-      says: [says.vote('c', 3, false)],
+      emits: [outputs.vote('c', 3, false)],
       state: 'leader',
     },
   );
@@ -114,79 +114,79 @@ describe('a candidate', () => {
   rows(
     {
       proves: 'does not count its own vote twice',
-      given: ASKING,
+      given: REQUESTING_VOTES,
       when: vote('b', 3),
-      says: [],
+      emits: [],
       state: { candidate: 'asking' },
     },
     {
       proves: 'does not count a vote from a node that uses another voter’s store id',
-      given: ASKING,
+      given: REQUESTING_VOTES,
       when: vote('x', 3, OURS, 'sc'),
-      says: [],
+      emits: [],
       state: { candidate: 'asking' },
     },
   );
 });
 
 test('a node in the pre-vote phase enters the newer term of a rejection', () => {
-  const play = leaderless();
-  takeAll(play, [timing.placeSpacingMs]);
-  expect(play.value).toBe('prospective');
-  expect(play.hear(refusal('c', 7, LATER))).toMatchObject([says.advanced(7)]);
-  expect(play.snapshot.context).toMatchObject({ term: 7 });
+  const runner = leaderless();
+  runSteps(runner, [timing.placeSpacingMs]);
+  expect(runner.value).toBe('prospective');
+  expect(runner.send(refusal('c', 7, LATER))).toMatchObject([outputs.advanced(7)]);
+  expect(runner.snapshot.context).toMatchObject({ term: 7 });
 });
 
 describe('the log determines who votes and who is eligible:', () => {
   test('a node stops campaigning when it is removed from the voter set, and resumes when it is added', () => {
-    const play = started();
-    takeAll(play, [appended(OURS), configured([voter('a'), voter('c')])]);
-    play.pass(timing.placeSpacingMs * 40);
-    expect(play.value).toEqual(LEADERLESS);
-    takeAll(play, [configured(), timing.placeSpacingMs * 4]);
-    expect(play.value).toBe('prospective');
+    const runner = started();
+    runSteps(runner, [appended(OURS), configured([voter('a'), voter('c')])]);
+    runner.pass(timing.placeSpacingMs * 40);
+    expect(runner.value).toEqual(LEADERLESS);
+    runSteps(runner, [configured(), timing.placeSpacingMs * 4]);
+    expect(runner.value).toBe('prospective');
   });
 
   test('added voters immediately count towards the quorum size', () => {
-    const play = leaderless();
-    takeAll(play, [configured(['a', 'b', 'c', 'd', 'e'].map(voter)), ...ASKING]);
-    expect(play.value).not.toBe('leader');
+    const runner = leaderless();
+    runSteps(runner, [configured(['a', 'b', 'c', 'd', 'e'].map(voter)), ...REQUESTING_VOTES]);
+    expect(runner.value).not.toBe('leader');
   });
 
   test('a node rejects candidates whose log is shorter than its own', () => {
-    const play = leaderless();
+    const runner = leaderless();
     const later = [2, 6] as const;
-    takeAll(play, [appended(later)]);
-    play.hear(claim('c', 5, OURS));
-    expect(play.value).toEqual(LEADERLESS);
-    play.hear(claim('c', 6, later));
-    expect(play.value).toEqual(VOTING);
+    runSteps(runner, [appended(later)]);
+    runner.send(claim('c', 5, OURS));
+    expect(runner.value).toEqual(LEADERLESS);
+    runner.send(claim('c', 6, later));
+    expect(runner.value).toEqual(VOTING);
   });
 });
 
 test('a leader that is the only voter remains leader', () => {
-  const play = leaderless();
-  takeAll(play, [configured([voter('b')]), timing.placeSpacingMs, written(1)]);
-  expect(play.value).toBe('leader');
-  play.pass(60_000);
-  expect(play.value).toBe('leader');
+  const runner = leaderless();
+  runSteps(runner, [configured([voter('b')]), timing.placeSpacingMs, written(1)]);
+  expect(runner.value).toBe('leader');
+  runner.pass(60_000);
+  expect(runner.value).toBe('leader');
 });
 
 test('new election delays apply as soon as the cluster configuration changes', () => {
-  const untilItAsksMs = (times: number) => {
-    const play = leaderless();
+  const measurePreVoteDelayMs = (times: number) => {
+    const runner = leaderless();
     const placeSpacingMs = timing.placeSpacingMs * times;
-    play.hear({
+    runner.send({
       type: 'contract.changed',
       timing: { ...timing, placeSpacingMs },
       former: [],
       changes: [],
     });
     // The node follows a leader and then loses it, which restarts the election timer.
-    takeAll(play, [beat('c', 2, 'c'), beat('c', 2)]);
-    const sinceMs = play.nowMs;
-    while (play.value !== 'prospective') play.pass(1);
-    return play.nowMs - sinceMs;
+    runSteps(runner, [beat('c', 2, 'c'), beat('c', 2)]);
+    const sinceMs = runner.nowMs;
+    while (runner.value !== 'prospective') runner.pass(1);
+    return runner.nowMs - sinceMs;
   };
-  expect(untilItAsksMs(3)).toBe(3 * untilItAsksMs(1));
+  expect(measurePreVoteDelayMs(3)).toBe(3 * measurePreVoteDelayMs(1));
 });

@@ -5,26 +5,26 @@
 import { type ElectionInput, electionMachine } from '../../../machines/consensus/election.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard, Play } from '../play.ts';
-import { prove, type Row, type Step, sends, takeAll } from '../table.ts';
+import { receivedFrom, MachineRunner } from '../play.ts';
+import { prove, type Row, type Step, sends, runSteps } from '../table.ts';
 
 export const timing = lan();
 export const voter = (node: string) => ({ node, store: `s${node}` });
 export const voters = ['a', 'b', 'c'].map(voter);
 
 /** The term and index of the last entry of a log. */
-export type End = readonly [number, number];
-export const OURS: End = [2, 5];
+export type LogEnd = readonly [number, number];
+export const OURS: LogEnd = [2, 5];
 
-export const end = ([lastTerm, lastIndex]: End) => ({ lastTerm, lastIndex });
-export const poll = (from: string, term: number, at: End = OURS) =>
-  heard(from, { type: 'election.poll', term, ...end(at) });
-export const claim = (from: string, term: number, at: End = OURS, transfer = false) =>
-  heard(from, { type: 'election.claim', term, transfer, ...end(at) });
+export const end = ([lastTerm, lastIndex]: LogEnd) => ({ lastTerm, lastIndex });
+export const poll = (from: string, term: number, at: LogEnd = OURS) =>
+  receivedFrom(from, { type: 'election.poll', term, ...end(at) });
+export const claim = (from: string, term: number, at: LogEnd = OURS, transfer = false) =>
+  receivedFrom(from, { type: 'election.claim', term, transfer, ...end(at) });
 export const reply =
   (type: 'election.lean' | 'election.vote', granted: boolean) =>
-  (from: string, term: number, at: End = OURS, store = `s${from}`) =>
-    heard(from, { type, term, store, granted, ...end(at) });
+  (from: string, term: number, at: LogEnd = OURS, store = `s${from}`) =>
+    receivedFrom(from, { type, term, store, granted, ...end(at) });
 export const [lean, refusal, vote, denial] = [
   reply('election.lean', true),
   reply('election.lean', false),
@@ -37,7 +37,7 @@ export const beat = (
   leader?: string,
   rest: { store?: string; index?: number } = {},
 ) =>
-  heard(from, {
+  receivedFrom(from, {
     type: 'detector.beat',
     term,
     ...(leader !== undefined && { leader }),
@@ -47,8 +47,8 @@ export const beat = (
     ...rest,
   } satisfies Message);
 export const prepare = (from: string, term: number) =>
-  heard(from, { type: 'replica.prepare', term, prevIndex: 5, prevTerm: 2, entries: [], commit: 0 });
-export const appended = ([term, index]: End) => ({
+  receivedFrom(from, { type: 'replica.prepare', term, prevIndex: 5, prevTerm: 2, entries: [], commit: 0 });
+export const appended = ([term, index]: LogEnd) => ({
   type: 'replica.appended' as const,
   index,
   term,
@@ -74,18 +74,18 @@ export const suspected = (peer: string) =>
  */
 export const started = (rest: Partial<ElectionInput> = {}) => {
   const stored = { term: 2, votedFor: null };
-  return new Play(electionMachine, { id: 'b', store: 'sb', timing, stored, ...rest });
+  return new MachineRunner(electionMachine, { id: 'b', store: 'sb', timing, stored, ...rest });
 };
 export const leaderless = (rest: Partial<ElectionInput> = {}) => {
-  const play = started(rest);
-  takeAll(play, [appended(OURS), configured()]);
-  return play;
+  const runner = started(rest);
+  runSteps(runner, [appended(OURS), configured()]);
+  return runner;
 };
 
 export const LEADERLESS = { follower: 'leaderless' };
 export const FOLLOWING = { follower: 'following' };
 export const VOTING = { follower: 'voting' };
-export const says = {
+export const outputs = {
   advanced: (term: number) => ({ type: 'election.advanced', term }),
   elected: (leader: string, term: number) => ({ type: 'election.elected', leader, term }),
   lost: (term: number) => ({ type: 'election.lost', term }),
@@ -108,6 +108,6 @@ export const rows = (...table: ElectionRow[]) => prove(leaderless, table);
 /**
  * Steps to leadership: node c grants b's pre-vote, b campaigns in term 3 and wins with c's vote.
  */
-export const STANDING: readonly ElectionStep[] = [timing.placeSpacingMs, lean('c', 3)];
-export const ASKING: readonly ElectionStep[] = [...STANDING, written(1)];
-export const LEADING: readonly ElectionStep[] = [...ASKING, vote('c', 3)];
+export const CAMPAIGNING: readonly ElectionStep[] = [timing.placeSpacingMs, lean('c', 3)];
+export const REQUESTING_VOTES: readonly ElectionStep[] = [...CAMPAIGNING, written(1)];
+export const LEADING: readonly ElectionStep[] = [...REQUESTING_VOTES, vote('c', 3)];

@@ -4,13 +4,13 @@ import { withPair } from '../../../machines/collections/immutable-map.ts';
 import {
   type Context,
   electorateMachine,
-  nextChange,
-  type Presence,
+  decideNextChange,
+  type PeerStatus,
 } from '../../../machines/consensus/electorate.ts';
 import type { Command, Member, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, Play } from '../play.ts';
-import { isPlain, take, takeAll } from '../table.ts';
+import { only, MachineRunner } from '../play.ts';
+import { isPlain, runStep, runSteps } from '../table.ts';
 import { admitting, changing, elected, lost, voter } from './log-words.ts';
 
 const timing = lan();
@@ -18,16 +18,16 @@ const NOW = 100_000;
 const names = (text: string) => text.split(' ').filter((name) => name !== '');
 const member = (node: string, store = `s${node}`): Member => ({ node, store, links: [] });
 const presence = (
-  standing: Presence['standing'],
+  standing: PeerStatus['status'],
   {
     node,
     forMs = timing.settleMs,
     store = `s${node}`,
   }: { node: string; forMs?: number; store?: string },
-): [string, Presence] => [node, { store, sinceAt: NOW - forMs, standing }];
+): [string, PeerStatus] => [node, { store, sinceAt: NOW - forMs, status: standing }];
 
 const pairsOf = (
-  some: readonly (readonly [string, Presence])[],
+  some: readonly (readonly [string, PeerStatus])[],
   others: Context['peers'] = [],
 ): Context['peers'] => some.reduce((pairs, [node, known]) => withPair(pairs, node, known), others);
 
@@ -35,7 +35,7 @@ const pairsOf = (
  * A cluster led by node a. Each field is a space-separated list of node ids. Every listed peer has
  * had its status for `settleMs`.
  */
-interface Given {
+interface Scenario {
   voters: string;
   here?: string;
   failed?: string;
@@ -44,7 +44,7 @@ interface Given {
   members?: string;
   dismissed?: string;
 }
-const contextOf = (given: Given): Context => {
+const contextOf = (given: Scenario): Context => {
   const { voters, here = '', failed = '', departed = '', members, dismissed = '' } = given;
   const everybody = [...new Set(names(`a ${voters} ${here} ${failed} ${departed}`))].sort();
   return {
@@ -63,14 +63,14 @@ const contextOf = (given: Given): Context => {
     ]),
     dismissed: names(dismissed),
     ticket: 0,
-    ledAt: 0,
+    electedAt: 0,
   };
 };
 const votersOf = (command: Command | undefined) =>
   command?.kind === 'voters.change' ? command.voters.map(({ node }) => node).join(' ') : command;
 
 describe('the next voter change', () => {
-  test.each<[string, Given, string | undefined]>([
+  test.each<[string, Scenario, string | undefined]>([
     ['is none if all three voters are live', { voters: 'a b c', here: 'b c' }, undefined],
     [
       'does not add a second voter, because two voters tolerate no more failures than one',
@@ -156,25 +156,25 @@ describe('the next voter change', () => {
       undefined,
     ],
   ])('%s', (_, given, voters) => {
-    expect(votersOf(nextChange(contextOf(given), NOW))).toEqual(voters);
+    expect(votersOf(decideNextChange(contextOf(given), NOW))).toEqual(voters);
   });
 
   test('first dismisses members that have left gracefully', () => {
     const context = contextOf({ voters: 'a b', here: 'b c', departed: 'd' });
-    expect(nextChange(context, NOW)).toEqual({ kind: 'district.dismiss', node: 'd' });
+    expect(decideNextChange(context, NOW)).toEqual({ kind: 'district.dismiss', node: 'd' });
   });
 
   test('promotes a learner only after it has been live for settleMs (thesis 4.2.1)', () => {
     const context = contextOf({ voters: 'a', here: 'b c' });
     const peers = pairsOf([presence('here', { node: 'c', forMs: 10 })], context.peers);
-    expect(nextChange({ ...context, peers }, NOW)).toBeUndefined();
-    expect(votersOf(nextChange({ ...context, peers }, NOW + timing.settleMs))).toBe('a b');
+    expect(decideNextChange({ ...context, peers }, NOW)).toBeUndefined();
+    expect(votersOf(decideNextChange({ ...context, peers }, NOW + timing.settleMs))).toBe('a b');
   });
 
   test('treats a voter that the leader has never seen as absent since the election', () => {
     const context = contextOf({ voters: 'a b c d', here: 'b c' });
-    expect(nextChange({ ...context, ledAt: NOW }, NOW)).toBeUndefined();
-    expect(votersOf(nextChange(context, NOW))).toBe('a b c');
+    expect(decideNextChange({ ...context, electedAt: NOW }, NOW)).toBeUndefined();
+    expect(votersOf(decideNextChange(context, NOW))).toBe('a b c');
   });
 
   test('adds the new store of a node that lost its disk, and then removes the old store', () => {
@@ -182,10 +182,10 @@ describe('the next voter change', () => {
     const state = { voters: [], members: [member('a'), member('b'), member('c', 'anew')] };
     const back = presence('here', { node: 'c', store: 'anew' });
     const peers = pairsOf([back], context.peers);
-    const first = nextChange({ ...context, state, peers }, NOW);
+    const first = decideNextChange({ ...context, state, peers }, NOW);
     const both: Voter[] = [...context.voters, voter('c', 'anew')];
     expect(first).toEqual(changing(both));
-    const then = nextChange({ ...context, state, peers, voters: both }, NOW);
+    const then = decideNextChange({ ...context, state, peers, voters: both }, NOW);
     expect(then).toEqual(changing([voter('a'), voter('b'), voter('c', 'anew')]));
   });
 
@@ -195,7 +195,7 @@ describe('the next voter change', () => {
     const peers = pairsOf(back, context.peers);
     context = { ...context, peers };
     for (let steps = 0; ; steps += 1) {
-      const command = nextChange(context, NOW);
+      const command = decideNextChange(context, NOW);
       if (command?.kind !== 'voters.change') {
         expect(steps).toBe(6);
         break;
@@ -230,55 +230,55 @@ describe('the electorate machine', () => {
     command: admitting(node),
   });
   const steps = [configured, ...['a', 'b', 'c'].map(admitted), joined('b'), joined('c')];
-  const requests = (play: Play<typeof electorateMachine>, ms: number) =>
-    only(play.pass(ms), 'replica.request');
+  const requests = (runner: MachineRunner<typeof electorateMachine>, ms: number) =>
+    only(runner.pass(ms), 'replica.request');
   const started = () => {
-    const play = new Play(electorateMachine, { id: 'a', store: 'sa', timing });
-    takeAll(play, steps);
-    return play;
+    const runner = new MachineRunner(electorateMachine, { id: 'a', store: 'sa', timing });
+    runSteps(runner, steps);
+    return runner;
   };
 
   test('proposes nothing while another node is the leader (section 6)', () => {
-    const play = started();
-    take(play, elected('b', 1));
-    expect(requests(play, 10_000)).toEqual([]);
+    const runner = started();
+    runStep(runner, elected('b', 1));
+    expect(requests(runner, 10_000)).toEqual([]);
   });
 
   test('retries a proposal as leader until it takes effect (section 6)', () => {
-    const play = started();
-    take(play, elected('a', 1));
-    expect(requests(play, timing.settleMs - 1)).toEqual([]);
-    const asked = requests(play, timing.retryMs * 2);
-    expect(asked.map(({ command }) => votersOf(command))).toEqual(['a b', 'a b']);
-    expect(asked.map(({ ticket }) => ticket)).toEqual([1, 2]);
+    const runner = started();
+    runStep(runner, elected('a', 1));
+    expect(requests(runner, timing.settleMs - 1)).toEqual([]);
+    const proposals = requests(runner, timing.retryMs * 2);
+    expect(proposals.map(({ command }) => votersOf(command))).toEqual(['a b', 'a b']);
+    expect(proposals.map(({ ticket }) => ticket)).toEqual([1, 2]);
   });
 
   test('proposes nothing after losing leadership (section 6)', () => {
-    const play = started();
-    takeAll(play, [elected('a', 1), lost(1)]);
-    expect(requests(play, 10_000)).toEqual([]);
+    const runner = started();
+    runSteps(runner, [elected('a', 1), lost(1)]);
+    expect(requests(runner, 10_000)).toEqual([]);
   });
 
   test('dismisses a member that left gracefully, even if it left under a previous leader', () => {
-    const play = started();
-    takeAll(play, [elected('b', 1), left('c', 'goodbye'), elected('a', 2)]);
-    expect(requests(play, timing.retryMs)).toMatchObject([
+    const runner = started();
+    runSteps(runner, [elected('b', 1), left('c', 'goodbye'), elected('a', 2)]);
+    expect(requests(runner, timing.retryMs)).toMatchObject([
       { command: { kind: 'district.dismiss', node: 'c' } },
     ]);
   });
 
   test('does not dismiss a node that failed or restarted', () => {
-    const play = started();
-    takeAll(play, [elected('a', 1), left('c', 'failed'), left('b', 'restarted'), joined('b')]);
-    const kinds = requests(play, 10_000).map(({ command }) => command.kind);
+    const runner = started();
+    runSteps(runner, [elected('a', 1), left('c', 'failed'), left('b', 'restarted'), joined('b')]);
+    const kinds = requests(runner, 10_000).map(({ command }) => command.kind);
     expect(kinds).not.toContain('district.dismiss');
   });
 
   test('has a context that is plain JSON', () => {
-    const play = started();
+    const runner = started();
     for (const step of [elected('a', 1), 5000, left('c', 'failed'), lost(1)]) {
-      take(play, step);
-      expect(isPlain(play.snapshot.context)).toBe(true);
+      runStep(runner, step);
+      expect(isPlain(runner.snapshot.context)).toBe(true);
     }
   });
 });

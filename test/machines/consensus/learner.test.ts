@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { lan } from '../../../protocol/district/timing.ts';
 import { only, sent } from '../play.ts';
-import { take, takeAll } from '../table.ts';
+import { runStep, runSteps } from '../table.ts';
 import {
   ack,
   acked,
@@ -35,60 +35,60 @@ describe('a learner', () => {
   const learner = () => replica({ steps: [{ ...formed, voters: others }, elected('a', 1)] });
 
   test('appends and commits entries, but acknowledges none', () => {
-    const play = learner();
-    expect(sent(takeAll(play, [prepare('a', 1, [0, 0], [entry(1)]), written(1)]))).toEqual([]);
-    const said = take(play, prepare('a', 1, [1, 1], [], 1));
-    expect(said).toContainEqual(expect.objectContaining(committed(1, 1)));
-    expect(sent(said)).toEqual([]);
+    const runner = learner();
+    expect(sent(runSteps(runner, [prepare('a', 1, [0, 0], [entry(1)]), written(1)]))).toEqual([]);
+    const emitted = runStep(runner, prepare('a', 1, [1, 1], [], 1));
+    expect(emitted).toContainEqual(expect.objectContaining(committed(1, 1)));
+    expect(sent(emitted)).toEqual([]);
   });
 
   test('requests missing entries when it receives the leader’s heartbeat', () => {
-    const play = learner();
-    expect(take(play, beat('a', 1, { leader: 'a', index: 2 }))).toMatchObject([nacked('a', 0)]);
-    play.pass(timing.repairMs);
-    expect(take(play, prepare('a', 1, [1, 1], [entry(1)]))).toMatchObject([nacked('a', 0)]);
+    const runner = learner();
+    expect(runStep(runner, beat('a', 1, { leader: 'a', index: 2 }))).toMatchObject([nacked('a', 0)]);
+    runner.pass(timing.repairMs);
+    expect(runStep(runner, prepare('a', 1, [1, 1], [entry(1)]))).toMatchObject([nacked('a', 0)]);
   });
 
   test('acknowledges the entry that promotes it to voter, and all earlier entries (section 6)', () => {
-    const play = learner();
-    takeAll(play, [prepare('a', 1, [0, 0], [entry(1), promoted])]);
-    expect(take(play, written(1))).toMatchObject([acked('a', 1, 2)]);
-    expect(take(play, prepare('a', 1, [0, 0], [entry(1), promoted]))).toMatchObject([
+    const runner = learner();
+    runSteps(runner, [prepare('a', 1, [0, 0], [entry(1), promoted])]);
+    expect(runStep(runner, written(1))).toMatchObject([acked('a', 1, 2)]);
+    expect(runStep(runner, prepare('a', 1, [0, 0], [entry(1), promoted]))).toMatchObject([
       acked('a', 1, 2),
     ]);
   });
 
   test('sends no acknowledgements if only its lost store is in the voter set', () => {
     const voters = [...others, voter('b', 'former')];
-    const play = replica({ steps: [{ ...formed, voters }, elected('a', 1)] });
-    expect(sent(takeAll(play, [prepare('a', 1, [0, 0], [entry(1)]), written(1)]))).toEqual([]);
+    const runner = replica({ steps: [{ ...formed, voters }, elected('a', 1)] });
+    expect(sent(runSteps(runner, [prepare('a', 1, [0, 0], [entry(1)]), written(1)]))).toEqual([]);
   });
 });
 
 describe('the leader', () => {
   const primary = () => {
-    const play = replica({ steps: [formed, elected('b', 1)] });
-    takeAll(play, [written(1), ack('a', 1, 1), request(admitting('x')), written(2)]);
-    return play;
+    const runner = replica({ steps: [formed, elected('b', 1)] });
+    runSteps(runner, [written(1), ack('a', 1, 1), request(admitting('x')), written(2)]);
+    return runner;
   };
 
   test('does not request acknowledgements from a learner', () => {
-    const play = primary();
+    const runner = primary();
     const holds = beat('x', 1, { leader: 'b', index: 2 });
-    expect(sent(takeAll(play, [holds, holds]))).toEqual([]);
+    expect(sent(runSteps(runner, [holds, holds]))).toEqual([]);
   });
 
   test('retransmits missing entries to a learner', () => {
-    const play = primary();
+    const runner = primary();
     const lacks = beat('x', 1, { leader: 'b', index: 1 });
-    expect(sent(takeAll(play, [lacks, lacks]))).toMatchObject([{ to: 'x' }]);
-    expect(sent(take(play, nack('x', 1, 0)))).toMatchObject([{ to: 'x' }]);
+    expect(sent(runSteps(runner, [lacks, lacks]))).toMatchObject([{ to: 'x' }]);
+    expect(sent(runStep(runner, nack('x', 1, 0)))).toMatchObject([{ to: 'x' }]);
   });
 
   test('counts a learner’s acknowledgements from the entry that promotes it to voter (section 6)', () => {
-    const play = primary();
+    const runner = primary();
     const four = [...['a', 'b', 'c'].map((node) => voter(node)), voter('x')];
-    takeAll(play, [ack('a', 1, 2), request(changing(four)), written(3), ack('a', 1, 3)]);
-    expect(only(take(play, ack('x', 1, 3)), 'replica.committed')).toMatchObject([committed(3, 1)]);
+    runSteps(runner, [ack('a', 1, 2), request(changing(four)), written(3), ack('a', 1, 3)]);
+    expect(only(runStep(runner, ack('x', 1, 3)), 'replica.committed')).toMatchObject([committed(3, 1)]);
   });
 });

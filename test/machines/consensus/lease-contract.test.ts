@@ -15,8 +15,8 @@ import {
   grant,
   type LeaseStep,
   leaseMs,
-  OFFICE,
-  played,
+  LEADING,
+  startLease,
   read,
   refused,
   renewed,
@@ -27,7 +27,7 @@ import {
 describe('after a change of the cluster configuration, a leader', () => {
   const longer = { ...timing, leaseMs: leaseMs + 200 };
   const drifting = { ...longer, clockDriftPpmMax: timing.clockDriftPpmMax - 1 };
-  const BAR_LONG_MS = formerLeaseMs(longer);
+  const LONGEST_WAIT_MS = formerLeaseMs(longer);
   const prepared = { kind: 'contract.prepare' as const, from: longer, to: timing };
   const learned = (command: Command) => ({
     type: 'replica.committed' as const,
@@ -43,45 +43,45 @@ describe('after a change of the cluster configuration, a leader', () => {
     former: [],
     changes: [],
   });
-  const office: readonly LeaseStep[] = [advanced(3), elected('b', 3)];
+  const election: readonly LeaseStep[] = [advanced(3), elected('b', 3)];
 
   test.each<[string, readonly LeaseStep[]]>([
     [
       'if it applied the change before its election',
-      [learned(prepared), ...office, committed(7, 3)],
+      [learned(prepared), ...election, committed(7, 3)],
     ],
     [
       'if it applies the change together with its own first entry',
-      [...office, learned(prepared), committed(7, 3)],
+      [...election, learned(prepared), committed(7, 3)],
     ],
     [
       'if it restored the change from a snapshot',
       [
         { type: 'replica.restored', index: 6, term: 2, state: snapshot },
-        ...office,
+        ...election,
         committed(7, 3),
       ],
     ],
     [
       'with the highest drift rate, even if the longest lease had a lower one',
-      [...office, learned({ ...prepared, from: drifting }), committed(7, 3)],
+      [...election, learned({ ...prepared, from: drifting }), committed(7, 3)],
     ],
     [
       'regardless of the active configuration',
-      [...office, learned(prepared), committed(7, 3), changed(timing)],
+      [...election, learned(prepared), committed(7, 3), changed(timing)],
     ],
   ])('rejects reads until the longest lease has expired, %s', (_, steps) => {
-    const play = played([configured(), ...steps, Math.floor(BAR_LONG_MS)]);
-    expect(play.hear(ask())).toMatchObject([refused(/previous leader/)]);
-    play.pass(2);
-    expect(play.hear(ask(2))).toMatchObject([{ type: 'clock.wake' }, renewed(3, 1)]);
+    const runner = startLease([configured(), ...steps, Math.floor(LONGEST_WAIT_MS)]);
+    expect(runner.send(ask())).toMatchObject([refused(/previous leader/)]);
+    runner.pass(2);
+    expect(runner.send(ask(2))).toMatchObject([{ type: 'clock.wake' }, renewed(3, 1)]);
   });
 
   test('uses the lease duration of the active configuration for its own lease', () => {
-    const steps = [configured(), ...OFFICE, changed(longer), ask(), grant('a', 3, 1)];
-    const play = played([...steps, leaseMs + 199]);
-    expect(play.hear(ask(2))).toMatchObject([read(7, 2)]);
-    play.pass(1);
-    expect(play.hear(ask(3))).toMatchObject([{ type: 'clock.wake' }, renewed(3, 2)]);
+    const steps = [configured(), ...LEADING, changed(longer), ask(), grant('a', 3, 1)];
+    const runner = startLease([...steps, leaseMs + 199]);
+    expect(runner.send(ask(2))).toMatchObject([read(7, 2)]);
+    runner.pass(1);
+    expect(runner.send(ask(3))).toMatchObject([{ type: 'clock.wake' }, renewed(3, 2)]);
   });
 });

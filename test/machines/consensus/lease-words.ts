@@ -6,14 +6,14 @@ import { expect } from 'vitest';
 import { formerLeaseMs, leaseMachine } from '../../../machines/consensus/lease.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard, Play } from '../play.ts';
-import { type Step, sends, takeAll } from '../table.ts';
+import { receivedFrom, MachineRunner } from '../play.ts';
+import { type Step, sends, runSteps } from '../table.ts';
 
 export type LeaseStep = Step<typeof leaseMachine>;
 
 export const timing = lan();
 export const { leaseMs, retryMs } = timing;
-export const BAR_MS = formerLeaseMs(timing);
+export const LEASE_WAIT_MS = formerLeaseMs(timing);
 export const voter = (node: string, store = `s${node}`) => ({ node, store });
 export const voters = ['a', 'b', 'c'].map((node) => voter(node));
 
@@ -37,9 +37,9 @@ export const committed = (index: number, term: number) => ({
 });
 export const ask = (ticket = 1) => ({ type: 'lease.ask' as const, owner: 'test', ticket });
 export const renew = (from: string, term: number, round = 1) =>
-  heard(from, { type: 'lease.renew', term, round } as const);
+  receivedFrom(from, { type: 'lease.renew', term, round } as const);
 export const grant = (from: string, term: number, round: number, store = `s${from}`) =>
-  heard(from, { type: 'lease.grant', term, round, store } as const);
+  receivedFrom(from, { type: 'lease.grant', term, round, store } as const);
 export const stopping = { type: 'node.stopping' as const };
 
 export const read = (index: number, ticket = 1) => ({
@@ -65,21 +65,21 @@ export const WAKES = { type: 'clock.wake', id: 'lease:round' };
  * Starts the lease machine of node b and runs the given steps. By default, the voters are a, b and
  * c.
  */
-export const played = (steps: readonly LeaseStep[] = [configured()]) => {
-  const play = new Play(leaseMachine, { id: 'b', store: 'sb', timing }, { nowMs: 5000 });
-  takeAll(play, steps);
-  return play;
+export const startLease = (steps: readonly LeaseStep[] = [configured()]) => {
+  const runner = new MachineRunner(leaseMachine, { id: 'b', store: 'sb', timing }, { nowMs: 5000 });
+  runSteps(runner, steps);
+  return runner;
 };
 
 /**
  * Node b is the leader of term 3 and has committed an entry in it. All previous leases have
  * expired.
  */
-export const OFFICE: readonly LeaseStep[] = [
+export const LEADING: readonly LeaseStep[] = [
   advanced(3),
   elected('b', 3),
   committed(7, 3),
-  Math.ceil(BAR_MS),
+  Math.ceil(LEASE_WAIT_MS),
 ];
 /** Node b is the leader of term 3 and holds a lease. */
-export const HELD: readonly LeaseStep[] = [...OFFICE, ask(), grant('a', 3, 1)];
+export const LEASE_HELD: readonly LeaseStep[] = [...LEADING, ask(), grant('a', 3, 1)];

@@ -7,8 +7,8 @@ import type { StoredLog } from '../../../machines/consensus/replica-state.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import type { Command, Entry, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard, Play } from '../play.ts';
-import { type Row, type Step, sends, takeAll } from '../table.ts';
+import { receivedFrom, MachineRunner } from '../play.ts';
+import { type Row, type Step, sends, runSteps } from '../table.ts';
 
 export const voter = (node: string, store = `s${node}`): Voter => ({ node, store });
 export const voters = ['a', 'b', 'c'].map((node) => voter(node));
@@ -50,7 +50,7 @@ export const prepare = (
   entries: readonly Entry[] = [],
   commit = 0,
 ) =>
-  heard(from, {
+  receivedFrom(from, {
     type: 'replica.prepare' as const,
     term,
     prevTerm,
@@ -59,17 +59,17 @@ export const prepare = (
     commit,
   });
 export const ack = (from: string, term: number, index: number, store = `s${from}`) =>
-  heard(from, { type: 'replica.ack' as const, term, store, index });
+  receivedFrom(from, { type: 'replica.ack' as const, term, store, index });
 export const nack = (from: string, term: number, index: number) =>
-  heard(from, { type: 'replica.nack' as const, term, index });
+  receivedFrom(from, { type: 'replica.nack' as const, term, index });
 export const chunk = (from: string, rest: Payload<'replica.chunk'>) =>
-  heard(from, { type: 'replica.chunk' as const, ...rest });
+  receivedFrom(from, { type: 'replica.chunk' as const, ...rest });
 export const beat = (
   from: string,
   term: number,
   { leader, index = 0, commit = 0 }: { leader: string; index?: number; commit?: number },
 ) =>
-  heard(from, {
+  receivedFrom(from, {
     type: 'detector.beat' as const,
     term,
     leader,
@@ -125,11 +125,11 @@ export const replica = ({
 }: Partial<ReplicaInput> & {
   steps?: readonly ReplicaStep[];
 } = {}) => {
-  const play = new Play(replicaMachine, { id: 'b', store: 'sb', timing: lan(), stored, ...rest });
-  takeAll(play, steps);
-  return play;
+  const runner = new MachineRunner(replicaMachine, { id: 'b', store: 'sb', timing: lan(), stored, ...rest });
+  runSteps(runner, steps);
+  return runner;
 };
 
 /** Returns the term of each entry in the replica's log. */
-export const termsOf = (play: ReturnType<typeof replica>): number[] =>
-  play.snapshot.context.log.entries.map(({ term }) => term);
+export const termsOf = (runner: ReturnType<typeof replica>): number[] =>
+  runner.snapshot.context.log.entries.map(({ term }) => term);

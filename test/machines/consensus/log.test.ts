@@ -5,7 +5,7 @@ import {
   entriesAfter,
   LOG_END,
   type Log,
-  lastChangeIn,
+  lastVoterChangeOf,
   lastIndexOf,
   lastTermOf,
   logKey,
@@ -72,15 +72,15 @@ test('the last voter change is found after entries are appended, replaced or dro
     command: { kind: 'term.open' as const, leader: 'a' },
   });
   const empty = { offset: 0, offsetTerm: 0, entries: [] };
-  expect(lastChangeIn(empty)).toBe(-1);
+  expect(lastVoterChangeOf(empty)).toBe(-1);
   const one = replaceAfter(empty, 0, [open(1), change(1)]);
-  expect(lastChangeIn(one)).toBe(1);
+  expect(lastVoterChangeOf(one)).toBe(1);
   const more = replaceAfter(one, 2, [open(1), open(1)]);
-  expect(lastChangeIn(more)).toBe(1);
+  expect(lastVoterChangeOf(more)).toBe(1);
   const second = replaceAfter(more, 4, [open(1), change(2), open(2)]);
-  expect(lastChangeIn(second)).toBe(5);
-  expect(lastChangeIn(replaceAfter(second, 4, [open(3)]))).toBe(1);
-  expect(lastChangeIn(replaceAfter(second, 1, [open(3)]))).toBe(-1);
-  expect(lastChangeIn(dropThrough(second, 3))).toBe(2);
-  expect(lastChangeIn(dropThrough(second, 6))).toBe(-1);
+  expect(lastVoterChangeOf(second)).toBe(5);
+  expect(lastVoterChangeOf(replaceAfter(second, 4, [open(3)]))).toBe(1);
+  expect(lastVoterChangeOf(replaceAfter(second, 1, [open(3)]))).toBe(-1);
+  expect(lastVoterChangeOf(dropThrough(second, 3))).toBe(2);
+  expect(lastVoterChangeOf(dropThrough(second, 6))).toBe(-1);
 });

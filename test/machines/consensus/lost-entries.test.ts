@@ -45,42 +45,42 @@ describe('a follower with three committed entries', () => {
     {
       proves: 'reports a leader that overwrites a committed entry, and still follows that leader',
       when: other,
-      says: [appended, ...lost, stores],
+      emits: [appended, ...lost, stores],
       context: { log: { entries: [{ term: 1 }, { term: 2 }] } },
     },
     {
       proves: 'acknowledges the replacement entry, because the leader may need it for a majority',
       given: [other],
       when: written(2),
-      says: [acked('c', 2, 2)],
+      emits: [acked('c', 2, 2)],
     },
     {
       proves: 'reports a leader whose previous entry conflicts with a committed entry',
       when: prepare('c', 2, [2, 3], [entry(2, 'c')]),
-      says: [...lost, sends('c', { type: 'replica.nack', index: 3 })],
+      emits: [...lost, sends('c', { type: 'replica.nack', index: 3 })],
     },
     {
       proves: 'reports lost entries only once per term',
       given: [prepare('c', 2, [2, 2])],
       when: other,
-      says: [appended, stores],
+      emits: [appended, stores],
     },
     {
       proves: 'reports nothing when it receives entries from the leader of an earlier term',
       given: [elected('c', 3)],
       when: other,
-      says: [],
+      emits: [],
     },
     {
       proves: 'reports nothing if a new leader has all committed entries',
       when: prepare('c', 2, [0, 0], [...three, entry(2, 'c')]),
-      says: [appended, stores],
+      emits: [appended, stores],
     },
     {
       proves: 'reports nothing if an uncommitted entry is replaced',
       given: [prepare('a', 1, [1, 3], [entry(1)])],
       when: prepare('c', 2, [1, 3], [entry(2, 'c')]),
-      says: [appended, stores],
+      emits: [appended, stores],
     },
   );
 });
@@ -92,17 +92,17 @@ describe('a leader', () => {
       {
         proves: 'reports that it lacks entries that a follower has committed',
         when: { ...nack('c', 1, 7), lost: 7 },
-        says: [reports('b', 7, 'c')],
+        emits: [reports('b', 7, 'c')],
       },
       {
         proves: 'sends its last log position to a follower with a higher commit index',
         when: beat('c', 1, { leader: 'b', index: 5, commit: 5 }),
-        says: [prepared('c', [1, 1], [])],
+        emits: [prepared('c', [1, 1], [])],
       },
       {
         proves: 'sends nothing to a follower whose commit index is within the leader’s log',
         when: beat('c', 1, { leader: 'b', index: 1, commit: 1 }),
-        says: [],
+        emits: [],
       },
     ],
   );

@@ -7,8 +7,8 @@ import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
-import { heard, only, sent } from '../play.ts';
-import { isPlain, prove, sends, take, takeAll } from '../table.ts';
+import { receivedFrom, only, sent } from '../play.ts';
+import { isPlain, prove, sends, runStep, runSteps } from '../table.ts';
 import {
   ack,
   admitting,
@@ -41,8 +41,8 @@ const OPEN = [elected('b', 1), written(1), ack('a', 1, 1)];
 /**
  * Emitted when the voter change commits: reports the new voter set again, without the previous set.
  */
-const AGREED = { type: 'replica.configured', index: 3 };
-const COMMIT_TOLD = sends(ALL, { type: 'replica.prepare', entries: [] });
+const CHANGE_COMMITTED = { type: 'replica.configured', index: 3 };
+const COMMIT_SENT = sends(ALL, { type: 'replica.prepare', entries: [] });
 const appended = { type: 'replica.appended' };
 
 const rows = (...table: ReplicaRow[]) => prove<typeof replicaMachine>(() => replica(), table);
@@ -52,7 +52,7 @@ describe('a leader', () => {
     {
       proves: 'appends an entry at the start of its term (section 8)',
       when: elected('b', 1),
-      says: [
+      emits: [
         appended,
         { type: 'storage.write', puts: [{ value: { term: 1, command: opening('b') } }] },
         prepared(ALL, [0, 0], [1]),
@@ -63,63 +63,63 @@ describe('a leader', () => {
       proves: 'commits nothing until a majority has persisted the entry (section 5.3)',
       given: [elected('b', 1)],
       when: written(1),
-      says: [],
+      emits: [],
     },
     {
       proves: 'does not count itself until its own write completes (thesis 10.2.1)',
       given: [elected('b', 1)],
       when: ack('a', 1, 1),
-      says: [],
+      emits: [],
     },
     {
       proves:
         'commits an entry that a majority has acknowledged, and sends the commit index (section 5.3)',
       given: [elected('b', 1), written(1)],
       when: ack('a', 1, 1),
-      says: [appended, committed(1, 1), COMMIT_TOLD],
+      emits: [appended, committed(1, 1), COMMIT_SENT],
     },
     {
       proves:
         'commits before its own write completes if the followers are a majority (thesis 10.2.1)',
       given: [elected('b', 1), ack('a', 1, 1)],
       when: ack('c', 1, 1),
-      says: [appended, committed(1, 1), COMMIT_TOLD],
+      emits: [appended, committed(1, 1), COMMIT_SENT],
     },
     {
       proves: 'ignores an acknowledgement from a different term (section 5.1)',
       given: [elected('b', 2), written(1)],
       when: ack('a', 1, 1),
-      says: [],
+      emits: [],
     },
     {
       proves: 'ignores an acknowledgement from a voter with a different store',
       given: [elected('b', 1), written(1)],
       when: ack('a', 1, 1, 'another'),
-      says: [],
+      emits: [],
     },
     {
       proves: 'ignores an acknowledgement from a learner (section 5.3)',
       given: [elected('b', 1), written(1)],
       when: ack('x', 1, 1),
-      says: [],
+      emits: [],
     },
     {
       proves: 'ignores an acknowledgement of an entry that it never sent (section 5.3)',
       given: [elected('b', 1), written(1)],
       when: ack('a', 1, 9),
-      says: [],
+      emits: [],
     },
     {
       proves: 'responds to a local request with the log index of the command (section 8)',
       given: OPEN,
       when: request(admitting('b')),
-      says: [appended, {}, prepared(ALL, [1, 1], [1]), { ...answered(), index: 2 }],
+      emits: [appended, {}, prepared(ALL, [1, 1], [1]), { ...answered(), index: 2 }],
     },
     {
       proves: 'responds to a forwarded request over the network (section 8)',
       given: OPEN,
-      when: heard('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
-      says: [
+      when: receivedFrom('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
+      emits: [
         appended,
         {},
         prepared(ALL, [1, 1], [1]),
@@ -130,18 +130,18 @@ describe('a leader', () => {
       proves: 'rejects an invalid command and gives the reason',
       given: OPEN,
       when: request({ kind: 'district.dismiss', node: 'x' }),
-      says: [{ ...answered('x is not a member'), transient: false }],
+      emits: [{ ...answered('x is not a member'), transient: false }],
     },
     {
       proves: 'rejects a request to open a term (section 8)',
       given: OPEN,
       when: request(opening('a')),
-      says: [answered('only a new leader can open a term')],
+      emits: [answered('only a new leader can open a term')],
     },
     {
       proves: 'rejects a delayed timescale command from a previous leader',
       given: OPEN,
-      when: heard('a', {
+      when: receivedFrom('a', {
         type: 'replica.propose',
         ticket: 7,
         command: {
@@ -153,7 +153,7 @@ describe('a leader', () => {
           driftPpm: 1000,
         },
       }),
-      says: [
+      emits: [
         sends('a', {
           type: 'replica.answer',
           problems: ['the command uses the timescale of term 0, but the current term is 1'],
@@ -166,43 +166,43 @@ describe('a leader', () => {
       proves: 'validates a command against the state that includes all uncommitted commands',
       given: [...OPEN, request(admitting('x')), request({ kind: 'district.dismiss', node: 'x' })],
       when: request({ kind: 'district.dismiss', node: 'x' }),
-      says: [answered('x is not a member')],
+      emits: [answered('x is not a member')],
     },
     {
       proves: 'responds to a repair request with the missing entries (section 5.3)',
       given: [...OPEN, request(admitting('b'))],
       when: nack('c', 1, 0),
-      says: [prepared('c', [0, 0], [1, 1])],
+      emits: [prepared('c', [0, 0], [1, 1])],
     },
     {
       proves: 'retransmits missing entries to a follower that makes no progress (section 5.3)',
       given: [...OPEN, beat('c', 1, { leader: 'b', index: 0 })],
       when: beat('c', 1, { leader: 'b', index: 0 }),
-      says: [prepared('c', [0, 0], [1])],
+      emits: [prepared('c', [0, 0], [1])],
     },
     {
       proves: 'does not retransmit entries to a follower that makes progress',
       given: [...OPEN, request(admitting('b')), beat('c', 1, { leader: 'b', index: 0 })],
       when: beat('c', 1, { leader: 'b', index: 1 }),
-      says: [],
+      emits: [],
     },
     {
       proves: 'retransmits to an up-to-date follower whose acknowledgement was lost (section 5.3)',
       given: [elected('b', 1), written(1), beat('a', 1, { leader: 'b', index: 1 })],
       when: beat('a', 1, { leader: 'b', index: 1 }),
-      says: [prepared('a', [0, 0], [1])],
+      emits: [prepared('a', [0, 0], [1])],
     },
     {
       proves: 'does not request acknowledgements for committed entries (section 5.3)',
       given: [...OPEN, beat('c', 1, { leader: 'b', index: 1 })],
       when: beat('c', 1, { leader: 'b', index: 1 }),
-      says: [],
+      emits: [],
     },
     {
       proves: 'steps down when the election machine reports the loss of leadership (thesis 6.2)',
       given: OPEN,
       when: lost(1),
-      says: [],
+      emits: [],
       state: 'backup',
     },
     {
@@ -216,52 +216,52 @@ describe('a leader', () => {
       proves: 'ignores a late election result from an older term (section 5.1)',
       given: [elected('b', 3)],
       when: elected('a', 2),
-      says: [],
+      emits: [],
       state: 'primary',
       context: { term: 3 },
     },
     {
       proves: 'rejects forwarded requests with a transient error after stepping down (thesis 6.2)',
       given: [...OPEN, lost(1)],
-      when: heard('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
-      says: [sends('a', { type: 'replica.answer', transient: true })],
+      when: receivedFrom('a', { type: 'replica.propose', ticket: 7, command: admitting('a') }),
+      emits: [sends('a', { type: 'replica.answer', transient: true })],
     },
   );
 
   test('commits only entries of its own term by counting replicas (section 5.4.2, figure 8)', () => {
-    const play = replica();
-    takeAll(play, [elected('a', 2), prepare('a', 2, [0, 0], [entry(2)]), written(1)]);
-    take(play, elected('b', 4));
-    expect(termsOf(play)).toEqual([2, 4]);
+    const runner = replica();
+    runSteps(runner, [elected('a', 2), prepare('a', 2, [0, 0], [entry(2)]), written(1)]);
+    runStep(runner, elected('b', 4));
+    expect(termsOf(runner)).toEqual([2, 4]);
     // Two of three nodes have persisted the entry of term 2, but an entry of term 3 could still
     // overwrite it.
-    expect(takeAll(play, [written(2), ack('a', 4, 1)])).toEqual([]);
-    const said = take(play, ack('a', 4, 2));
-    expect(only(said, 'replica.committed')).toMatchObject([committed(1, 2), committed(2, 4)]);
+    expect(runSteps(runner, [written(2), ack('a', 4, 1)])).toEqual([]);
+    const emitted = runStep(runner, ack('a', 4, 2));
+    expect(only(emitted, 'replica.committed')).toMatchObject([committed(1, 2), committed(2, 4)]);
   });
 
   test('batches entries that arrive while two writes are in progress (thesis 10.2.2)', () => {
-    const play = replica({ steps: [formed, elected('b', 1)] });
-    take(play, request(admitting('b')));
-    expect(sent(takeAll(play, [request(admitting('x')), request(admitting('y'))]))).toEqual([]);
-    const said = take(play, written(1));
-    expect(only(said, 'storage.write')).toMatchObject([{ ticket: 3, puts: [{}, {}] }]);
-    expect(sent(said)).toMatchObject([{ to: ALL, message: { prevIndex: 2 } }]);
+    const runner = replica({ steps: [formed, elected('b', 1)] });
+    runStep(runner, request(admitting('b')));
+    expect(sent(runSteps(runner, [request(admitting('x')), request(admitting('y'))]))).toEqual([]);
+    const emitted = runStep(runner, written(1));
+    expect(only(emitted, 'storage.write')).toMatchObject([{ ticket: 3, puts: [{}, {}] }]);
+    expect(sent(emitted)).toMatchObject([{ to: ALL, message: { prevIndex: 2 } }]);
   });
 
   test('writes all queued entries when it steps down, so that the stored log has no gap (thesis 3.8)', () => {
-    const play = replica({ steps: [formed, elected('b', 1)] });
-    takeAll(play, [request(admitting('b')), request(admitting('x')), request(admitting('y'))]);
-    const said = take(play, lost(1));
-    expect(only(said, 'storage.write')).toMatchObject([{ ticket: 3, puts: [{}, {}] }]);
-    takeAll(play, [written(1), written(2)]);
-    expect(play.snapshot.context.durable).toBe(2);
-    take(play, written(3));
-    expect(play.snapshot.context.durable).toBe(4);
+    const runner = replica({ steps: [formed, elected('b', 1)] });
+    runSteps(runner, [request(admitting('b')), request(admitting('x')), request(admitting('y'))]);
+    const emitted = runStep(runner, lost(1));
+    expect(only(emitted, 'storage.write')).toMatchObject([{ ticket: 3, puts: [{}, {}] }]);
+    runSteps(runner, [written(1), written(2)]);
+    expect(runner.snapshot.context.durable).toBe(2);
+    runStep(runner, written(3));
+    expect(runner.snapshot.context.durable).toBe(4);
   });
 
   test('splits large commands across several messages that each fit into a frame', () => {
-    const play = replica({ steps: [formed, elected('b', 1)] });
+    const runner = replica({ steps: [formed, elected('b', 1)] });
     // The first command starts the second concurrent write, so the other 40 are queued.
     for (let k = 0; k < 41; k += 1) {
       const links = Array.from({ length: 40 }, () => ({
@@ -270,10 +270,10 @@ describe('a leader', () => {
         lengthM: 9,
         speedMps: 9,
       }));
-      take(play, request({ kind: 'district.admit', node: `n${k}`, store: 's', links }));
+      runStep(runner, request({ kind: 'district.admit', node: `n${k}`, store: 's', links }));
     }
-    const flushed = sent(take(play, written(1)));
-    const repaired = sent(take(play, nack('c', 1, 2)));
+    const flushed = sent(runStep(runner, written(1)));
+    const repaired = sent(runStep(runner, nack('c', 1, 2)));
     for (const messages of [flushed, repaired]) {
       for (const { message } of messages) {
         expect(JSON.stringify(message).length).toBeLessThan(FRAME_BYTES_MAX);
@@ -289,33 +289,33 @@ describe('a leader', () => {
   /**
    * Starts node b as the leader of term 2, with `count` uncommitted entries of term 1 in its store.
    */
-  const holding = (count: number) =>
+  const startWithEntries = (count: number) =>
     replica({
       stored: { base: null, first: 1, entries: Array.from({ length: count }, () => entry(1)) },
       steps: [formed, elected('b', 2), written(1)],
     });
 
   test('sends a snapshot to a follower that needs compacted entries, and retains it during the transfer (section 7)', () => {
-    const play = holding(300);
-    const said = take(play, ack('a', 2, 301));
-    expect(only(said, 'storage.write')).toMatchObject([{ puts: [{ key: 'base' }] }]);
-    const { log, base } = play.snapshot.context;
+    const runner = startWithEntries(300);
+    const emitted = runStep(runner, ack('a', 2, 301));
+    expect(only(emitted, 'storage.write')).toMatchObject([{ puts: [{ key: 'base' }] }]);
+    const { log, base } = runner.snapshot.context;
     expect([log.offset, base.index]).toEqual([173, 301]);
-    const [first] = sent(take(play, nack('c', 2, 3)));
+    const [first] = sent(runStep(runner, nack('c', 2, 3)));
     expect(first).toMatchObject({ message: { type: 'replica.chunk', offset: 0, index: 301 } });
-    takeAll(play, [request(admitting('x')), written(3), ack('a', 2, 302)]);
+    runSteps(runner, [request(admitting('x')), written(3), ack('a', 2, 302)]);
     const fetch = { type: 'replica.fetch' as const, term: 2, index: 301, offset: 9 };
-    expect(sent(take(play, heard('c', fetch)))).toMatchObject([
+    expect(sent(runStep(runner, receivedFrom('c', fetch)))).toMatchObject([
       { to: 'c', message: { index: 301, offset: 9 } },
     ]);
   });
 
   test('rejects commands with a transient error while too many are uncommitted', () => {
-    const said = take(holding(1023), request(admitting('x')));
-    expect(said).toMatchObject([
+    const emitted = runStep(startWithEntries(1023), request(admitting('x')));
+    expect(emitted).toMatchObject([
       { type: 'replica.answered', problems: [expect.stringMatching('too many')], transient: true },
     ]);
-    expect(take(holding(1022), request(admitting('x')))).toContainEqual(
+    expect(runStep(startWithEntries(1022), request(admitting('x')))).toContainEqual(
       expect.objectContaining({ type: 'replica.answered', problems: [] }),
     );
   });
@@ -329,37 +329,37 @@ describe('a voter change', () => {
       proves: 'is rejected until an entry of the leader’s own term is committed (raft-dev, 2015)',
       given: [elected('b', 1), request(admitting('d'))],
       when: request(changing(more)),
-      says: [{ ...answered('no entry of the current term is committed yet'), transient: true }],
+      emits: [{ ...answered('no entry of the current term is committed yet'), transient: true }],
     },
     {
       proves: 'takes effect as soon as it is appended (section 6)',
       given: ADMITTED,
       when: request(changing(more)),
-      says: [{ type: 'replica.configured', voters: more, index: 3 }, appended, {}, {}, {}],
+      emits: [{ type: 'replica.configured', voters: more, index: 3 }, appended, {}, {}, {}],
     },
     {
       proves: 'is not committed by two of the four new voters (section 6)',
       given: [...ADMITTED, request(changing(more)), written(3)],
       when: ack('a', 1, 3),
-      says: [],
+      emits: [],
     },
     {
       proves: 'is committed by a majority of the new voters (section 6)',
       given: [...ADMITTED, request(changing(more)), written(3), ack('a', 1, 3)],
       when: ack('d', 1, 3),
-      says: [AGREED, appended, committed(3, 1), COMMIT_TOLD],
+      emits: [CHANGE_COMMITTED, appended, committed(3, 1), COMMIT_SENT],
     },
     {
       proves: 'is rejected until the previous change is committed (thesis 4.1)',
       given: [...ADMITTED, request(changing(more))],
       when: request(changing([...more, voter('e')])),
-      says: [{ ...answered('another voter change is in progress'), transient: true }],
+      emits: [{ ...answered('another voter change is in progress'), transient: true }],
     },
     {
       proves: 'must add or remove exactly one voter (thesis 4.1)',
       given: ADMITTED,
       when: request(changing([voter('b')])),
-      says: [answered('exactly one voter must be added or removed')],
+      emits: [answered('exactly one voter must be added or removed')],
     },
     {
       proves: 'counts a node that lost its store as two voters until the old store is removed',
@@ -373,15 +373,15 @@ describe('a voter change', () => {
         ack('c', 1, 3, 'anew'),
       ],
       when: ack('a', 1, 3),
-      says: [AGREED, appended, committed(3, 1), COMMIT_TOLD],
+      emits: [CHANGE_COMMITTED, appended, committed(3, 1), COMMIT_SENT],
     },
   );
 });
 
 test('the context of a leader is plain JSON', () => {
-  const play = replica();
+  const runner = replica();
   for (const step of [...OPEN, request(admitting('b')), nack('c', 1, 0), lost(1)]) {
-    take(play, step);
-    expect(isPlain(play.snapshot.context)).toBe(true);
+    runStep(runner, step);
+    expect(isPlain(runner.snapshot.context)).toBe(true);
   }
 });

@@ -3,17 +3,17 @@
  * to Raft (Ongaro and Ousterhout 2014); "thesis" refers to Ongaro's dissertation.
  */
 import { describe, expect, test } from 'vitest';
-import { placeInLine } from '../../../machines/consensus/quorum.ts';
+import { candidateRank } from '../../../machines/consensus/quorum.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
-import { sends, take, takeAll } from '../table.ts';
+import { sends, runStep, runSteps } from '../table.ts';
 import {
-  ASKING,
+  REQUESTING_VOTES,
   appended,
   beat,
   claim,
   configured,
   denial,
-  type End,
+  type LogEnd,
   FOLLOWING,
   LEADERLESS,
   leaderless,
@@ -22,7 +22,7 @@ import {
   poll,
   refusal,
   rows,
-  says,
+  outputs,
   started,
   suspected,
   timing,
@@ -37,69 +37,69 @@ describe('a vote', () => {
     {
       proves: 'is persisted before any response is sent (section 5.2)',
       when: claim('a', 3),
-      says: [says.advanced(3), says.write(1, 3, 'a')],
+      emits: [outputs.advanced(3), outputs.write(1, 3, 'a')],
       state: VOTING,
     },
     {
       proves: 'is sent only after the write with the matching ticket completes (thesis 3.8)',
       given: [claim('a', 3)],
       when: written(1),
-      says: [says.vote('a', 3, true)],
+      emits: [outputs.vote('a', 3, true)],
       state: LEADERLESS,
     },
     {
       proves: 'is not sent when a write with a different ticket completes (thesis 3.8)',
       given: [claim('a', 3), claim('c', 4)],
       when: written(1),
-      says: [],
+      emits: [],
       state: VOTING,
     },
     {
       proves: 'is not sent when another machine’s write completes (thesis 3.8)',
       given: [claim('a', 3)],
       when: { type: 'storage.written', owner: 'replica', ticket: 1 },
-      says: [],
+      emits: [],
       state: VOTING,
     },
     {
       proves: 'is granted only once per term (section 5.2)',
       given: [claim('a', 3), written(1)],
       when: claim('c', 3),
-      says: [says.vote('c', 3, false)],
+      emits: [outputs.vote('c', 3, false)],
     },
     {
       proves:
         'is denied to a second candidate while the first vote is being persisted (section 5.2)',
       given: [claim('a', 3)],
       when: claim('c', 3, [2, 9]),
-      says: [says.vote('c', 3, false)],
+      emits: [outputs.vote('c', 3, false)],
       state: VOTING,
     },
     {
       proves: 'is not sent early if the request is repeated during the write (thesis 3.8)',
       given: [claim('a', 3)],
       when: claim('a', 3),
-      says: [],
+      emits: [],
       state: VOTING,
     },
     {
       proves: 'is not sent early if a leader is found and lost during the write (thesis 3.8)',
       given: [claim('a', 3), beat('c', 3, 'c'), suspected('c')],
       when: claim('a', 3),
-      says: [says.vote('a', 3, false)],
+      emits: [outputs.vote('a', 3, false)],
     },
     {
       proves: 'is sent again if the request is repeated after the write (section 5.5)',
       given: [claim('a', 3), written(1)],
       when: claim('a', 3),
-      says: [says.vote('a', 3, true)],
+      emits: [outputs.vote('a', 3, true)],
     },
     {
       proves:
         'is granted in a newer term even while an earlier vote is being persisted (section 5.1)',
       given: [claim('a', 3)],
       when: claim('c', 4),
-      says: [says.advanced(4), says.write(2, 4, 'c')],
+      emits: [outputs.advanced(4), outputs.write(2, 4, 'c')],
       state: VOTING,
     },
     {
@@ -107,7 +107,7 @@ describe('a vote', () => {
         'is not sent if the voter’s log overtakes the candidate’s during the write (section 5.4.1)',
       given: [claim('a', 3), appended([2, 6])],
       when: written(1),
-      says: [],
+      emits: [],
       state: LEADERLESS,
     },
     {
@@ -115,68 +115,68 @@ describe('a vote', () => {
         'that was withheld after the write is also denied if the request is repeated (section 5.4.1)',
       given: [claim('a', 3), appended([2, 6]), written(1)],
       when: claim('a', 3),
-      says: [says.vote('a', 3, false)],
+      emits: [outputs.vote('a', 3, false)],
     },
     {
       proves: 'is never granted for an older term',
       when: claim('a', 1, [9, 9]),
-      says: [says.vote('a', 2, false)],
+      emits: [outputs.vote('a', 2, false)],
     },
   );
 
   test('survives a restart: it is repeated to the same candidate and denied to others (section 5.2)', () => {
-    const play = leaderless({ stored: { term: 3, votedFor: 'a' } });
-    expect(take(play, claim('c', 3))).toMatchObject([says.vote('c', 3, false)]);
-    expect(take(play, claim('a', 3))).toMatchObject([says.vote('a', 3, true)]);
+    const runner = leaderless({ stored: { term: 3, votedFor: 'a' } });
+    expect(runStep(runner, claim('c', 3))).toMatchObject([outputs.vote('c', 3, false)]);
+    expect(runStep(runner, claim('a', 3))).toMatchObject([outputs.vote('a', 3, true)]);
   });
 
-  test.each<[string, End, boolean]>([
+  test.each<[string, LogEnd, boolean]>([
     ['a shorter log with a higher last term gets the vote', [3, 1], true],
     ['a log with the same last term and index gets the vote', [2, 5], true],
     ['a longer log with the same last term gets the vote', [2, 6], true],
     ['a shorter log with the same last term does not get the vote', [2, 4], false],
     ['a longer log with a lower last term does not get the vote', [1, 99], false],
   ])('compares logs by last term and then by length (section 5.4.1): %s', (_, at, isGranted) => {
-    const play = leaderless();
-    take(play, claim('a', 9, at));
-    expect(play.value).toEqual(isGranted ? VOTING : LEADERLESS);
-    expect(play.snapshot.context.term).toBe(9);
+    const runner = leaderless();
+    runStep(runner, claim('a', 9, at));
+    expect(runner.value).toEqual(isGranted ? VOTING : LEADERLESS);
+    expect(runner.snapshot.context.term).toBe(9);
   });
 });
 
 describe('a term', () => {
   test('loaded from the store is emitted at startup, before any acknowledgement (thesis 3.8)', () => {
-    const play = started({ stored: { term: 5, votedFor: 'a' } });
-    expect(play.told.map(({ event }) => event)).toEqual([says.advanced(5)]);
-    expect(started({ stored: { term: 0, votedFor: null } }).told).toEqual([]);
+    const runner = started({ stored: { term: 5, votedFor: 'a' } });
+    expect(runner.emitted.map(({ event }) => event)).toEqual([outputs.advanced(5)]);
+    expect(started({ stored: { term: 0, votedFor: null } }).emitted).toEqual([]);
   });
 
   test('is never lower than the term of the last log entry, which may exceed that of the last vote (section 5.1)', () => {
-    const play = started();
-    expect(take(play, appended([5, 9]))).toEqual([says.advanced(5)]);
-    take(play, configured());
-    expect(take(play, timing.placeSpacingMs)).toMatchObject([
+    const runner = started();
+    expect(runStep(runner, appended([5, 9]))).toEqual([outputs.advanced(5)]);
+    runStep(runner, configured());
+    expect(runStep(runner, timing.placeSpacingMs)).toMatchObject([
       sends(ALL, { type: 'election.poll', term: 6 }),
     ]);
   });
 
   test('retains its vote if the last log entry has the same term (thesis 3.8)', () => {
-    const play = leaderless({ stored: { term: 2, votedFor: 'a' } });
-    expect(take(play, claim('c', 2))).toMatchObject([says.vote('c', 2, false)]);
+    const runner = leaderless({ stored: { term: 2, votedFor: 'a' } });
+    expect(runStep(runner, claim('c', 2))).toMatchObject([outputs.vote('c', 2, false)]);
   });
 
   rows(
     {
       proves: 'is not changed by a pre-vote request (thesis 9.6)',
       when: poll('a', 9),
-      says: [says.lean('a', 9, true)],
+      emits: [outputs.lean('a', 9, true)],
       state: LEADERLESS,
       context: { term: 2, votedFor: null },
     },
     {
       proves: 'is not adopted from a granted pre-vote, whose term is only proposed (thesis 9.6)',
       when: lean('a', 9),
-      says: [],
+      emits: [],
       state: LEADERLESS,
       context: { term: 2 },
     },
@@ -184,21 +184,21 @@ describe('a term', () => {
       proves: 'is adopted from a rejected pre-vote (section 5.1)',
       given: [timing.placeSpacingMs],
       when: refusal('a', 7),
-      says: [says.advanced(7)],
+      emits: [outputs.advanced(7)],
       state: LEADERLESS,
       context: { term: 7 },
     },
     {
       proves: 'is adopted from a denied vote, which ends the campaign (section 5.1)',
-      given: ASKING,
+      given: REQUESTING_VOTES,
       when: denial('a', 7),
-      says: [says.advanced(7)],
+      emits: [outputs.advanced(7)],
       state: LEADERLESS,
     },
     {
       proves: 'is adopted from a vote request even if the vote is denied (section 5.1)',
       when: claim('a', 7, [1, 1]),
-      says: [says.advanced(7), says.vote('a', 7, false)],
+      emits: [outputs.advanced(7), outputs.vote('a', 7, false)],
       context: { term: 7, votedFor: null },
     },
   );
@@ -209,25 +209,25 @@ describe('a pre-vote', () => {
     {
       proves: 'is rejected if the requester’s log is behind (thesis 9.6)',
       when: poll('a', 3, [2, 4]),
-      says: [says.lean('a', 2, false)],
+      emits: [outputs.lean('a', 2, false)],
     },
     {
       proves: 'is rejected for a term that has already begun (thesis 9.6)',
       when: poll('a', 2),
-      says: [says.lean('a', 2, false)],
+      emits: [outputs.lean('a', 2, false)],
     },
     {
       proves: 'is rejected while the voter has a leader (thesis 9.6)',
       given: [beat('a', 2, 'a')],
       when: poll('c', 3),
-      says: [says.lean('c', 2, false)],
+      emits: [outputs.lean('c', 2, false)],
       state: FOLLOWING,
     },
     {
       proves: 'that was rejected is granted when the voter loses its leader (thesis 9.6)',
       given: [beat('a', 2, 'a'), poll('c', 3)],
       when: suspected('a'),
-      says: [says.lost(2), says.lean('c', 3, true)],
+      emits: [outputs.lost(2), outputs.lean('c', 3, true)],
       state: LEADERLESS,
     },
     {
@@ -235,27 +235,27 @@ describe('a pre-vote', () => {
         'that was rejected is not granted later if the requester’s log is then behind (section 5.4.1)',
       given: [beat('a', 2, 'a'), poll('c', 3), appended([2, 6])],
       when: suspected('a'),
-      says: [says.lost(2)],
+      emits: [outputs.lost(2)],
     },
     {
       proves: 'that was rejected is discarded when a new leader is elected',
       given: [beat('a', 2, 'a'), poll('c', 3), beat('c', 3, 'c')],
       when: suspected('c'),
-      says: [says.lost(3)],
+      emits: [outputs.lost(3)],
     },
     {
       proves:
         'that wins a majority makes the node a candidate, which first persists its own vote (thesis 9.6)',
       given: [timing.placeSpacingMs],
       when: lean('c', 3),
-      says: [says.advanced(3), says.write(1, 3, 'b')],
+      emits: [outputs.advanced(3), outputs.write(1, 3, 'b')],
       state: { candidate: 'writing' },
     },
     {
       proves: 'does not count a voter that restarted with a different store (thesis 9.6)',
       given: [timing.placeSpacingMs],
       when: lean('c', 3, OURS, 'another'),
-      says: [],
+      emits: [],
       state: 'prospective',
     },
     {
@@ -275,7 +275,7 @@ describe('a pre-vote', () => {
       proves: 'ends immediately when a voter with a longer log rejects it (section 5.4.1)',
       given: [timing.placeSpacingMs],
       when: refusal('c', 2, [2, 6]),
-      says: [],
+      emits: [],
       state: LEADERLESS,
       context: { attempt: 1 },
     },
@@ -304,40 +304,40 @@ describe('a node’s turn to campaign', () => {
     [1, [2, 0, 1]],
     [2, [1, 2, 0]],
     [3, [0, 1, 2]],
-  ])('rotates with each attempt: the ranks at attempt %i are %j', (attempt, places) => {
-    const of = (id: string) => placeInLine({ ...line, ...self(id), attempt });
-    expect(['a', 'b', 'c'].map(of)).toEqual(places);
+  ])('rotates with each attempt: the ranks at attempt %i are %j', (attempt, ranks) => {
+    const of = (id: string) => candidateRank({ ...line, ...self(id), attempt });
+    expect(['a', 'b', 'c'].map(of)).toEqual(ranks);
   });
 
   test('skips the lost leader (replaces the random timeouts of section 5.2)', () => {
-    expect(placeInLine({ voters, ...self('b'), attempt: 0, lost: 'a' })).toBe(0);
+    expect(candidateRank({ voters, ...self('b'), attempt: 0, lostLeader: 'a' })).toBe(0);
   });
 
   test('is assigned only once to a node whose lost store is still a voter', () => {
     const both = [...voters, { node: 'a', store: 'lost' }];
-    const places = ['a', 'b', 'c'].map((id) =>
-      placeInLine({ voters: both, ...self(id), attempt: 0, lost: null }),
+    const ranks = ['a', 'b', 'c'].map((id) =>
+      candidateRank({ voters: both, ...self(id), attempt: 0, lostLeader: null }),
     );
-    expect(places).toEqual([0, 1, 2]);
+    expect(ranks).toEqual([0, 1, 2]);
   });
 
   test('is last for a node that is not a voter', () => {
-    expect(placeInLine({ ...line, ...self('x'), attempt: 0 })).toBe(4);
+    expect(candidateRank({ ...line, ...self('x'), attempt: 0 })).toBe(4);
   });
 
   test('is last for a node that has lost its voting store, regardless of its id', () => {
-    expect(placeInLine({ ...line, id: 'a', store: 'new', attempt: 0 })).toBe(4);
+    expect(candidateRank({ ...line, id: 'a', store: 'new', attempt: 0 })).toBe(4);
   });
 
   test('is reached even if the first-ranked node can send but not receive (replaces the random timeouts of section 5.2)', () => {
-    const play = leaderless();
-    for (let ms = 0; ms < 140; ms += 20) takeAll(play, [poll('a', 3), 20]);
-    expect(take(play, 10)).toMatchObject([sends(ALL, { type: 'election.poll', term: 3 })]);
+    const runner = leaderless();
+    for (let ms = 0; ms < 140; ms += 20) runSteps(runner, [poll('a', 3), 20]);
+    expect(runStep(runner, 10)).toMatchObject([sends(ALL, { type: 'election.poll', term: 3 })]);
   });
 
   test('recurs indefinitely, without a busy loop', () => {
-    const play = leaderless();
-    const polls = play.pass(60_000).length;
+    const runner = leaderless();
+    const polls = runner.pass(60_000).length;
     expect(polls).toBeGreaterThan(30);
     expect(polls).toBeLessThan(200);
   });
@@ -346,8 +346,8 @@ describe('a node’s turn to campaign', () => {
     ['x', 'sx'],
     ['a', 'new'],
   ])('is skipped by the non-voter %s with store %s, which never campaigns', (id, store) => {
-    const play = leaderless({ id, store });
-    expect(play.pass(10_000)).toEqual([]);
-    expect(play.value).toEqual(LEADERLESS);
+    const runner = leaderless({ id, store });
+    expect(runner.pass(10_000)).toEqual([]);
+    expect(runner.value).toEqual(LEADERLESS);
   });
 });

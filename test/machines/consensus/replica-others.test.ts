@@ -6,7 +6,7 @@
 import { describe } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard } from '../play.ts';
+import { receivedFrom } from '../play.ts';
 import { prove, sends } from '../table.ts';
 import {
   ack,
@@ -51,7 +51,7 @@ const whole = (from: string, term: number, index = 300) =>
     data: text,
   });
 const answer = (ticket: number) =>
-  heard('a', {
+  receivedFrom('a', {
     type: 'replica.answer' as const,
     ticket,
     index: 7,
@@ -74,45 +74,45 @@ describe('a follower', () => {
     {
       proves: 'sends no acknowledgement when another machine’s write completes (thesis 3.8)',
       when: othersWritten,
-      says: [],
+      emits: [],
     },
     {
       proves: 'ignores a snapshot from a node other than the leader',
       when: whole('c', 1),
-      says: [],
+      emits: [],
       state: 'backup',
     },
     {
       proves: 'ignores a snapshot from an earlier term',
       given: [elected('a', 2)],
       when: whole('a', 1),
-      says: [],
+      emits: [],
       state: 'backup',
     },
     {
       proves: 'ignores a snapshot that covers only committed entries',
       given: [written(1), prepare('a', 1, [1, 2], [], 2)],
       when: whole('a', 1, 2),
-      says: [],
+      emits: [],
       state: 'backup',
     },
     {
       proves: 'forwards each request to the leader with a separate ticket',
       given: [request(admitting('x'), 5)],
       when: request(admitting('y'), 6),
-      says: [proposes(3)],
+      emits: [proposes(3)],
     },
     {
       proves: 'forwards a response to the machine that made the request',
       given: [request(admitting('x'), 5), request(admitting('y'), 6)],
       when: answer(3),
-      says: [{ ...answered(), ticket: 6, index: 7 }],
+      emits: [{ ...answered(), ticket: 6, index: 7 }],
     },
     {
       proves: 'forwards a response only once',
       given: [request(admitting('x'), 5), answer(2)],
       when: answer(2),
-      says: [],
+      emits: [],
     },
   );
 });
@@ -123,26 +123,26 @@ describe('a node that is catching up', () => {
     {
       proves: 'ignores a snapshot from a node other than the leader',
       when: whole('c', 1),
-      says: [],
+      emits: [],
       state: 'catchingUp',
     },
     {
       proves: 'ignores a snapshot from an earlier term',
       given: [elected('a', 2)],
       when: whole('a', 1),
-      says: [],
+      emits: [],
       state: 'catchingUp',
     },
     {
       proves: 'forwards requests to the leader',
       when: request(admitting('x')),
-      says: [proposes(1)],
+      emits: [proposes(1)],
     },
     {
       proves: 'uses the retry delay of the active cluster configuration',
       given: [contract({ retryMs: retryMs * 3 }), retryMs],
       when: retryMs * 2 - 1,
-      says: [],
+      emits: [],
     },
   );
 });
@@ -154,18 +154,18 @@ describe('a leader', () => {
       proves: 'does not count another machine’s write as its own acknowledgement (thesis 3.8)',
       given: [othersWritten],
       when: ack('a', 3, 1),
-      says: [],
+      emits: [],
     },
     {
       proves: 'counts itself once its own entry is persisted',
       given: [written(1)],
       when: ack('a', 3, 1),
-      says: [{ type: 'replica.appended' }, committed(1, 3), {}],
+      emits: [{ type: 'replica.appended' }, committed(1, 3), {}],
     },
     {
       proves: 'sends no entries to a node in a different term',
       when: nack('a', 1, 0),
-      says: [],
+      emits: [],
     },
   );
 });
@@ -177,37 +177,37 @@ describe('a stopping leader', () => {
       proves: 'does not count another machine’s write as its own acknowledgement (thesis 3.8)',
       given: [othersWritten],
       when: ack('a', 3, 2),
-      says: [{ type: 'replica.appended' }, committed(1, 3), { type: 'replica.drained' }],
+      emits: [{ type: 'replica.appended' }, committed(1, 3), { type: 'replica.drained' }],
     },
     {
       proves: 'ignores an acknowledgement from a different term',
       when: ack('a', 1, 2),
-      says: [],
+      emits: [],
       state: { draining: 'waiting' },
     },
     {
       proves: 'sends no entries to a node in a different term',
       when: nack('a', 1, 0),
-      says: [],
+      emits: [],
     },
     {
       proves: 'follows a newly elected leader and accepts its entries',
       given: [elected('c', 4)],
       when: prepare('c', 4, [3, 2], [entry(4, 'c')]),
-      says: [{ type: 'replica.appended' }, { type: 'storage.write' }],
+      emits: [{ type: 'replica.appended' }, { type: 'storage.write' }],
       state: 'backup',
     },
     {
       proves: 'becomes a follower in the next term, even before a leader is known',
       given: [advanced(4)],
       when: ack('a', 3, 2),
-      says: [],
+      emits: [],
       state: 'backup',
     },
     {
       proves: 'does not follow the leader of an earlier term',
       when: elected('c', 2),
-      says: [],
+      emits: [],
       state: { draining: 'waiting' },
     },
   );
@@ -218,6 +218,6 @@ describe('acknowledgements', () => {
     proves: 'are sent when the replica’s own write completes, regardless of other machines’ writes',
     given: [othersWritten],
     when: written(1),
-    says: [acked('a', 1, 2)],
+    emits: [acked('a', 1, 2)],
   });
 });

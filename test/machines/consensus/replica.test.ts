@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, Play } from '../play.ts';
-import { prove, sends, take, takeAll } from '../table.ts';
+import { only, MachineRunner } from '../play.ts';
+import { prove, sends, runStep, runSteps } from '../table.ts';
 import {
   acked,
   advanced,
@@ -32,7 +32,7 @@ const appended = (index: number, term: number, matched: number, commit = 0) => (
 });
 const [one, two, three] = [entry(1), entry(1), entry(1)];
 /** Node a is the leader of term 1, and node b has persisted its three entries. */
-const HOLDING = [elected('a', 1), prepare('a', 1, [0, 0], [one, two, three]), written(1)];
+const REPLICATED = [elected('a', 1), prepare('a', 1, [0, 0], [one, two, three]), written(1)];
 
 describe('a joining node', () => {
   const state = { voters, members: [] };
@@ -55,50 +55,50 @@ describe('a joining node', () => {
     {
       proves: 'requests the snapshot repeatedly (section 7)',
       when: timing.retryMs * 2,
-      says: [fetches(0, 0), fetches(0, 0)],
+      emits: [fetches(0, 0), fetches(0, 0)],
       state: 'catchingUp',
     },
     {
       proves: 'requests the next snapshot chunk from the end of the previous one (section 7)',
       when: part(0, half),
-      says: [fetches(300, half)],
+      emits: [fetches(300, half)],
       state: 'catchingUp',
     },
     {
       proves: 'resumes after the last received chunk if a chunk is lost (section 7)',
       given: [part(0, half)],
       when: timing.retryMs,
-      says: [fetches(300, half)],
+      emits: [fetches(300, half)],
     },
     {
       proves: 'ignores a duplicate chunk (section 7)',
       given: [part(0, half)],
       when: part(0, half),
-      says: [],
+      emits: [],
     },
     {
       proves: 'restarts the transfer if the snapshot has changed (section 7)',
       given: [part(0, half)],
       when: part(0, half, 400),
-      says: [fetches(400, half)],
+      emits: [fetches(400, half)],
     },
     {
       proves: 'requests the remaining chunks from the new leader after a leader change',
       given: [part(0, half)],
       when: elected('c', 2),
-      says: [sends('c', { type: 'replica.fetch', index: 300, offset: half })],
+      emits: [sends('c', { type: 'replica.fetch', index: 300, offset: half })],
     },
     {
       proves: 'ignores log entries until it has the snapshot (section 5.3)',
       when: prepare('a', 1, [0, 0], [one]),
-      says: [],
+      emits: [],
       state: 'catchingUp',
     },
     {
       proves: 'installs the complete snapshot and emits the restored state (section 7)',
       given: [part(0, half)],
       when: part(half, text.length),
-      says: [
+      emits: [
         { type: 'replica.configured', voters },
         appended(300, 1, 300, 300),
         { type: 'storage.write', puts: [{ key: 'base', value: { index: 300, term: 1, state } }] },
@@ -110,7 +110,7 @@ describe('a joining node', () => {
       proves: 'acknowledges the snapshot only after persisting it (thesis 3.8)',
       given: [part(0, text.length)],
       when: written(1),
-      says: [acked('a', 1, 300)],
+      emits: [acked('a', 1, 300)],
     },
     {
       proves: 'rejects an invalid snapshot and requests it again',
@@ -125,52 +125,52 @@ describe('a joining node', () => {
         }),
       ],
       when: timing.retryMs,
-      says: [fetches(0, 0)],
+      emits: [fetches(0, 0)],
       state: 'catchingUp',
     },
   ]);
 
   test('that restarts with a snapshot at index 0 reports its whole log, because it may vote (thesis 3.8)', () => {
     const stored = { base: { index: 0, term: 0, state }, first: 1, entries: [one, two] };
-    const play = replica({ steps: [], stored });
-    expect(take(play, joined)).toMatchObject([
+    const runner = replica({ steps: [], stored });
+    expect(runStep(runner, joined)).toMatchObject([
       { type: 'replica.restored', index: 0 },
       appended(2, 1, 0),
       { type: 'replica.configured', voters },
     ]);
-    expect(play.value).toBe('backup');
+    expect(runner.value).toBe('backup');
   });
 
   test('keeps entries that follow a matching snapshot (section 7)', () => {
-    const play = replica({ steps: [formed, ...HOLDING] });
-    take(play, part(0, text.length, 2));
-    expect(play.snapshot.context).toMatchObject({ commit: 2, log: { offset: 2 }, durable: 3 });
-    expect(termsOf(play)).toEqual([1]);
+    const runner = replica({ steps: [formed, ...REPLICATED] });
+    runStep(runner, part(0, text.length, 2));
+    expect(runner.snapshot.context).toMatchObject({ commit: 2, log: { offset: 2 }, durable: 3 });
+    expect(termsOf(runner)).toEqual([1]);
   });
 
   test('discards its log if the log conflicts with the snapshot (section 7)', () => {
-    const play = replica({ steps: [formed, ...HOLDING, elected('c', 2)] });
+    const runner = replica({ steps: [formed, ...REPLICATED, elected('c', 2)] });
     const data = { term: 2, index: 2, indexTerm: 2, offset: 0, total: text.length, data: text };
-    const said = take(play, chunk('c', data));
-    expect(play.snapshot.context).toMatchObject({ commit: 2, matched: 2, durable: 0 });
-    expect(termsOf(play)).toEqual([]);
-    expect(only(said, 'storage.write')).toMatchObject([{ removes: [{ until: 'log/~' }] }]);
-    expect(take(play, written(2))).toMatchObject([acked('c', 2, 2)]);
+    const emitted = runStep(runner, chunk('c', data));
+    expect(runner.snapshot.context).toMatchObject({ commit: 2, matched: 2, durable: 0 });
+    expect(termsOf(runner)).toEqual([]);
+    expect(only(emitted, 'storage.write')).toMatchObject([{ removes: [{ until: 'log/~' }] }]);
+    expect(runStep(runner, written(2))).toMatchObject([acked('c', 2, 2)]);
   });
 
   test('skips entries that its snapshot covers (section 7)', () => {
-    const play = joining();
-    takeAll(play, [part(0, text.length), prepare('a', 1, [1, 298], [one, two, three])]);
-    expect(termsOf(play)).toEqual([1]);
-    expect(play.snapshot.context.matched).toBe(301);
+    const runner = joining();
+    runSteps(runner, [part(0, text.length), prepare('a', 1, [1, 298], [one, two, three])]);
+    expect(termsOf(runner)).toEqual([1]);
+    expect(runner.snapshot.context.matched).toBe(301);
   });
 
   test('accepts a new leader’s entries during a snapshot transfer, because the leader may need it for a majority (section 5.4.1)', () => {
-    const play = replica({ steps: [formed, ...HOLDING, part(0, half, 9)] });
-    expect(play.value).toBe('catchingUp');
-    take(play, elected('c', 2));
-    const said = take(play, prepare('c', 2, [1, 3], [entry(2)]));
-    expect(only(said, 'storage.write')).toHaveLength(1);
+    const runner = replica({ steps: [formed, ...REPLICATED, part(0, half, 9)] });
+    expect(runner.value).toBe('catchingUp');
+    runStep(runner, elected('c', 2));
+    const emitted = runStep(runner, prepare('c', 2, [1, 3], [entry(2)]));
+    expect(only(emitted, 'storage.write')).toHaveLength(1);
   });
 });
 
@@ -183,32 +183,32 @@ describe('a restarted replica', () => {
       first: 3,
       entries: [1, 1, 2, 2].map((t) => entry(t)),
     };
-    const play = replica({ steps: [], stored });
-    expect(take(play, formed)).toMatchObject([
+    const runner = replica({ steps: [], stored });
+    expect(runStep(runner, formed)).toMatchObject([
       { type: 'replica.restored', index: 4 },
       appended(6, 2, 4, 4),
       { type: 'replica.configured', voters },
     ]);
-    expect(play.snapshot.context).toMatchObject({ term: 2, durable: 6, commit: 4 });
+    expect(runner.snapshot.context).toMatchObject({ term: 2, durable: 6, commit: 4 });
   });
 
   test('acknowledges nothing from a term older than that of its last vote (section 5.2)', () => {
     const stored = { base: null, first: 1, entries: [one] };
     // The election machine emits its term before the cluster is known, and therefore before any
     // message arrives.
-    const play = replica({ steps: [advanced(5), formed], stored });
-    expect(take(play, prepare('a', 3, [0, 0], [one]))).toEqual([]);
-    expect(play.snapshot.context).toMatchObject({ term: 5, leader: null });
+    const runner = replica({ steps: [advanced(5), formed], stored });
+    expect(runStep(runner, prepare('a', 3, [0, 0], [one]))).toEqual([]);
+    expect(runner.snapshot.context).toMatchObject({ term: 5, leader: null });
   });
 });
 
 test('a node without a cluster ignores elections and log entries', () => {
-  const play = new Play(replicaMachine, {
+  const runner = new MachineRunner(replicaMachine, {
     id: 'b',
     store: 'sb',
     timing,
     stored: { base: null, first: 1, entries: [] },
   });
-  expect(takeAll(play, [elected('a', 1), prepare('a', 1, [0, 0], [one])])).toEqual([]);
-  expect(play.value).toBe('alone');
+  expect(runSteps(runner, [elected('a', 1), prepare('a', 1, [0, 0], [one])])).toEqual([]);
+  expect(runner.value).toBe('alone');
 });

@@ -7,25 +7,25 @@ import { describe, expect, test } from 'vitest';
 import { boundAt } from '../../../machines/consensus/clock-estimate.ts';
 import { timekeeperMachine } from '../../../machines/consensus/timekeeper.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard, only, Play, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
 
 const timing = lan();
-const LIFE = 7;
-const input = { id: 'n1', incarnation: LIFE, timing };
-const played = (nowMs = 1000) => new Play(timekeeperMachine, input, { nowMs });
+const INCARNATION = 7;
+const input = { id: 'n1', incarnation: INCARNATION, timing };
+const startTimekeeper = (nowMs = 1000) => new MachineRunner(timekeeperMachine, input, { nowMs });
 
-type Playing = ReturnType<typeof played>;
+type Timekeeper = ReturnType<typeof startTimekeeper>;
 
 /**
  * The leader's response to the request sent at `sentMs`. `groupMs` is the leader's clock reading.
  */
-const tell = (sentMs: number, groupMs: number, term = 1, life = LIFE) =>
-  heard('n2', { type: 'timekeeper.tell', term, sentMs, groupMs, life } as const);
+const timeResponse = (sentMs: number, groupMs: number, term = 1, incarnation = INCARNATION) =>
+  receivedFrom('n2', { type: 'timekeeper.tell', term, sentMs, groupMs, life: incarnation } as const);
 
 /** Triggers a time request immediately, and returns the time at which it was sent. */
-const asked = (play: Playing): number => {
-  play.hear({ type: 'clock.due', id: 'timekeeper:ask', atMs: play.nowMs });
-  return play.nowMs;
+const requestTime = (runner: Timekeeper): number => {
+  runner.send({ type: 'clock.due', id: 'timekeeper:ask', atMs: runner.nowMs });
+  return runner.nowMs;
 };
 
 /** Returns the maximum relative drift of two clocks over `ms` milliseconds. */
@@ -35,36 +35,36 @@ const elected = (leader: string, term: number) =>
   ({ type: 'election.elected', leader, term }) as const;
 const settled = { type: 'holder.settled' } as const;
 const jumped = { type: 'clock.jumped', byMs: 5000 } as const;
-const ask = (sentMs: number, echo?: { term: number; groupMs: number }) =>
-  heard('n3', { type: 'timekeeper.ask', sentMs, ...(echo && { heard: echo }) } as const, 4);
+const timeRequest = (sentMs: number, echo?: { term: number; groupMs: number }) =>
+  receivedFrom('n3', { type: 'timekeeper.ask', sentMs, ...(echo && { heard: echo }) } as const, 4);
 
 /**
  * Simulates one round trip with the delays `thereMs` and `backMs`. Cluster time is 5000 ms ahead of
  * the local clock.
  */
-const exchange = (play: Playing, thereMs: number, backMs: number) => {
-  const sentMs = asked(play);
-  play.pass(thereMs);
-  const groupMs = play.nowMs + 5000;
-  play.pass(backMs);
-  return only(play.hear(tell(sentMs, groupMs)), 'timekeeper.synced')[0];
+const exchange = (runner: Timekeeper, thereMs: number, backMs: number) => {
+  const sentMs = requestTime(runner);
+  runner.pass(thereMs);
+  const groupMs = runner.nowMs + 5000;
+  runner.pass(backMs);
+  return only(runner.send(timeResponse(sentMs, groupMs)), 'timekeeper.synced')[0];
 };
 
 describe('a follower', () => {
   const backup = (nowMs?: number) => {
-    const play = played(nowMs);
-    play.hear(elected('n2', 1));
-    return play;
+    const runner = startTimekeeper(nowMs);
+    runner.send(elected('n2', 1));
+    return runner;
   };
 
   test('requests the time immediately, then a few times at short intervals, then every timeSyncMs', () => {
-    const play = played();
-    const said = play.hear(elected('n2', 1));
-    expect(sent(said)).toEqual([{ to: 'n2', message: { type: 'timekeeper.ask', sentMs: 1000 } }]);
+    const runner = startTimekeeper();
+    const emitted = runner.send(elected('n2', 1));
+    expect(sent(emitted)).toEqual([{ to: 'n2', message: { type: 'timekeeper.ask', sentMs: 1000 } }]);
     for (const waitMs of [200, 200, 200, 200, 2000, 2000]) {
-      expect(sent(play.pass(waitMs - 1))).toEqual([]);
-      expect(typesOf(play.pass(1))).toContain('timekeeper.ask');
-      play.hear(tell(asked(play), play.nowMs));
+      expect(sent(runner.pass(waitMs - 1))).toEqual([]);
+      expect(typesOf(runner.pass(1))).toContain('timekeeper.ask');
+      runner.send(timeResponse(requestTime(runner), runner.nowMs));
     }
   });
 
@@ -91,72 +91,72 @@ describe('a follower', () => {
   );
 
   test('accepts a response only for a pending request, and only once', () => {
-    const play = backup();
-    play.pass(100);
-    const sentMs = play.nowMs;
-    const madeUp = [tell(sentMs, sentMs + 9000), tell(sentMs - 1, sentMs + 9000)];
-    for (const answer of madeUp) expect(play.hear(answer)).toEqual([]);
-    asked(play);
-    expect(typesOf(play.hear(tell(sentMs, sentMs + 5000)))).toEqual(['timekeeper.synced']);
-    expect(play.hear(tell(sentMs, sentMs + 9000))).toEqual([]);
+    const runner = backup();
+    runner.pass(100);
+    const sentMs = runner.nowMs;
+    const madeUp = [timeResponse(sentMs, sentMs + 9000), timeResponse(sentMs - 1, sentMs + 9000)];
+    for (const answer of madeUp) expect(runner.send(answer)).toEqual([]);
+    requestTime(runner);
+    expect(typesOf(runner.send(timeResponse(sentMs, sentMs + 5000)))).toEqual(['timekeeper.synced']);
+    expect(runner.send(timeResponse(sentMs, sentMs + 9000))).toEqual([]);
   });
 
   test('reports an error bound that grows with the age of the estimate', () => {
-    const play = backup();
-    exchange(play, 1, 1);
-    play.pass(10_000);
-    expect(exchange(play, 0, 100)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(10_102) });
+    const runner = backup();
+    exchange(runner, 1, 1);
+    runner.pass(10_000);
+    expect(exchange(runner, 0, 100)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(10_102) });
   });
 
   test('retains the best sample, regardless of how many worse samples follow', () => {
-    const play = backup();
-    exchange(play, 1, 1);
-    expect(exchange(play, 50, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(52) });
-    for (let k = 0; k < 8; k += 1) exchange(play, 20, 0);
-    expect(exchange(play, 20, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(232) });
+    const runner = backup();
+    exchange(runner, 1, 1);
+    expect(exchange(runner, 50, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(52) });
+    for (let k = 0; k < 8; k += 1) exchange(runner, 20, 0);
+    expect(exchange(runner, 20, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(232) });
   });
 
   test('retains its estimate when the same leader is announced again', () => {
-    const play = backup();
-    exchange(play, 1, 1);
-    play.hear(elected('n2', 1));
-    expect(exchange(play, 0, 450)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(452) });
+    const runner = backup();
+    exchange(runner, 1, 1);
+    runner.send(elected('n2', 1));
+    expect(exchange(runner, 0, 450)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(452) });
   });
 
   test('prefers a recent sample to an older one whose error bound has grown larger', () => {
-    const play = backup();
-    exchange(play, 1, 1);
-    play.pass(100);
-    expect(exchange(play, 4, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(106) });
-    play.pass(2000);
-    expect(exchange(play, 6, 0)).toMatchObject({ offsetMs: 5003, boundMs: 3 + drift(6) });
+    const runner = backup();
+    exchange(runner, 1, 1);
+    runner.pass(100);
+    expect(exchange(runner, 4, 0)).toMatchObject({ offsetMs: 5000, boundMs: 1 + drift(106) });
+    runner.pass(2000);
+    expect(exchange(runner, 6, 0)).toMatchObject({ offsetMs: 5003, boundMs: 3 + drift(6) });
   });
 
   test('accepts responses only from the leader of the current term', () => {
-    const play = backup();
-    expect(play.hear(tell(1000, 9000, 2))).toEqual([]);
-    expect(play.hear({ ...tell(1000, 9000), from: 'n3' })).toEqual([]);
+    const runner = backup();
+    expect(runner.send(timeResponse(1000, 9000, 2))).toEqual([]);
+    expect(runner.send({ ...timeResponse(1000, 9000), from: 'n3' })).toEqual([]);
   });
 
   test.each([
     [
       'from an earlier incarnation, whose clock had a different origin',
-      tell(990, 9000, 1, LIFE - 1),
+      timeResponse(990, 9000, 1, INCARNATION - 1),
     ],
-    ['with a send time in the future', tell(900_000, 9000)],
+    ['with a send time in the future', timeResponse(900_000, 9000)],
   ])('ignores the response to a request %s', (_, late) => {
-    const play = backup();
-    expect(play.hear(late)).toEqual([]);
-    expect(exchange(play, 1, 1)).toMatchObject({ offsetMs: 5000, term: 1 });
+    const runner = backup();
+    expect(runner.send(late)).toEqual([]);
+    expect(exchange(runner, 1, 1)).toMatchObject({ offsetMs: 5000, term: 1 });
   });
 
   test('discards the samples of the previous term when a new term begins', () => {
-    const play = backup();
-    exchange(play, 1, 1);
-    play.hear(elected('n2', 2));
-    const sentMs = play.nowMs;
-    play.pass(40);
-    const [synced] = only(play.hear(tell(sentMs, sentMs + 7020, 2)), 'timekeeper.synced');
+    const runner = backup();
+    exchange(runner, 1, 1);
+    runner.send(elected('n2', 2));
+    const sentMs = runner.nowMs;
+    runner.pass(40);
+    const [synced] = only(runner.send(timeResponse(sentMs, sentMs + 7020, 2)), 'timekeeper.synced');
     expect(synced).toEqual({
       type: 'timekeeper.synced',
       offsetMs: 7000,
@@ -167,33 +167,33 @@ describe('a follower', () => {
   });
 
   test('retains free-running estimates of earlier timescales', () => {
-    const play = backup();
-    exchange(play, 1, 1);
-    play.hear(elected('n3', 2));
-    play.hear({ ...tell(asked(play), play.nowMs + 5100, 2), from: 'n3' });
-    expect(play.snapshot.context.estimates).toEqual([
+    const runner = backup();
+    exchange(runner, 1, 1);
+    runner.send(elected('n3', 2));
+    runner.send({ ...timeResponse(requestTime(runner), runner.nowMs + 5100, 2), from: 'n3' });
+    expect(runner.snapshot.context.estimates).toEqual([
       { term: 1, offsetMs: 5000, boundMs: 1, takenMs: 1000, isOwn: false },
       { term: 2, offsetMs: 5100, boundMs: 0, takenMs: 1002, isOwn: false },
     ]);
   });
 
   test('retains only the 16 most recent timescales', () => {
-    const play = played();
+    const runner = startTimekeeper();
     for (let term = 1; term <= 18; term += 1) {
-      play.hear(elected('n2', term));
-      play.hear(tell(1000, 6000, term));
+      runner.send(elected('n2', term));
+      runner.send(timeResponse(1000, 6000, term));
     }
-    const terms = play.snapshot.context.estimates.map(({ term }) => term);
+    const terms = runner.snapshot.context.estimates.map(({ term }) => term);
     expect(terms).toEqual(Array.from({ length: 16 }, (_, k) => k + 3));
   });
 
   describe('after a jump of its own or the leader’s clock', () => {
     test('discards all estimates when a sample contradicts the current estimate', () => {
-      const play = backup();
-      exchange(play, 1, 1);
-      const said = play.hear(tell(asked(play), play.nowMs + 5002));
-      expect(typesOf(said)).toEqual(['timekeeper.voided', 'timekeeper.ask', 'clock.wake']);
-      expect(play.snapshot.context).toMatchObject({ estimates: [], samples: [], heardMs: null });
+      const runner = backup();
+      exchange(runner, 1, 1);
+      const emitted = runner.send(timeResponse(requestTime(runner), runner.nowMs + 5002));
+      expect(typesOf(emitted)).toEqual(['timekeeper.voided', 'timekeeper.ask', 'clock.wake']);
+      expect(runner.snapshot.context).toMatchObject({ estimates: [], samples: [], heardMs: null });
     });
 
     test.each([
@@ -203,59 +203,59 @@ describe('a follower', () => {
       [5000 - 1.1 - drift(2), 'timekeeper.voided'],
     ])(
       'uses both error bounds to check an offset of %d ms against the estimate of 5000 ms: %s',
-      (offsetMs, verdict) => {
-        const play = backup();
-        exchange(play, 1, 1);
-        const said = play.hear(tell(asked(play), play.nowMs + offsetMs));
-        expect(typesOf(said)).toContain(verdict);
+      (offsetMs, expectedType) => {
+        const runner = backup();
+        exchange(runner, 1, 1);
+        const emitted = runner.send(timeResponse(requestTime(runner), runner.nowMs + offsetMs));
+        expect(typesOf(emitted)).toContain(expectedType);
       },
     );
 
     test('allows for the drift of both clocks since the last sample', () => {
-      const play = backup();
-      exchange(play, 1, 1);
-      play.pass(10_000);
+      const runner = backup();
+      exchange(runner, 1, 1);
+      runner.pass(10_000);
       const mostMs = 5000 + 1 + drift(10_002) - 0.001;
-      expect(typesOf(play.hear(tell(asked(play), play.nowMs + mostMs)))).toEqual([
+      expect(typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + mostMs)))).toEqual([
         'timekeeper.synced',
       ]);
     });
 
     test('discards all estimates and requests the time again when the host reports the jump', () => {
-      const play = backup();
-      exchange(play, 1, 1);
-      play.hear(elected('n2', 2));
-      play.hear(tell(asked(play), play.nowMs + 5000, 2));
-      const said = play.hear(jumped);
-      expect(typesOf(said)).toEqual(['timekeeper.voided', 'timekeeper.ask', 'clock.wake']);
-      expect(said[0]).toEqual({
+      const runner = backup();
+      exchange(runner, 1, 1);
+      runner.send(elected('n2', 2));
+      runner.send(timeResponse(requestTime(runner), runner.nowMs + 5000, 2));
+      const emitted = runner.send(jumped);
+      expect(typesOf(emitted)).toEqual(['timekeeper.voided', 'timekeeper.ask', 'clock.wake']);
+      expect(emitted[0]).toEqual({
         type: 'timekeeper.voided',
         reason: 'the local clock paused or jumped by 5000 ms',
       });
-      expect(play.snapshot.context.estimates).toEqual([]);
-      play.pass(timing.timeSyncMs / 10);
-      const [again] = only(
-        play.hear(tell(asked(play), play.nowMs + 10_000, 2)),
+      expect(runner.snapshot.context.estimates).toEqual([]);
+      runner.pass(timing.timeSyncMs / 10);
+      const [resynced] = only(
+        runner.send(timeResponse(requestTime(runner), runner.nowMs + 10_000, 2)),
         'timekeeper.synced',
       );
-      expect(again).toMatchObject({ offsetMs: 10_000, boundMs: 0, term: 2 });
+      expect(resynced).toMatchObject({ offsetMs: 10_000, boundMs: 0, term: 2 });
     });
 
     test.each([
       ['jump reported by the host', () => jumped],
-      ['jump detected from a sample', ({ nowMs }: Playing) => tell(nowMs, nowMs + 9000)],
+      ['jump detected from a sample', ({ nowMs }: Timekeeper) => timeResponse(nowMs, nowMs + 9000)],
     ])(
       'ignores responses to earlier requests, which may have been queued on this host (%s)',
       (_, event) => {
-        const play = backup();
-        exchange(play, 1, 1);
-        play.pass(100);
-        const askedMs = asked(play);
-        play.hear(event(play));
-        expect(play.hear(tell(askedMs, askedMs + 5000))).toEqual([]);
-        play.pass(1);
-        expect(play.hear(tell(askedMs, askedMs + 5000))).toEqual([]);
-        expect(typesOf(play.hear(tell(asked(play), play.nowMs + 9000)))).toEqual([
+        const runner = backup();
+        exchange(runner, 1, 1);
+        runner.pass(100);
+        const askedMs = requestTime(runner);
+        runner.send(event(runner));
+        expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
+        runner.pass(1);
+        expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
+        expect(typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + 9000)))).toEqual([
           'timekeeper.synced',
         ]);
       },
@@ -263,55 +263,55 @@ describe('a follower', () => {
   });
 
   describe('that proves its presence', () => {
-    const echoes = (said: Parameters<typeof sent>[0]) =>
-      sent(said).map(({ message }) =>
+    const echoes = (emitted: Parameters<typeof sent>[0]) =>
+      sent(emitted).map(({ message }) =>
         message.type === 'timekeeper.ask' ? (message.heard ?? 'nothing') : message.type,
       );
 
     test('echoes the leader’s time only after it has settled in the cluster', () => {
-      const play = backup();
-      play.hear(tell(asked(play), 6000));
-      expect(echoes(play.pass(200))).toEqual(['nothing']);
-      play.hear(settled);
-      expect(echoes(play.pass(200))).toEqual([{ term: 1, groupMs: 6000 }]);
+      const runner = backup();
+      runner.send(timeResponse(requestTime(runner), 6000));
+      expect(echoes(runner.pass(200))).toEqual(['nothing']);
+      runner.send(settled);
+      expect(echoes(runner.pass(200))).toEqual([{ term: 1, groupMs: 6000 }]);
     });
 
     test('echoes the last response of the current term, and none from other terms', () => {
-      const play = backup();
-      play.hear(settled);
-      play.hear(tell(asked(play), 6000));
-      play.pass(200);
-      play.hear(tell(asked(play), 6200));
-      expect(echoes(play.pass(200))).toEqual([{ term: 1, groupMs: 6200 }]);
-      expect(echoes(play.hear(elected('n3', 2)))).toEqual(['nothing']);
-      expect(echoes(play.pass(200))).toEqual(['nothing']);
+      const runner = backup();
+      runner.send(settled);
+      runner.send(timeResponse(requestTime(runner), 6000));
+      runner.pass(200);
+      runner.send(timeResponse(requestTime(runner), 6200));
+      expect(echoes(runner.pass(200))).toEqual([{ term: 1, groupMs: 6200 }]);
+      expect(echoes(runner.send(elected('n3', 2)))).toEqual(['nothing']);
+      expect(echoes(runner.pass(200))).toEqual(['nothing']);
     });
 
     test('does not echo a response received before its clock jumped', () => {
-      const play = backup();
-      play.hear(settled);
-      play.hear(tell(asked(play), 6000));
-      expect(echoes(play.hear(jumped))).toEqual(['nothing']);
+      const runner = backup();
+      runner.send(settled);
+      runner.send(timeResponse(requestTime(runner), 6000));
+      expect(echoes(runner.send(jumped))).toEqual(['nothing']);
     });
   });
 });
 
 describe('a leader', () => {
   const leader = () => {
-    const play = played();
-    play.hear(elected('n1', 1));
-    return play;
+    const runner = startTimekeeper();
+    runner.send(elected('n1', 1));
+    return runner;
   };
 
   test('uses its own clock as cluster time if it is the first leader', () => {
-    const play = played();
-    const said = play.hear(elected('n1', 1));
-    expect(said).toEqual([
+    const runner = startTimekeeper();
+    const emitted = runner.send(elected('n1', 1));
+    expect(emitted).toEqual([
       { type: 'timekeeper.kept', term: 1, offsetMs: 0, related: [] },
       { type: 'timekeeper.synced', offsetMs: 0, boundMs: 0, term: 1, isOwn: true },
     ]);
-    play.pass(234);
-    expect(sent(play.hear(ask(77)))).toEqual([
+    runner.pass(234);
+    expect(sent(runner.send(timeRequest(77)))).toEqual([
       {
         to: 'n3',
         message: { type: 'timekeeper.tell', term: 1, sentMs: 77, groupMs: 1234, life: 4 },
@@ -320,28 +320,28 @@ describe('a leader', () => {
   });
 
   test('keeps its previous offset, so that cluster time does not jump on a leader change', () => {
-    const play = played();
-    play.hear(elected('n2', 1));
-    exchange(play, 1, 1);
-    const said = play.hear(elected('n1', 2));
-    expect(only(said, 'timekeeper.synced')).toMatchObject([{ offsetMs: 5000, term: 2 }]);
-    play.pass(60_000);
-    expect(sent(play.hear(ask(0)))).toMatchObject([
-      { message: { groupMs: play.nowMs + 5000, term: 2 } },
+    const runner = startTimekeeper();
+    runner.send(elected('n2', 1));
+    exchange(runner, 1, 1);
+    const emitted = runner.send(elected('n1', 2));
+    expect(only(emitted, 'timekeeper.synced')).toMatchObject([{ offsetMs: 5000, term: 2 }]);
+    runner.pass(60_000);
+    expect(sent(runner.send(timeRequest(0)))).toMatchObject([
+      { message: { groupMs: runner.nowMs + 5000, term: 2 } },
     ]);
   });
 
   test('reports error bounds relative to earlier timescales, which grow with their age', () => {
-    const play = played();
-    play.hear(elected('n2', 1));
-    exchange(play, 1, 1);
-    play.hear(elected('n3', 2));
-    const sentMs = asked(play);
-    play.pass(2);
-    play.hear({ ...tell(sentMs, play.nowMs + 5099, 2), from: 'n3' });
-    play.pass(5000);
-    const [kept] = only(play.hear(elected('n1', 3)), 'timekeeper.kept');
-    expect(kept).toEqual({
+    const runner = startTimekeeper();
+    runner.send(elected('n2', 1));
+    exchange(runner, 1, 1);
+    runner.send(elected('n3', 2));
+    const sentMs = requestTime(runner);
+    runner.pass(2);
+    runner.send({ ...timeResponse(sentMs, runner.nowMs + 5099, 2), from: 'n3' });
+    runner.pass(5000);
+    const [timescale] = only(runner.send(elected('n1', 3)), 'timekeeper.kept');
+    expect(timescale).toEqual({
       type: 'timekeeper.kept',
       term: 3,
       offsetMs: 5100,
@@ -353,9 +353,9 @@ describe('a leader', () => {
   });
 
   test('has an error bound of zero for its own clock, regardless of elapsed time', () => {
-    const play = leader();
+    const runner = leader();
     const own = { term: 1, offsetMs: 0, boundMs: 0, takenMs: 1000, isOwn: true };
-    expect(play.snapshot.context.estimates).toEqual([own]);
+    expect(runner.snapshot.context.estimates).toEqual([own]);
     expect(boundAt(own, 1_000_000_000, timing)).toBe(0);
   });
 
@@ -367,25 +367,25 @@ describe('a leader', () => {
     ['echoes a response from a later term', { term: 2, groupMs: 1500 }, null],
     ['echoes a response from an earlier term', { term: 0, groupMs: 1500 }, null],
   ])('determines the presence of a peer that %s', (_, echo, sinceMs) => {
-    const play = leader();
-    play.pass(1000);
-    const present = only(play.hear(ask(77, echo)), 'timekeeper.present');
+    const runner = leader();
+    runner.pass(1000);
+    const present = only(runner.send(timeRequest(77, echo)), 'timekeeper.present');
     const known = { type: 'timekeeper.present', peer: 'n3', term: 1, sinceMs };
     expect(present).toEqual(sinceMs === null ? [] : [known]);
   });
 
   test('stops serving the time in its term after its clock jumps, because that clock defines cluster time', () => {
-    const play = leader();
-    expect(typesOf(play.hear(jumped))).toEqual(['timekeeper.voided']);
-    expect(play.hear(ask(77, { term: 1, groupMs: 1000 }))).toEqual([]);
-    expect(only(play.pass(10_000), 'timekeeper.synced')).toEqual([]);
-    const said = play.hear(elected('n1', 2));
-    expect(only(said, 'timekeeper.kept')).toEqual([
+    const runner = leader();
+    expect(typesOf(runner.send(jumped))).toEqual(['timekeeper.voided']);
+    expect(runner.send(timeRequest(77, { term: 1, groupMs: 1000 }))).toEqual([]);
+    expect(only(runner.pass(10_000), 'timekeeper.synced')).toEqual([]);
+    const emitted = runner.send(elected('n1', 2));
+    expect(only(emitted, 'timekeeper.kept')).toEqual([
       { type: 'timekeeper.kept', term: 2, offsetMs: 0, related: [] },
     ]);
   });
 
   test('is the only node that responds to time requests', () => {
-    expect(played().hear(ask(0))).toEqual([]);
+    expect(startTimekeeper().send(timeRequest(0))).toEqual([]);
   });
 });

@@ -4,16 +4,16 @@
  */
 import { describe, expect, test } from 'vitest';
 import arterial from '../../../districts/arterial.json' with { type: 'json' };
-import { widestBand } from '../../../machines/coordination/bandwidth.ts';
-import { corridorsOf } from '../../../machines/coordination/corridors.ts';
-import { stageWindows } from '../../../machines/coordination/green-windows.ts';
-import { offsetsOf } from '../../../machines/coordination/offsets.ts';
+import { maximiseBandwidth } from '../../../machines/coordination/bandwidth.ts';
+import { findCorridors } from '../../../machines/coordination/corridors.ts';
+import { computeStageWindows } from '../../../machines/coordination/green-windows.ts';
+import { computePlanOffsets } from '../../../machines/coordination/offsets.ts';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
-import { bestWorth, type Lit, measured, type Street, type Widths } from './exhaustive-bandwidth.ts';
+import { findOptimum, type GreenWindow, measureBands, type Street, type Widths } from './exhaustive-bandwidth.ts';
 
 /** Minimum acceptable fraction of the optimal bandwidth. */
 const SHARE = 0.95;
@@ -23,7 +23,7 @@ const anyStreet = (seed: number): Street => {
   const random = seeded(seed);
   const between = (low: number, high: number) => low + random() * (high - low);
   const cycleS = Math.round(between(45, 75));
-  const green = (): Lit => [between(0, cycleS), cycleS * between(0.3, 0.65)];
+  const green = (): GreenWindow => [between(0, cycleS), cycleS * between(0.3, 0.65)];
   let [outS, backS] = [0, 0];
   const lights = Array.from({ length: 3 + Math.floor(random() * 3) }, (_, k) => {
     if (k > 0) {
@@ -36,8 +36,8 @@ const anyStreet = (seed: number): Street => {
   return { cycleS, lights };
 };
 
-const found = ({ cycleS, lights }: Street, ratio: number) =>
-  widestBand(
+const optimiseBands = ({ cycleS, lights }: Street, ratio: number) =>
+  maximiseBandwidth(
     lights.map(({ out, outS, back, backS }) => ({
       out: { fromS: out[0], lengthS: out[1] },
       outS,
@@ -62,20 +62,20 @@ const weighted =
 describe('on ten random streets', () => {
   test.each(SEEDS)('the total bandwidth is at least 95 % of the optimum (seed %i)', (seed) => {
     const street = anyStreet(seed);
-    const { offsetsS, outS, backS } = found(street, 1);
-    const here = measured(street, offsetsS);
-    expect(sum(here)).toBeGreaterThanOrEqual(SHARE * bestWorth(street, sum));
-    expect(here.out).toBeGreaterThan(outS - 0.2);
-    expect(here.back).toBeGreaterThan(backS - 0.2);
+    const { offsetsS, outS, backS } = optimiseBands(street, 1);
+    const widths = measureBands(street, offsetsS);
+    expect(sum(widths)).toBeGreaterThanOrEqual(SHARE * findOptimum(street, sum));
+    expect(widths.out).toBeGreaterThan(outS - 0.2);
+    expect(widths.back).toBeGreaterThan(backS - 0.2);
   });
 
   test.each(SEEDS)(
     'the weighted bandwidth is near the optimum with half the traffic inbound (seed %i)',
     (seed) => {
       const street = anyStreet(seed);
-      const here = measured(street, found(street, 0.5).offsetsS);
-      const best = bestWorth(street, weighted(0.5));
-      expect(weighted(0.5)(here)).toBeGreaterThanOrEqual(SHARE * best);
+      const widths = measureBands(street, optimiseBands(street, 0.5).offsetsS);
+      const best = findOptimum(street, weighted(0.5));
+      expect(weighted(0.5)(widths)).toBeGreaterThanOrEqual(SHARE * best);
     },
   );
 });
@@ -102,7 +102,7 @@ describe('on the bundled arterial', () => {
         const link = district.links.find(({ from, to }) => from === before.id && to === id);
         atS += (link?.lengthM ?? Number.NaN) / (link?.speedMps ?? Number.NaN);
       }
-      const greenOf = (from: string, to: string): Lit => {
+      const greenOf = (from: string, to: string): GreenWindow => {
         const group = groups.find(({ movements }) =>
           movements?.some((one) => one.from === `${id}.${from}` && one.to === `${id}.${to}`),
         );
@@ -124,31 +124,31 @@ describe('on the bundled arterial', () => {
   test('the total bandwidth is at least 95 % of the optimum', () => {
     const plan = buildPlan(state, 'p');
     const street = streetOf(plan);
-    const here = measured(
+    const widths = measureBands(
       street,
       plan.intersections.map(({ offsetS }) => offsetS),
     );
-    expect(sum(here)).toBeGreaterThanOrEqual(SHARE * bestWorth(street, sum));
+    expect(sum(widths)).toBeGreaterThanOrEqual(SHARE * findOptimum(street, sum));
   });
 
   test('the total bandwidth is also near the optimum with the splits of the configured plan', () => {
-    const filed = district.plans[0] as Plan;
-    const { cycleS } = filed;
-    const placed = filed.intersections.flatMap(({ id, splits }) => {
+    const configured = district.plans[0] as Plan;
+    const { cycleS } = configured;
+    const timings = configured.intersections.flatMap(({ id, splits }) => {
       const intersection = district.intersections.find((one) => one.id === id);
       if (!intersection) return [];
       return [
-        { intersection, splits, turns: stageWindows(intersection, splits), flows: undefined },
+        { intersection, splits, turns: computeStageWindows(intersection, splits), flows: undefined },
       ];
     });
-    const offsets = offsetsOf(placed, corridorsOf(district.intersections, district.links), cycleS);
-    const street = streetOf(filed);
-    const here = measured(
+    const offsets = computePlanOffsets(timings, findCorridors(district.intersections, district.links), cycleS);
+    const street = streetOf(configured);
+    const widths = measureBands(
       street,
-      filed.intersections.map(({ id }) => offsets.get(id) ?? Number.NaN),
+      configured.intersections.map(({ id }) => offsets.get(id) ?? Number.NaN),
     );
-    expect(sum(here)).toBeGreaterThanOrEqual(SHARE * bestWorth(street, sum));
-    expect(Math.min(here.out, here.back)).toBeGreaterThan(10);
+    expect(sum(widths)).toBeGreaterThanOrEqual(SHARE * findOptimum(street, sum));
+    expect(Math.min(widths.out, widths.back)).toBeGreaterThan(10);
   });
 });
 
@@ -158,8 +158,8 @@ test('a one-way street has a band as wide as its shortest green', () => {
     { out: green(0, 30), outS: 0 },
     { out: green(12, 20), outS: 40 },
   ];
-  expect(widestBand(stops, 60)).toMatchObject({ outS: 20, backS: 0 });
-  expect(widestBand(stops, 60).offsetsS).toEqual([45, 18]);
+  expect(maximiseBandwidth(stops, 60)).toMatchObject({ outS: 20, backS: 0 });
+  expect(maximiseBandwidth(stops, 60).offsetsS).toEqual([45, 18]);
 });
 
 test('an intersection that is always green in one direction does not narrow the band in that direction', () => {
@@ -169,5 +169,5 @@ test('an intersection that is always green in one direction does not narrow the 
     { out: green(0, 60), outS: 17, back: green(5, 30), backS: 17 },
     { out: green(5, 30), outS: 23, back: green(0, 60), backS: 23 },
   ];
-  expect(widestBand(stops, 60)).toMatchObject({ outS: 30, backS: 30 });
+  expect(maximiseBandwidth(stops, 60)).toMatchObject({ outS: 30, backS: 30 });
 });

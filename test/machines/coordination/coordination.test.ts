@@ -1,15 +1,15 @@
 /** Tests that only the leader proposes plans, and when it proposes them. */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
-import { nextPlan, releasedPlan } from '../../../machines/coordination/plan-selection.ts';
+import { selectNextPlan, markPlanReleased } from '../../../machines/coordination/plan-selection.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
-import type { FiledPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
-import { only, Play } from '../play.ts';
+import { only, MachineRunner } from '../play.ts';
 
 const timing = lan();
 
@@ -22,7 +22,7 @@ const member = (k: number): Member => ({
 
 const members = [member(1), member(2)];
 const planOf = (count: number): Plan =>
-  nextPlan({
+  selectNextPlan({
     filed: [],
     state: { voters: [], members: members.slice(0, count) },
     term: 9,
@@ -33,21 +33,21 @@ const planOf = (count: number): Plan =>
   });
 
 /** Starts the coordination machine on node n1. Each helper returns the plans that n1 proposes. */
-const played = (...filed: FiledPlan[]) => {
-  const play = new Play(coordinationMachine, { id: 'n1', timing, filed });
+const startNode = (...filed: ConfiguredPlan[]) => {
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed });
   let index = 0;
   return {
-    play,
+    runner,
     commit: (command: Command, term = 1) =>
-      plansIn(play.hear({ type: 'replica.committed', index: ++index, term, command })),
+      plansIn(runner.send({ type: 'replica.committed', index: ++index, term, command })),
     elect: (leader: string, term = 1) =>
-      plansIn(play.hear({ type: 'election.elected', leader, term })),
-    pass: (ms: number) => plansIn(play.pass(ms)),
+      plansIn(runner.send({ type: 'election.elected', leader, term })),
+    pass: (ms: number) => plansIn(runner.pass(ms)),
   };
 };
 
-const plansIn = (said: readonly Emitted[]): Plan[] =>
-  only(said, 'replica.request').flatMap(({ command }) =>
+const plansIn = (emitted: readonly Emitted[]): Plan[] =>
+  only(emitted, 'replica.request').flatMap(({ command }) =>
     command.kind === 'plan.adopt' ? [command.plan] : [],
   );
 
@@ -58,7 +58,7 @@ const ids = (plans: readonly Plan[]) =>
 
 describe('a plan is proposed', () => {
   test('only after an entry of the leader’s own term is committed (Raft 5.4.2)', () => {
-    const { commit, elect, pass } = played();
+    const { commit, elect, pass } = startNode();
     commit(admit(1));
     expect(elect('n1', 2)).toEqual([]);
     expect(pass(10_000)).toEqual([]);
@@ -67,7 +67,7 @@ describe('a plan is proposed', () => {
   });
 
   test('once for all nodes that join at about the same time', () => {
-    const { commit, elect, pass } = played();
+    const { commit, elect, pass } = startNode();
     elect('n1');
     commit(opened);
     expect(commit(admit(1))).toEqual([]);
@@ -76,7 +76,7 @@ describe('a plan is proposed', () => {
   });
 
   test('again if the previous proposal was not committed', () => {
-    const { commit, elect, pass } = played();
+    const { commit, elect, pass } = startNode();
     commit(admit(1));
     elect('n1');
     const [first] = commit(opened);
@@ -88,7 +88,7 @@ describe('a plan is proposed', () => {
 
   test('from the district file if that plan covers all current intersections, and is computed otherwise', () => {
     const filed = { ...planOf(2), id: 'rush-hour' };
-    const { commit, elect, pass } = played(filed);
+    const { commit, elect, pass } = startNode(filed);
     commit(admit(1));
     elect('n1');
     const [part] = commit(opened);
@@ -107,9 +107,9 @@ describe('a plan is proposed', () => {
   });
 
   test('that is valid even if the configured plan is invalid', () => {
-    const sound = planOf(2);
-    const filed = { ...sound, cycleS: sound.cycleS + 1 };
-    const { commit, elect } = played(filed);
+    const valid = planOf(2);
+    const filed = { ...valid, cycleS: valid.cycleS + 1 };
+    const { commit, elect } = startNode(filed);
     commit(admit(1));
     commit(admit(2));
     elect('n1');
@@ -120,7 +120,7 @@ describe('a plan is proposed', () => {
 
 describe('no plan is proposed', () => {
   test('by a follower', () => {
-    const { commit, elect, pass } = played();
+    const { commit, elect, pass } = startNode();
     elect('n2');
     commit(opened);
     commit(admit(1));
@@ -131,25 +131,25 @@ describe('no plan is proposed', () => {
     ['another node is elected', { type: 'election.elected', leader: 'n2', term: 2 }],
     ['the node has lost leadership', { type: 'election.lost', term: 1, reason: 'silence' }],
   ] as const)('after %s', (_, event) => {
-    const { play, commit, elect, pass } = played();
+    const { runner, commit, elect, pass } = startNode();
     elect('n1');
     commit(opened);
-    play.hear(event);
+    runner.send(event);
     commit(admit(1));
     expect(pass(60_000)).toEqual([]);
   });
 
   test('for a district without intersections', () => {
-    const { commit, elect, pass } = played();
+    const { commit, elect, pass } = startNode();
     elect('n1');
     expect(commit(opened)).toEqual([]);
     expect(pass(10_000)).toEqual([]);
   });
 
   test('when a node rejoins and the active plan still covers it', () => {
-    const { play, commit, elect, pass } = played();
+    const { runner, commit, elect, pass } = startNode();
     const state = { voters: [], members, plan: planOf(2) };
-    play.hear({ type: 'replica.restored', index: 5, term: 1, state });
+    runner.send({ type: 'replica.restored', index: 5, term: 1, state });
     elect('n1', 2);
     commit(opened, 2);
     pass(2 * timing.retryMs);
@@ -172,8 +172,8 @@ describe('an operator plan', () => {
   const filed = { ...planOf(1), id: 'usual' };
   const own = { ...longer(filed), id: 'own' };
   /** Starts a leader whose active plan is the given operator plan. */
-  const governed = (plan: Plan) => {
-    const district = played(filed);
+  const startLeader = (plan: Plan) => {
+    const district = startNode(filed);
     district.commit(admit(1));
     district.elect('n1');
     const [usual] = district.commit(opened);
@@ -184,25 +184,25 @@ describe('an operator plan', () => {
   };
 
   test('is replaced by the plan that the leader selects as soon as it is released', () => {
-    const { commit, pass } = governed(own);
-    const [chosen] = commit({ kind: 'plan.adopt', plan: releasedPlan(own) });
+    const { commit, pass } = startLeader(own);
+    const [chosen] = commit({ kind: 'plan.adopt', plan: markPlanReleased(own) });
     expect(chosen).toMatchObject({ cycleS: filed.cycleS, id: expect.stringMatching(/^usual\.t1/) });
     commit({ kind: 'plan.adopt', plan: chosen as Plan });
     expect(pass(600_000)).toEqual([]);
   });
 
   test('stays active after its release if the leader would select the same plan', () => {
-    const { commit, pass } = governed({ ...filed, id: 'same' });
-    expect(commit({ kind: 'plan.adopt', plan: releasedPlan({ ...filed, id: 'same' }) })).toEqual(
+    const { commit, pass } = startLeader({ ...filed, id: 'same' });
+    expect(commit({ kind: 'plan.adopt', plan: markPlanReleased({ ...filed, id: 'same' }) })).toEqual(
       [],
     );
     expect(pass(600_000)).toEqual([]);
   });
 
   test('that was released under a failed leader is replaced by the next leader', () => {
-    const { commit, elect } = played(filed);
+    const { commit, elect } = startNode(filed);
     commit(admit(1));
-    commit({ kind: 'plan.adopt', plan: releasedPlan(own) });
+    commit({ kind: 'plan.adopt', plan: markPlanReleased(own) });
     elect('n1', 2);
     expect(commit(opened, 2)).toMatchObject([{ cycleS: filed.cycleS }]);
   });
@@ -212,8 +212,8 @@ describe('a corridor plan', () => {
   const filed = { ...planOf(1), id: 'usual' };
   const shared = { ...longer(filed), id: 'corridor:ring.1' };
   const HALF_AN_HOUR_MS = 1_800_000;
-  const governed = () => {
-    const district = played(filed);
+  const startLeader = () => {
+    const district = startNode(filed);
     district.commit(admit(1));
     district.elect('n1');
     district.commit(opened);
@@ -222,13 +222,13 @@ describe('a corridor plan', () => {
   };
 
   test('expires after half an hour without renewal, and the leader selects a new plan', () => {
-    const { pass } = governed();
+    const { pass } = startLeader();
     expect(pass(HALF_AN_HOUR_MS - 60_000)).toEqual([]);
     expect(pass(120_000)).toMatchObject([{ cycleS: filed.cycleS, id: 'usual.t1.2' }]);
   });
 
   test('stays active as long as it is renewed', () => {
-    const { commit, pass } = governed();
+    const { commit, pass } = startLeader();
     for (const number of [2, 3, 4]) {
       expect(pass(HALF_AN_HOUR_MS - 60_000)).toEqual([]);
       expect(

@@ -3,13 +3,13 @@
  * plans of random districts.
  */
 import { describe, expect, test } from 'vitest';
-import { websterCycle, websterSplits } from '../../../machines/coordination/cycle-and-splits.ts';
-import { expectedDelayS } from '../../../machines/coordination/delay-estimate.ts';
-import { buildPlan, neededStages, stagesOf } from '../../../machines/coordination/plan-builder.ts';
+import { computeWebsterCycle, computeWebsterSplits } from '../../../machines/coordination/cycle-and-splits.ts';
+import { estimateDelayS } from '../../../machines/coordination/delay-estimate.ts';
+import { buildPlan, selectNeededStages, stagesOf } from '../../../machines/coordination/plan-builder.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
-import { litBy } from '../../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection, anyMembers } from '../any-intersection.ts';
 
@@ -42,20 +42,20 @@ const flows = (of: Record<string, number>) =>
   new Map(Object.entries(of).map(([id, perHour]) => [id, flow(perHour)]));
 const splitsOf = (intersection: Intersection, of: Record<string, number>, cycleS: number) =>
   Object.fromEntries(
-    websterSplits(intersection, intersection.stages, { flows: flows(of), cycleS }).map(
+    computeWebsterSplits(intersection, intersection.stages, { flows: flows(of), cycleS }).map(
       ({ stage, splitS }) => [stage, splitS],
     ),
   );
 
 describe('the cycle length', () => {
   test('is (1.5 L + 5) / (1 − Y) for 12 s of lost time and flow ratios of 0.3 and 0.25', () => {
-    const cycleS = websterCycle(crossing, crossing.stages, flows({ a: 1080, b: 450 }));
+    const cycleS = computeWebsterCycle(crossing, crossing.stages, flows({ a: 1080, b: 450 }));
     expect(cycleS).toBeCloseTo((1.5 * 12 + 5) / (1 - 0.3 - 0.25), 6);
   });
 
   test('stays within its bounds for any traffic volume', () => {
-    expect(websterCycle(crossing, crossing.stages, flows({}))).toBe(40);
-    expect(websterCycle(crossing, crossing.stages, flows({ a: 3600, b: 1800 }))).toBe(120);
+    expect(computeWebsterCycle(crossing, crossing.stages, flows({}))).toBe(40);
+    expect(computeWebsterCycle(crossing, crossing.stages, flows({ a: 3600, b: 1800 }))).toBe(120);
   });
 });
 
@@ -75,9 +75,9 @@ describe('the splits', () => {
       ['a', flow(1080, 0.1)],
       ['b', flow(225, 0.25)],
     ]);
-    const splits = websterSplits(crossing, crossing.stages, { flows: of, cycleS: 65 });
+    const splits = computeWebsterSplits(crossing, crossing.stages, { flows: of, cycleS: 65 });
     expect(splits.map(({ splitS }) => splitS)).toEqual(
-      websterSplits(crossing, crossing.stages, {
+      computeWebsterSplits(crossing, crossing.stages, {
         flows: flows({ a: 1080, b: 450 }),
         cycleS: 65,
       }).map(({ splitS }) => splitS),
@@ -129,7 +129,7 @@ describe('stage selection', () => {
       { id: 'east', green: ['e'] },
     ],
   };
-  const needed = (of: Record<string, number>) => neededStages(both, flows(of)).map(({ id }) => id);
+  const needed = (of: Record<string, number>) => selectNeededStages(both, flows(of)).map(({ id }) => id);
 
   test('omits a stage whose signal groups are served by other stages, if that saves green time', () => {
     expect(needed({ e: 500, w: 500, left: 100, b: 500 })).toEqual(['both', 'west', 'cross']);
@@ -144,9 +144,9 @@ describe('stage selection', () => {
       const random = seeded(seed);
       const intersection = anyIntersection(random);
       const of = Object.fromEntries(intersection.groups.map(({ id }) => [id, 1500 * random()]));
-      const lit = (stages: readonly Stage[]) => new Set(stages.flatMap(litBy));
+      const lit = (stages: readonly Stage[]) => new Set(stages.flatMap(greenGroupsOf));
       const green = (stages: readonly Stage[]) => new Set(stages.flatMap((one) => one.green));
-      const [all, some] = [stagesOf(intersection), neededStages(intersection, flows(of))];
+      const [all, some] = [stagesOf(intersection), selectNeededStages(intersection, flows(of))];
       expect(lit(some)).toEqual(lit(all));
       expect(green(some)).toEqual(green(all));
     }
@@ -203,8 +203,8 @@ describe('a random district with random flows', () => {
   test('gets a plan with less expected delay than a plan without flows, summed over all districts', () => {
     let [before, after] = [0, 0];
     for (const { state, measured, plan } of cases) {
-      before += expectedDelayS(state, buildPlan(state, 'q'), measured) ?? 0;
-      after += expectedDelayS(state, plan, measured) ?? 0;
+      before += estimateDelayS(state, buildPlan(state, 'q'), measured) ?? 0;
+      after += estimateDelayS(state, plan, measured) ?? 0;
     }
     expect(after).toBeLessThan(before);
   });
@@ -230,7 +230,7 @@ describe('the expected delay of a plan', () => {
     ],
   });
   const costOf = (plan: ReturnType<typeof planOf>, of: Record<string, number>) =>
-    expectedDelayS(state, plan, new Map([['x', flows(of)]])) ?? Number.NaN;
+    estimateDelayS(state, plan, new Map([['x', flows(of)]])) ?? Number.NaN;
 
   test('equals Webster’s uniform delay when there is almost no traffic', () => {
     expect(costOf(planOf(36), { a: 1 })).toBeCloseTo((0.5 * 60 * 0.5 ** 2) / 1, 1);
@@ -241,6 +241,6 @@ describe('the expected delay of a plan', () => {
   });
 
   test('is null when there is no traffic', () => {
-    expect(expectedDelayS(state, planOf(35), new Map())).toBeNull();
+    expect(estimateDelayS(state, planOf(35), new Map())).toBeNull();
   });
 });

@@ -5,7 +5,7 @@
  */
 
 /** Start of a green within the cycle and its duration, in seconds. */
-export type Lit = readonly [fromS: number, lengthS: number];
+export type GreenWindow = readonly [fromS: number, lengthS: number];
 
 export interface Street {
   readonly cycleS: number;
@@ -14,9 +14,9 @@ export interface Street {
    * light.
    */
   readonly lights: readonly {
-    readonly out: Lit;
+    readonly out: GreenWindow;
     readonly outS: number;
-    readonly back: Lit;
+    readonly back: GreenWindow;
     readonly backS: number;
   }[];
 }
@@ -35,7 +35,7 @@ const TICK_S = 0.05;
  * Measures the bandwidth in each direction: the longest period in which every departing vehicle
  * meets green at all lights.
  */
-export const measured = ({ cycleS, lights }: Street, offsets: readonly number[]): Widths => {
+export const measureBands = ({ cycleS, lights }: Street, offsets: readonly number[]): Widths => {
   const ticks = Math.round(cycleS / TICK_S);
   const longest = (isThrough: (atS: number) => boolean) => {
     let [run, best] = [0, 0];
@@ -45,7 +45,7 @@ export const measured = ({ cycleS, lights }: Street, offsets: readonly number[])
     }
     return best * TICK_S;
   };
-  const isGreen = ([fromS, lengthS]: Lit, k: number, atS: number) =>
+  const isGreen = ([fromS, lengthS]: GreenWindow, k: number, atS: number) =>
     modulo(atS - fromS - (offsets[k] ?? 0), cycleS) < lengthS;
   return {
     out: longest((atS) => lights.every(({ out, outS }, k) => isGreen(out, k, atS + outS))),
@@ -55,9 +55,9 @@ export const measured = ({ cycleS, lights }: Street, offsets: readonly number[])
 };
 
 /** Intervals within a cycle, as start and end. No interval wraps around the end of the cycle. */
-type Pieces = readonly (readonly [number, number])[];
+type Intervals = readonly (readonly [number, number])[];
 
-const piecesOf = (fromS: number, lengthS: number, cycleS: number): Pieces => {
+const toIntervals = (fromS: number, lengthS: number, cycleS: number): Intervals => {
   if (lengthS >= cycleS) return [[0, cycleS]];
   const a = modulo(fromS, cycleS);
   const b = a + lengthS;
@@ -69,20 +69,20 @@ const piecesOf = (fromS: number, lengthS: number, cycleS: number): Pieces => {
       ];
 };
 
-const both = (a: Pieces, b: Pieces): Pieces =>
+const intersect = (a: Intervals, b: Intervals): Intervals =>
   a.flatMap(([p, q]) =>
     b.flatMap(([r, s]) =>
       Math.min(q, s) > Math.max(p, r) ? [[Math.max(p, r), Math.min(q, s)] as const] : [],
     ),
   );
 
-const widest = (pieces: Pieces, cycleS: number): number => {
+const widest = (intervals: Intervals, cycleS: number): number => {
   let [best, seam] = [0, 0];
-  for (const [a, b] of pieces) {
+  for (const [a, b] of intervals) {
     best = Math.max(best, b - a);
     if (a === 0 || b === cycleS) seam += b - a;
   }
-  return pieces.length > 1 ? Math.max(best, seam) : best;
+  return intervals.length > 1 ? Math.max(best, seam) : best;
 };
 
 /**
@@ -90,19 +90,19 @@ const widest = (pieces: Pieces, cycleS: number): number => {
  * `objective` must not decrease as bands widen. Coarse steps are tried first to find a good bound
  * early.
  */
-export const bestWorth = (street: Street, worth: (widths: Widths) => number): number =>
-  [9, 3, 1].reduce((best, stepS) => tried(street, worth, { stepS, best }), 0);
+export const findOptimum = (street: Street, objective: (widths: Widths) => number): number =>
+  [9, 3, 1].reduce((best, stepS) => searchOffsets(street, objective, { stepS, best }), 0);
 
-const tried = (
+const searchOffsets = (
   { cycleS, lights }: Street,
-  worth: (widths: Widths) => number,
-  { stepS, best: known }: { stepS: number; best: number },
+  objective: (widths: Widths) => number,
+  { stepS, best: initialBest }: { stepS: number; best: number },
 ): number => {
-  let best = known;
+  let best = initialBest;
   const mostOut = Math.min(...lights.map(({ out }) => out[1]));
   const mostBack = Math.min(...lights.map(({ back }) => back[1]));
-  const descend = (k: number, out: Pieces, back: Pieces) => {
-    const bound = worth({
+  const descend = (k: number, out: Intervals, back: Intervals) => {
+    const bound = objective({
       out: Math.min(mostOut, widest(out, cycleS)),
       back: Math.min(mostBack, widest(back, cycleS)),
     });
@@ -113,9 +113,9 @@ const tried = (
       return;
     }
     for (let offset = 0; offset < (k === 0 ? stepS : cycleS); offset += stepS) {
-      const here = piecesOf(light.out[0] + offset - light.outS, light.out[1], cycleS);
-      const there = piecesOf(light.back[0] + offset + light.backS, light.back[1], cycleS);
-      descend(k + 1, both(out, here), both(back, there));
+      const here = toIntervals(light.out[0] + offset - light.outS, light.out[1], cycleS);
+      const there = toIntervals(light.back[0] + offset + light.backS, light.back[1], cycleS);
+      descend(k + 1, intersect(out, here), intersect(back, there));
     }
   };
   descend(0, [[0, cycleS]], [[0, cycleS]]);

@@ -6,18 +6,18 @@
  */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
-import { isSame, nextPlan } from '../../../machines/coordination/plan-selection.ts';
+import { isSamePlan, selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
-import type { FiledPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
-import { only, Play } from '../play.ts';
+import { only, MachineRunner } from '../play.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 /** Converts `HH:MM` to minutes since midnight. */
 const minutesOf = (time: string) => Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
-const isWithin = ({ from, to }: NonNullable<FiledPlan['hours']>, minute: number): boolean => {
+const isWithin = ({ from, to }: NonNullable<ConfiguredPlan['hours']>, minute: number): boolean => {
   const [begin, end] = [minutesOf(from), minutesOf(to)];
   return begin <= end ? begin <= minute && minute < end : minute >= begin || minute < end;
 };
@@ -33,7 +33,7 @@ const member: Member = {
   intersection: { ...crossroads, id: 'x1', node: 'n1' },
 };
 const state: State = { voters: [], members: [member] };
-const computed = nextPlan({
+const computed = selectNextPlan({
   filed: [],
   state,
   term: 1,
@@ -57,8 +57,8 @@ const longer = (id: string, moreS: number): Plan => ({
  * Simulates the leader of one intersection for a day, starting at midnight. Disk writes take up to
  * `diskMsMax`. Returns the adopted plans and the active plan after each minute.
  */
-const lead = (filed: readonly FiledPlan[], draw: () => number, diskMsMax = 5000) => {
-  const play = new Play(coordinationMachine, { id: 'n1', timing, filed });
+const simulateDay = (filed: readonly ConfiguredPlan[], random: () => number, diskMsMax = 5000) => {
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed });
   const adopted: Plan[] = [];
   const inForce: { minute: number; plan: Plan | undefined }[] = [];
   const writes: { atMs: number; command: Command }[] = [];
@@ -66,31 +66,31 @@ const lead = (filed: readonly FiledPlan[], draw: () => number, diskMsMax = 5000)
   let minute = 0;
   const commit = (command: Command) => {
     index += 1;
-    take(play.hear({ type: 'replica.committed', index, term: 2, command }));
+    handle(runner.send({ type: 'replica.committed', index, term: 2, command }));
   };
-  const take = (said: readonly Emitted[]): void => {
-    for (const { command, ticket, owner } of only(said, 'replica.request')) {
-      writes.push({ atMs: play.nowMs + draw() * diskMsMax, command });
+  const handle = (emitted: readonly Emitted[]): void => {
+    for (const { command, ticket, owner } of only(emitted, 'replica.request')) {
+      writes.push({ atMs: runner.nowMs + random() * diskMsMax, command });
       const answer = { owner, ticket, problems: [], transient: false };
-      take(play.hear({ type: 'replica.answered', ...answer }));
+      handle(runner.send({ type: 'replica.answered', ...answer }));
     }
-    if (only(said, 'clock.ask').length === 0) return;
-    minute = Math.floor(play.nowMs / MINUTE_MS) % DAY;
-    take(play.hear({ type: 'clock.told', minute }));
+    if (only(emitted, 'clock.ask').length === 0) return;
+    minute = Math.floor(runner.nowMs / MINUTE_MS) % DAY;
+    handle(runner.send({ type: 'clock.told', minute }));
   };
   /** Advances time in small steps, so that every request is answered promptly. */
   const pass = (untilMs: number) => {
-    while (play.nowMs < untilMs) {
-      take(play.pass(Math.min(timing.retryMs, untilMs - play.nowMs)));
-      for (const write of writes.filter(({ atMs }) => atMs <= play.nowMs)) {
+    while (runner.nowMs < untilMs) {
+      handle(runner.pass(Math.min(timing.retryMs, untilMs - runner.nowMs)));
+      for (const write of writes.filter(({ atMs }) => atMs <= runner.nowMs)) {
         writes.splice(writes.indexOf(write), 1);
         if (write.command.kind === 'plan.adopt') adopted.push(write.command.plan);
         commit(write.command);
       }
     }
   };
-  play.hear({ type: 'replica.restored', index, term: 1, state });
-  take(play.hear({ type: 'election.elected', leader: 'n1', term: 2 }));
+  runner.send({ type: 'replica.restored', index, term: 1, state });
+  handle(runner.send({ type: 'election.elected', leader: 'n1', term: 2 }));
   commit({ kind: 'term.open', leader: 'n1' });
   for (let k = 1; k <= DAY; k += 1) {
     pass(k * MINUTE_MS);
@@ -100,15 +100,15 @@ const lead = (filed: readonly FiledPlan[], draw: () => number, diskMsMax = 5000)
 };
 
 /** Returns the plan that is due at `minute`. */
-const demanded = (filed: readonly FiledPlan[], minute: number): Plan =>
+const planDueAt = (filed: readonly ConfiguredPlan[], minute: number): Plan =>
   filed.find(({ hours }) => hours && isWithin(hours, minute)) ??
   filed.find(({ hours }) => !hours) ??
   computed;
 
 /** Counts how often the plan that is due changes during a day, including the initial plan. */
-const changesOf = (filed: readonly FiledPlan[]): number => {
-  const plans = Array.from({ length: DAY }, (_, minute) => demanded(filed, minute));
-  return plans.filter((plan, k) => !isSame(plans[k - 1], plan)).length;
+const countChanges = (filed: readonly ConfiguredPlan[]): number => {
+  const plans = Array.from({ length: DAY }, (_, minute) => planDueAt(filed, minute));
+  return plans.filter((plan, k) => !isSamePlan(plans[k - 1], plan)).length;
 };
 
 const clockTime = (minute: number): string =>
@@ -118,30 +118,30 @@ const clockTime = (minute: number): string =>
  * Generates plans from few timings, ids and hours, so that duplicates, overlaps and empty periods
  * are common.
  */
-const anyPlans = (draw: () => number): FiledPlan[] =>
-  Array.from({ length: 1 + Math.floor(draw() * 5) }, () => {
-    const plan = longer('abc'[Math.floor(draw() * 3)] ?? 'a', Math.floor(draw() * 3));
-    if (draw() < 0.25) return plan;
-    const from = Math.floor(draw() * 48) * 30;
-    const to = from + Math.floor(draw() * 6) * 45;
+const anyPlans = (random: () => number): ConfiguredPlan[] =>
+  Array.from({ length: 1 + Math.floor(random() * 5) }, () => {
+    const plan = longer('abc'[Math.floor(random() * 3)] ?? 'a', Math.floor(random() * 3));
+    if (random() < 0.25) return plan;
+    const from = Math.floor(random() * 48) * 30;
+    const to = from + Math.floor(random() * 6) * 45;
     return { ...plan, hours: { from: clockTime(from), to: clockTime(to % DAY) } };
   });
 
 describe('over one day, a leader adopts no more plans than the plan hours require', () => {
   test.each(Array.from({ length: 8 }, (_, k) => k + 1))('with random plans (seed %i)', (seed) => {
-    const draw = seeded(seed);
-    const filed = anyPlans(draw);
-    const { adopted, inForce } = lead(filed, draw);
-    expect(adopted.length).toBeLessThanOrEqual(changesOf(filed));
+    const random = seeded(seed);
+    const filed = anyPlans(random);
+    const { adopted, inForce } = simulateDay(filed, random);
+    expect(adopted.length).toBeLessThanOrEqual(countChanges(filed));
     for (const { minute, plan } of inForce.slice(1)) {
-      expect(isSame(plan, demanded(filed, minute)), `${clockTime(minute)} ${plan?.id}`).toBe(true);
+      expect(isSamePlan(plan, planDueAt(filed, minute)), `${clockTime(minute)} ${plan?.id}`).toBe(true);
     }
   });
 
   test('with a time-of-day plan that is identical to the default plan', () => {
     const day = longer('day', 0);
     const rush = { ...day, id: 'rush', hours: { from: '07:00', to: '09:00' } };
-    const { adopted } = lead([day, rush], seeded(1));
+    const { adopted } = simulateDay([day, rush], seeded(1));
     expect(adopted.map(({ id }) => id)).toEqual(['day.t2.1']);
   });
 });

@@ -4,12 +4,12 @@
  */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
-import { isSame, nextPlan } from '../../../machines/coordination/plan-selection.ts';
+import { isSamePlan, selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
-import type { FiledPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, Play } from '../play.ts';
+import { only, MachineRunner } from '../play.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const timing = lan();
@@ -34,44 +34,44 @@ const members = [member(1), member(2), member(3)];
 const computedFor = (of: readonly Member[], id: string): Plan => {
   const state: State = { voters: [], members: [...of] };
   const choice = { filed: [], state, term: 1, count: 1, minute: null, reports: [], absences: [] };
-  return { ...nextPlan(choice), id };
+  return { ...selectNextPlan(choice), id };
 };
 const plan = computedFor(members, 't1.1');
 const admit = (one: Member): Command => ({ kind: 'district.admit', ...one });
 const dismiss = (node: string): Command => ({ kind: 'district.dismiss', node });
 
 /** Starts node n1 in a district with three intersections and the active plan `activePlan`. */
-const district = (inForce: Plan, ...filed: FiledPlan[]) => {
-  const play = new Play(coordinationMachine, { id: 'n1', timing, filed });
+const district = (activePlan: Plan, ...filed: ConfiguredPlan[]) => {
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed });
   const adopted: Plan[] = [];
   let index = 1;
   let term = 1;
-  const take = (said: readonly Emitted[]) => {
-    for (const { command } of only(said, 'replica.request')) {
+  const handle = (emitted: readonly Emitted[]) => {
+    for (const { command } of only(emitted, 'replica.request')) {
       if (command.kind === 'plan.adopt') adopted.push(command.plan);
       commit(command);
     }
   };
   const commit = (command: Command) => {
     index += 1;
-    take(play.hear({ type: 'replica.committed', index, term, command }));
+    handle(runner.send({ type: 'replica.committed', index, term, command }));
   };
   const elect = (leader: string) => {
     term += 1;
-    take(play.hear({ type: 'election.elected', leader, term }));
+    handle(runner.send({ type: 'election.elected', leader, term }));
     commit({ kind: 'term.open', leader });
     pass(MINUTE / 2);
   };
   /** Advances time in small steps, so that each proposal is committed before it is retried. */
   const pass = (ms: number) => {
-    const untilMs = play.nowMs + ms;
-    while (play.nowMs < untilMs) take(play.pass(timing.retryMs / 2));
+    const untilMs = runner.nowMs + ms;
+    while (runner.nowMs < untilMs) handle(runner.pass(timing.retryMs / 2));
   };
-  play.hear({
+  runner.send({
     type: 'replica.restored',
     index,
     term,
-    state: { voters: [], members, plan: inForce },
+    state: { voters: [], members, plan: activePlan },
   });
   return { adopted, commit, elect, pass };
 };
@@ -81,8 +81,8 @@ describe('an intersection whose node restarts', () => {
     ['computed', plan],
     ['operator-defined', { ...plan, id: 'operator' }],
     ['measured', { ...plan, id: 'measured.t1.1' }],
-  ])('returns to the active plan (%s)', (_, inForce) => {
-    const { adopted, commit, elect, pass } = district(inForce);
+  ])('returns to the active plan (%s)', (_, activePlan) => {
+    const { adopted, commit, elect, pass } = district(activePlan);
     elect('n1');
     commit(dismiss('n3'));
     pass(5 * MINUTE);
@@ -90,8 +90,8 @@ describe('an intersection whose node restarts', () => {
     commit(admit({ ...member(3), store: 'another disk' }));
     pass(5 * MINUTE);
     expect(adopted).toHaveLength(1);
-    expect(adopted[0]?.id).toBe(inForce.id);
-    expect(isSame(adopted[0], plan)).toBe(true);
+    expect(adopted[0]?.id).toBe(activePlan.id);
+    expect(isSamePlan(adopted[0], plan)).toBe(true);
   });
 
   test('returns to the active plan under a new leader, and the election does not change the plan', () => {
@@ -120,7 +120,7 @@ describe('an intersection whose node restarts', () => {
     commit(admit(member(3)));
     pass(MINUTE);
     expect(adopted.map(({ id }) => id)).toEqual([plan.id, plan.id]);
-    expect(isSame(adopted[1], plan)).toBe(true);
+    expect(isSamePlan(adopted[1], plan)).toBe(true);
   });
 
   test('triggers a new district plan if it returns with a different description', () => {
@@ -147,7 +147,7 @@ describe('removing an intersection', () => {
     expect(adopted).toEqual([]);
     pass(2 * MINUTE);
     expect(adopted).toHaveLength(1);
-    expect(isSame(adopted[0], computedFor(members.slice(0, 2), ''))).toBe(true);
+    expect(isSamePlan(adopted[0], computedFor(members.slice(0, 2), ''))).toBe(true);
     expect(adopted[0]?.cycleS).toBeLessThan(plan.cycleS);
     pass(60 * MINUTE);
     expect(adopted).toHaveLength(1);

@@ -4,19 +4,19 @@
  * must not lengthen a plan's cycle, and must be reflected in the web UI and in the planners.
  */
 import { describe, expect, test } from 'vitest';
-import { greenWindows, stageWindows } from '../../../machines/coordination/green-windows.ts';
+import { computeGreenWindows, computeStageWindows } from '../../../machines/coordination/green-windows.ts';
 import {
   changeMs,
   type Green,
-  sequenceOf,
+  buildSequence,
 } from '../../../machines/intersection-model/stage-sequence.ts';
-import { greenInStepMs } from '../../../machines/signal-control/splits.ts';
-import { createJudge } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { coordinatedGreenMs } from '../../../machines/signal-control/splits.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { losingProtection } from '../../../protocol/district/queries.ts';
-import { plannedStrip } from '../../../simulation/traffic/lamp-strip.ts';
+import { findGroupsLosingProtection } from '../../../protocol/district/queries.ts';
+import { buildPlannedStrip } from '../../../simulation/traffic/lamp-strip.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
 
@@ -55,24 +55,24 @@ test.each([
   ['the turn becomes protected', both, arrow, []],
   ['the turn ends', arrow, side, []],
 ] as const)('identifies the signal groups that lose protection when %s', (_, from, to, lost) => {
-  expect(losingProtection(leading(), from as Stage, to as Stage)).toEqual(lost);
+  expect(findGroupsLosingProtection(leading(), from as Stage, to as Stage)).toEqual(lost);
 });
 
 test('the turn shows amber and red, and oncoming traffic waits for the clearance', () => {
   const now: Green = { stage: arrow, fromMs: 0, untilMs: 10_000 };
   const fromMs = now.untilMs + changeMs(leading(), arrow, both);
   const next: Green = { stage: both, fromMs, untilMs: fromMs + 10_000 };
-  const { timelines } = sequenceOf(leading(), { now, next });
-  const story = (id: string) => timelines[id]?.map(({ lamp, untilMs }) => `${lamp} ${untilMs}`);
-  expect(story('left')?.slice(0, 5)).toEqual([
+  const { timelines } = buildSequence(leading(), { current: now, next });
+  const timelineOf = (id: string) => timelines[id]?.map(({ lamp, untilMs }) => `${lamp} ${untilMs}`);
+  expect(timelineOf('left')?.slice(0, 5)).toEqual([
     'green 10000',
     'amber 13000',
     'red 14000',
     'greenPermissive 24000',
     'amber 27000',
   ]);
-  expect(story('oncoming')?.slice(0, 2)).toEqual(['red 14000', 'green 24000']);
-  expect(story('same')?.slice(0, 2)).toEqual(['green 14000', 'green 24000']);
+  expect(timelineOf('oncoming')?.slice(0, 2)).toEqual(['red 14000', 'green 24000']);
+  expect(timelineOf('same')?.slice(0, 2)).toEqual(['green 14000', 'green 24000']);
 });
 
 /** Checks the raw sequences, without a lamp driver that could correct them. */
@@ -85,10 +85,10 @@ test('no stage change continues a protected green while a movement that it yield
         const now: Green = { stage: from, fromMs: 0, untilMs: 60_000 };
         const fromMs = now.untilMs + changeMs(intersection, from, to);
         const next: Green = { stage: to, fromMs, untilMs: fromMs + 60_000 };
-        const { timelines } = sequenceOf(intersection, { now, next });
-        lost += losingProtection(intersection, from, to).length;
+        const { timelines } = buildSequence(intersection, { current: now, next });
+        lost += findGroupsLosingProtection(intersection, from, to).length;
         const steps = Object.values(timelines).flat();
-        const judge = createJudge([intersection]);
+        const checker = createSafetyChecker([intersection]);
         for (const t of [...new Set([0, ...steps.map(({ untilMs }) => untilMs)])].sort(
           (a, b) => a - b,
         )) {
@@ -97,9 +97,9 @@ test('no stage change continues a protected green while a movement that it yield
               return [id, line.find(({ untilMs }) => untilMs > t)?.lamp ?? 'red'];
             }),
           );
-          judge.see({ t, intersection: intersection.id, lamps });
+          checker.see({ t, intersection: intersection.id, lamps });
         }
-        const { unsafe } = judge.verdict();
+        const { unsafe } = checker.verdict();
         const where = { seed, pair: `${from.id} ${to.id}` };
         expect({ ...where, unsafe }).toEqual({ ...where, unsafe: [] });
       }
@@ -133,11 +133,11 @@ describe('a plan that has no extra time for ending the protected green', () => {
       return { stage, splitMs: (plan.intersections[0]?.splits[k]?.splitS ?? 0) * 1000 };
     });
     const state = { intersection: leading(), plan, offsetMs: 0, now: null, calls: [], walks: [] };
-    expect(greenInStepMs(state, { splits, place: 0, startMs: 0 })).toBe(19_000 - 4_000);
+    expect(coordinatedGreenMs(state, { splits, index: 0, startMs: 0 })).toBe(19_000 - 4_000);
   });
 
   test('shows the amber in the web UI, and gives coordination two separate green windows', () => {
-    const strip = plannedStrip(
+    const strip = buildPlannedStrip(
       leading(),
       ['left'],
       { plan, aheadMs: 0 },
@@ -151,12 +151,12 @@ describe('a plan that has no extra time for ending the protected green', () => {
       'amber 27000',
       'red 37000',
     ]);
-    const turns = stageWindows(leading(), plan.intersections[0]?.splits ?? []);
-    expect(greenWindows(turns, 'left', 37)).toEqual([
+    const turns = computeStageWindows(leading(), plan.intersections[0]?.splits ?? []);
+    expect(computeGreenWindows(turns, 'left', 37)).toEqual([
       { fromS: 0, lengthS: 15 },
       { fromS: 19, lengthS: 5 },
     ]);
-    expect(greenWindows(turns, 'same', 37)).toEqual([{ fromS: 0, lengthS: 24 }]);
+    expect(computeGreenWindows(turns, 'same', 37)).toEqual([{ fromS: 0, lengthS: 24 }]);
   });
 });
 

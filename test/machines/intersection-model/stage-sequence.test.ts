@@ -10,28 +10,28 @@ import {
   type Green,
   maxGreenMs,
   minGreenMs,
-  sequenceOf,
+  buildSequence,
 } from '../../../machines/intersection-model/stage-sequence.ts';
 import { checkIntersection } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
-import { cabinetOf, lampPath } from '../lamp-path.ts';
+import { createCabinet, lampPath } from '../lamp-path.ts';
 
 const INTERSECTIONS = 150;
 const RUN_MS = 240_000;
 
 test('the random intersections are valid and varied', () => {
-  const drawn = Array.from({ length: INTERSECTIONS }, (_, seed) => anyIntersection(seeded(seed)));
-  expect(drawn.flatMap(checkIntersection)).toEqual([]);
+  const generated = Array.from({ length: INTERSECTIONS }, (_, seed) => anyIntersection(seeded(seed)));
+  expect(generated.flatMap(checkIntersection)).toEqual([]);
   expect(
-    drawn.filter(({ stages }) => stages.some(({ permissive }) => permissive)).length,
+    generated.filter(({ stages }) => stages.some(({ permissive }) => permissive)).length,
   ).toBeGreaterThan(30);
   expect(
-    drawn.filter(({ groups }) => groups.some(({ redAmberS }) => redAmberS)).length,
+    generated.filter(({ groups }) => groups.some(({ redAmberS }) => redAmberS)).length,
   ).toBeGreaterThan(30);
   expect(
-    drawn.filter(({ groups }) => groups.some(({ flash }) => flash === 'amber')).length,
+    generated.filter(({ groups }) => groups.some(({ flash }) => flash === 'amber')).length,
   ).toBeGreaterThan(30);
 });
 
@@ -40,7 +40,7 @@ test('the driver accepts the sequence for every pair of stages, and the safety c
     const intersection = anyIntersection(seeded(seed));
     for (const from of intersection.stages) {
       for (const to of intersection.stages) {
-        const { clock, driver, judge } = cabinetOf(intersection);
+        const { clock, driver, checker } = createCabinet(intersection);
         const startMs = clearanceMs(intersection) + 100;
         const now: Green = {
           stage: from,
@@ -50,13 +50,13 @@ test('the driver accepts the sequence for every pair of stages, and the safety c
         const fromMs = now.untilMs + changeMs(intersection, from, to);
         const untilMs = fromMs + minGreenMs(intersection, to);
         const next: Green = { stage: to, fromMs, untilMs };
-        const first = sequenceOf(intersection, { now: null, next: now });
+        const first = buildSequence(intersection, { current: null, next: now });
         const answer = driver.accept({ incarnation: 1, counter: 1, ...first });
         clock.run(now.untilMs - 1);
-        const second = sequenceOf(intersection, { now, next });
+        const second = buildSequence(intersection, { current: now, next });
         const answers = [answer, driver.accept({ incarnation: 1, counter: 2, ...second })];
         clock.run(untilMs + 60_000);
-        const { unsafe } = judge.verdict();
+        const { unsafe } = checker.verdict();
         const where = { seed, pair: `${from.id} ${to.id}` };
         expect({ ...where, answers, unsafe }).toEqual({ ...where, answers: [{}, {}], unsafe: [] });
       }
@@ -69,7 +69,7 @@ test('every timeline ends in red, soon after the last green', () => {
     const intersection = anyIntersection(seeded(seed));
     const stage = intersection.stages[0] as Intersection['stages'][number];
     const next: Green = { stage, fromMs: 10_000, untilMs: 30_000 };
-    const { timelines } = sequenceOf(intersection, { now: null, next });
+    const { timelines } = buildSequence(intersection, { current: null, next });
     expect(Object.keys(timelines)).toEqual(intersection.groups.map(({ id }) => id));
     for (const steps of Object.values(timelines)) {
       expect(steps.at(-1)?.lamp).toBe('red');
@@ -95,9 +95,9 @@ describe('a long run with late timers', () => {
       const random = seeded(seed);
       const intersection = anyIntersection(random);
       const path = lampPath(intersection, random);
-      path.hear({ type: 'lamps.ready' });
+      path.send({ type: 'lamps.ready' });
       path.run(RUN_MS);
-      const { unsafe } = path.judge.verdict();
+      const { unsafe } = path.checker.verdict();
       const refusals = path.refusals();
       expect({ seed, unsafe, refusals }).toEqual({ seed, unsafe: [], refusals: [] });
       expect(path.greens()).toBeGreaterThan(3);
@@ -109,16 +109,16 @@ describe('a long run with late timers', () => {
       const random = seeded(seed);
       const path = lampPath(anyIntersection(random), random);
       path.run(30_000 * random());
-      for (let life = 0; life < 3; life += 1) {
-        path.hear({ type: 'lamps.ready' });
+      for (let incarnation = 0; incarnation < 3; incarnation += 1) {
+        path.send({ type: 'lamps.ready' });
         path.run(60_000 * random());
         path.restart();
         path.run(40_000 * random() ** 3);
       }
-      path.hear({ type: 'lamps.ready' });
+      path.send({ type: 'lamps.ready' });
       path.forgetRefusals();
       path.run(120_000);
-      const { unsafe } = path.judge.verdict();
+      const { unsafe } = path.checker.verdict();
       expect({ seed, unsafe, refusals: path.refusals() }).toEqual({
         seed,
         unsafe: [],

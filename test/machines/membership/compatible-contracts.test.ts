@@ -8,7 +8,7 @@ import type { Message, Only } from '../../../protocol/cluster/event.ts';
 import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import { type Contract, contractDigest, type Timing } from '../../../protocol/district/timing.ts';
 import { first, second, third } from '../consensus/contract-words.ts';
-import { contract, heard, only, sent } from '../play.ts';
+import { contract, receivedFrom, only, sent } from '../play.ts';
 import { announce, memberOf } from './membership-fixtures.ts';
 
 const ofTiming = (timing: Timing): Contract => ({ ...contract(), timing });
@@ -79,20 +79,20 @@ describe('a member', () => {
     changes: [],
     ...(next && { next }),
   });
-  const from = (play: ReturnType<typeof memberOf>, rest: Rest) =>
-    play.hear({ ...heard('n2', announce(2, rest)), group: 'g' });
+  const from = (runner: ReturnType<typeof memberOf>, rest: Rest) =>
+    runner.send({ ...receivedFrom('n2', announce(2, rest)), group: 'g' });
   const formed = (rest: Parameters<typeof memberOf>[0] = {}) => {
-    const play = memberOf(rest);
-    play.hear({ type: 'genesis.formed', group: 'g' });
-    play.pass(500);
-    return play;
+    const runner = memberOf(rest);
+    runner.send({ type: 'genesis.formed', group: 'g' });
+    runner.pass(500);
+    return runner;
   };
 
   test('announces the active, former and pending configurations as soon as they change', () => {
-    const play = formed();
-    play.hear(changed(second, [first], third));
-    const [said] = sent(play.pass(500));
-    expect(said?.message).toMatchObject({
+    const runner = formed();
+    runner.send(changed(second, [first], third));
+    const [emitted] = sent(runner.pass(500));
+    expect(emitted?.message).toMatchObject({
       type: 'membership.announce',
       contract: digest(second),
       former: [digest(first)],
@@ -101,18 +101,18 @@ describe('a member', () => {
   });
 
   test('does not announce a newly prepared configuration until a peer requests an announcement', () => {
-    const play = formed();
-    play.hear(changed(first, [], second));
-    expect(sent(play.pass(500))).toEqual([]);
-    from(play, { contract: digest(second), asks: true });
-    const [said] = sent(play.pass(500));
-    expect(said?.message).toMatchObject({ contract: digest(first), next: digest(second) });
+    const runner = formed();
+    runner.send(changed(first, [], second));
+    expect(sent(runner.pass(500))).toEqual([]);
+    from(runner, { contract: digest(second), asks: true });
+    const [emitted] = sent(runner.pass(500));
+    expect(emitted?.message).toMatchObject({ contract: digest(first), next: digest(second) });
   });
 
   test('announces only the active configuration if it has never changed', () => {
-    const [said] = sent(formed().pass(10_000));
-    expect(Object.keys(said?.message ?? {})).not.toContain('former');
-    expect(Object.keys(said?.message ?? {})).not.toContain('next');
+    const [emitted] = sent(formed().pass(10_000));
+    expect(Object.keys(emitted?.message ?? {})).not.toContain('former');
+    expect(Object.keys(emitted?.message ?? {})).not.toContain('next');
   });
 
   test('adds peers with the pending or a former configuration to its view', () => {
@@ -120,35 +120,35 @@ describe('a member', () => {
       [first, changed(first, [], second), second],
       [second, changed(second, [first]), first],
     ] as const) {
-      const play = formed({ contract: ofTiming(ours) });
-      expect(only(from(play, { contract: digest(theirs) }), 'membership.joined')).toEqual([]);
-      play.hear(state);
-      expect(only(from(play, { contract: digest(theirs) }), 'membership.joined')).toHaveLength(1);
+      const runner = formed({ contract: ofTiming(ours) });
+      expect(only(from(runner, { contract: digest(theirs) }), 'membership.joined')).toEqual([]);
+      runner.send(state);
+      expect(only(from(runner, { contract: digest(theirs) }), 'membership.joined')).toHaveLength(1);
     }
   });
 
   test('rejects a withdrawn configuration and one that the cluster never had', () => {
-    const play = formed();
-    play.hear(changed(first, [], second));
-    play.hear(changed(first, []));
+    const runner = formed();
+    runner.send(changed(first, [], second));
+    runner.send(changed(first, []));
     for (const timing of [second, third]) {
-      expect(only(from(play, { contract: digest(timing) }), 'membership.joined')).toEqual([]);
+      expect(only(from(runner, { contract: digest(timing) }), 'membership.joined')).toEqual([]);
     }
   });
 
   test('starts with the configuration in its store, and accepts the one in its district file', () => {
-    const play = formed({ contract: ofTiming(second), filed: first, agreed });
-    const [said] = sent(play.pass(10_000));
-    expect(said?.message).toMatchObject({ contract: digest(second), former: [digest(first)] });
-    expect(only(from(play, { contract: digest(first) }), 'membership.joined')).toHaveLength(1);
+    const runner = formed({ contract: ofTiming(second), filed: first, agreed });
+    const [emitted] = sent(runner.pass(10_000));
+    expect(emitted?.message).toMatchObject({ contract: digest(second), former: [digest(first)] });
+    expect(only(from(runner, { contract: digest(first) }), 'membership.joined')).toHaveLength(1);
   });
 
   test('reports a mismatch only for a configuration that it does not accept', () => {
-    const play = formed({ contract: ofTiming(second), filed: first, agreed });
+    const runner = formed({ contract: ofTiming(second), filed: first, agreed });
     const message = { type: 'membership.contract', district: 'town' } as const;
-    const said = (timing: Timing) =>
-      play.hear(heard('n3', { ...message, contract: ofTiming(timing) }));
-    expect(said(first)).toEqual([]);
-    expect(only(said(third), 'membership.refused')).toHaveLength(1);
+    const emitted = (timing: Timing) =>
+      runner.send(receivedFrom('n3', { ...message, contract: ofTiming(timing) }));
+    expect(emitted(first)).toEqual([]);
+    expect(only(emitted(third), 'membership.refused')).toHaveLength(1);
   });
 });

@@ -13,7 +13,7 @@ import {
 } from '../../../machines/membership/monitor-ring.ts';
 import { ALL, type Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard, only, Play, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
 
 const timing = lan();
 const { beatMs, heartbeatTimeoutMs } = timing;
@@ -23,7 +23,7 @@ const ring = ids.reduce<Ring>((so, id) => withEntry(so, entryOf(id, 1)), []);
 const monitors = monitorsOf(ring, 'n1');
 const watched = monitoredBy(ring, 'n1');
 const [victim = ''] = watched;
-const stranger = others.find((id) => !watched.includes(id) && !monitors.includes(id)) ?? '';
+const nonNeighbour = others.find((id) => !watched.includes(id) && !monitors.includes(id)) ?? '';
 const pulse = { type: 'detector.pulse' } as const;
 
 const joined = (peer: string) =>
@@ -40,21 +40,21 @@ const joined = (peer: string) =>
  * Starts node n1 in a cluster of 40 nodes. By default, the leader is not one of its ring
  * neighbours.
  */
-const district = ({ leader = stranger, votes = false } = {}) => {
-  const play = new Play(detectorMachine, { id: 'n1', store: 's1', timing }, { nowMs: 10_000 });
-  for (const peer of others) play.hear(joined(peer));
+const district = ({ leader = nonNeighbour, votes = false } = {}) => {
+  const runner = new MachineRunner(detectorMachine, { id: 'n1', store: 's1', timing }, { nowMs: 10_000 });
+  for (const peer of others) runner.send(joined(peer));
   if (votes) {
     const voters = [{ node: 'n1', store: 's1' }];
-    play.hear({ type: 'replica.configured', voters, index: 1 });
+    runner.send({ type: 'replica.configured', voters, index: 1 });
   }
-  play.hear({ type: 'genesis.formed', group: 'g' });
-  play.hear({ type: 'election.elected', leader, term: 1 });
-  return play;
+  runner.send({ type: 'genesis.formed', group: 'g' });
+  runner.send({ type: 'election.elected', leader, term: 1 });
+  return runner;
 };
-type Playing = ReturnType<typeof district>;
+type Detector = ReturnType<typeof district>;
 
 const leaderBeat = (from: string) =>
-  heard(from, {
+  receivedFrom(from, {
     type: 'detector.beat',
     term: 1,
     leader: from,
@@ -64,61 +64,61 @@ const leaderBeat = (from: string) =>
   } as const);
 
 /** Advances the clock while the leader and the nodes in `living` send heartbeats on schedule. */
-const live = (play: Playing, living: readonly string[], ms: number, leader = stranger) => {
-  const first = play.told.length;
+const runWithHeartbeats = (runner: Detector, living: readonly string[], ms: number, leader = nonNeighbour) => {
+  const first = runner.emitted.length;
   for (let passed = 0, turn = 0; passed < ms; passed += beatMs, turn += 1) {
-    play.pass(beatMs);
-    if (leader !== '') play.hear(leaderBeat(leader));
+    runner.pass(beatMs);
+    if (leader !== '') runner.send(leaderBeat(leader));
     const peer = watched[turn % watched.length] as string;
-    if (living.includes(peer)) play.hear(heard(peer, pulse));
+    if (living.includes(peer)) runner.send(receivedFrom(peer, pulse));
   }
-  return play.told.slice(first).map(({ event }) => event);
+  return runner.emitted.slice(first).map(({ event }) => event);
 };
 
-const to = (said: readonly Emitted[], type: string) =>
-  sent(said).flatMap((one) => (one.message.type === type ? [one.to] : []));
+const to = (emitted: readonly Emitted[], type: string) =>
+  sent(emitted).flatMap((one) => (one.message.type === type ? [one.to] : []));
 
 describe('a follower in a large view', () => {
   test('sends heartbeats at the normal rate, round-robin to its monitors only', () => {
-    const said = district().pass(beatMs * 8);
-    expect(to(said, 'detector.pulse')).toEqual([...monitors.slice(1), ...monitors, monitors[0]]);
-    expect(to(said, 'detector.beat')).toEqual([]);
+    const emitted = district().pass(beatMs * 8);
+    expect(to(emitted, 'detector.pulse')).toEqual([...monitors.slice(1), ...monitors, monitors[0]]);
+    expect(to(emitted, 'detector.beat')).toEqual([]);
   });
 
   test('also sends its log position to the leader on every heartbeat if it is a voter', () => {
-    const said = district({ votes: true }).pass(beatMs * 4);
-    expect(to(said, 'detector.beat')).toEqual(Array(4).fill(stranger));
-    expect(to(said, 'detector.pulse')).toHaveLength(4);
+    const emitted = district({ votes: true }).pass(beatMs * 4);
+    expect(to(emitted, 'detector.beat')).toEqual(Array(4).fill(nonNeighbour));
+    expect(to(emitted, 'detector.pulse')).toHaveLength(4);
   });
 
   test('monitors only its ring neighbours and the leader', () => {
     const { peers } = district().snapshot.context;
-    expect(Object.keys(peers).sort()).toEqual([...watched, stranger].sort());
+    expect(Object.keys(peers).sort()).toEqual([...watched, nonNeighbour].sort());
   });
 
   test('expects only one heartbeat from each peer per round-robin cycle', () => {
-    const said = live(district(), watched, 30_000);
-    expect(typesOf(said).filter((type) => /suspected|failed|obituary/.test(type))).toEqual([]);
+    const emitted = runWithHeartbeats(district(), watched, 30_000);
+    expect(typesOf(emitted).filter((type) => /suspected|failed|obituary/.test(type))).toEqual([]);
   });
 });
 
 describe('the leader of a large view', () => {
   test('multicasts heartbeats that carry the checksum of its view', () => {
-    const said = district({ leader: 'n1' }).pass(beatMs * 2);
-    const beats = sent(said).filter(({ message }) => message.type === 'detector.beat');
+    const emitted = district({ leader: 'n1' }).pass(beatMs * 2);
+    const beats = sent(emitted).filter(({ message }) => message.type === 'detector.beat');
     expect(beats).toMatchObject(
       Array(2).fill({ to: ALL, message: { leader: 'n1', view: expect.any(Number) } }),
     );
-    expect(to(said, 'detector.pulse')).toEqual([]);
+    expect(to(emitted, 'detector.pulse')).toEqual([]);
   });
 
   test('multicasts a heartbeat when it steps down, because other nodes would not notice otherwise', () => {
-    const said = district({ leader: 'n1' }).hear({
+    const emitted = district({ leader: 'n1' }).send({
       type: 'election.lost',
       term: 1,
       reason: 'stepped down',
     });
-    const [resignation] = sent(said);
+    const [resignation] = sent(emitted);
     expect(resignation).toMatchObject({ to: ALL, message: { type: 'detector.beat', term: 1 } });
     expect(resignation?.message).not.toHaveProperty('leader');
   });
@@ -126,113 +126,113 @@ describe('the leader of a large view', () => {
 
 describe('a monitor', () => {
   const silenced = () => {
-    const play = district();
-    live(play, watched, 64 * beatMs);
-    return { play, said: live(play, watched.slice(1), heartbeatTimeoutMs + beatMs * 4) };
+    const runner = district();
+    runWithHeartbeats(runner, watched, 64 * beatMs);
+    return { play: runner, said: runWithHeartbeats(runner, watched.slice(1), heartbeatTimeoutMs + beatMs * 4) };
   };
 
   test('marks an unreachable peer as failed within T_hb, and multicasts one dead notice', () => {
-    const { play, said } = silenced();
-    expect(only(said, 'detector.failed')).toMatchObject([{ peer: victim }]);
-    expect(sent(said).filter(({ message }) => message.type === 'detector.obituary')).toMatchObject([
+    const { play: runner, said: emitted } = silenced();
+    expect(only(emitted, 'detector.failed')).toMatchObject([{ peer: victim }]);
+    expect(sent(emitted).filter(({ message }) => message.type === 'detector.obituary')).toMatchObject([
       { to: ALL, message: { peer: victim, peerIncarnation: 1 } },
     ]);
-    const times = play.told.flatMap(({ atMs, event }) =>
+    const times = runner.emitted.flatMap(({ atMs, event }) =>
       event.type === 'detector.failed' ? [atMs] : [],
     );
-    const lastHeardAt = 10_000 + 64 * beatMs;
-    expect(times[0]).toBeLessThanOrEqual(lastHeardAt + heartbeatTimeoutMs);
+    const lastReceivedAt = 10_000 + 64 * beatMs;
+    expect(times[0]).toBeLessThanOrEqual(lastReceivedAt + heartbeatTimeoutMs);
   });
 
   test('first probes an unresponsive peer directly and indirectly', () => {
-    const { said } = silenced();
-    expect(to(said, 'detector.probe')).toContain(victim);
-    expect(to(said, 'detector.ask')).toHaveLength(3);
+    const { said: emitted } = silenced();
+    expect(to(emitted, 'detector.probe')).toContain(victim);
+    expect(to(emitted, 'detector.ask')).toHaveLength(3);
   });
 
   test('sends no dead notice if it receives no messages at all, because it may be partitioned itself', () => {
-    const play = district();
-    live(play, watched, 64 * beatMs);
-    const said = live(play, [], heartbeatTimeoutMs * 2, '');
-    expect(only(said, 'detector.failed').length).toBeGreaterThanOrEqual(watched.length);
-    expect(to(said, 'detector.obituary')).toEqual([]);
+    const runner = district();
+    runWithHeartbeats(runner, watched, 64 * beatMs);
+    const emitted = runWithHeartbeats(runner, [], heartbeatTimeoutMs * 2, '');
+    expect(only(emitted, 'detector.failed').length).toBeGreaterThanOrEqual(watched.length);
+    expect(to(emitted, 'detector.obituary')).toEqual([]);
   });
 
   test('multicasts a dead notice immediately if the peer’s host refuses the connection', () => {
-    const said = district().hear({ type: 'wire.lost', peer: victim, why: 'refused' });
-    expect(typesOf(said)).toEqual(['detector.suspected', 'detector.failed', 'detector.obituary']);
+    const emitted = district().send({ type: 'wire.lost', peer: victim, why: 'refused' });
+    expect(typesOf(emitted)).toEqual(['detector.suspected', 'detector.failed', 'detector.obituary']);
   });
 
   test('takes over monitoring when a neighbour leaves, and probes the new neighbour to connect to it', () => {
-    const play = district();
+    const runner = district();
     const left = { type: 'membership.left', peer: victim, how: 'failed', reason: '' } as const;
-    const said = play.hear(left);
+    const emitted = runner.send(left);
     const next = monitoredBy(
       ring.filter(({ id }) => id !== victim),
       'n1',
     );
     const added = next.filter((id) => !watched.includes(id));
     expect(added).toHaveLength(1);
-    expect(to(said, 'detector.probe')).toEqual(added);
+    expect(to(emitted, 'detector.probe')).toEqual(added);
   });
 });
 
 describe('a node that does not monitor a peer', () => {
   test('marks the peer as failed if its host refuses the connection, but sends no dead notice', () => {
-    const said = district().hear({ type: 'wire.lost', peer: monitors[0] ?? '', why: 'refused' });
-    expect(typesOf(said)).toEqual(['detector.failed']);
+    const emitted = district().send({ type: 'wire.lost', peer: monitors[0] ?? '', why: 'refused' });
+    expect(typesOf(emitted)).toEqual(['detector.failed']);
   });
 
   test('probes the peer if the leader’s view lacks it, and marks it as failed if it does not respond', () => {
-    const play = district();
-    live(play, watched, 5_000);
-    const asked = play.hear({ type: 'membership.doubted', peer: monitors[0] ?? '' });
+    const runner = district();
+    runWithHeartbeats(runner, watched, 5_000);
+    const asked = runner.send({ type: 'membership.doubted', peer: monitors[0] ?? '' });
     expect(to(asked, 'detector.probe')).toEqual([monitors[0]]);
-    const said = live(play, watched, heartbeatTimeoutMs + beatMs);
-    expect(only(said, 'detector.failed')).toMatchObject([{ peer: monitors[0] }]);
-    expect(to(said, 'detector.obituary')).toEqual([]);
+    const emitted = runWithHeartbeats(runner, watched, heartbeatTimeoutMs + beatMs);
+    expect(only(emitted, 'detector.failed')).toMatchObject([{ peer: monitors[0] }]);
+    expect(to(emitted, 'detector.obituary')).toEqual([]);
   });
 
   test('stops monitoring the probed peer once it responds', () => {
-    const play = district();
+    const runner = district();
     const peer = monitors[0] ?? '';
-    play.hear({ type: 'membership.doubted', peer });
-    play.hear(heard(peer, { type: 'detector.alive' }));
-    expect(play.snapshot.context.peers).not.toHaveProperty(peer);
+    runner.send({ type: 'membership.doubted', peer });
+    runner.send(receivedFrom(peer, { type: 'detector.alive' }));
+    expect(runner.snapshot.context.peers).not.toHaveProperty(peer);
   });
 });
 
 describe('a dead notice', () => {
   const obituary = (peer: string, peerIncarnation = 1) =>
-    heard('n9', { type: 'detector.obituary', peer, peerIncarnation, reason: 'silent' } as const);
+    receivedFrom('n9', { type: 'detector.obituary', peer, peerIncarnation, reason: 'silent' } as const);
 
   test('is accepted by a node with no newer information, and the reason includes the sender', () => {
-    const said = district().hear(obituary(monitors[0] ?? ''));
-    expect(said).toEqual([
+    const emitted = district().send(obituary(monitors[0] ?? ''));
+    expect(emitted).toEqual([
       { type: 'detector.failed', peer: monitors[0], reason: 'silent (reported by n9)' },
     ]);
   });
 
   test.each([
-    ['about a peer that recently sent a message', stranger, 1],
+    ['about a peer that recently sent a message', nonNeighbour, 1],
     ['about a different incarnation', monitors[0] ?? '', 0],
     ['about a node outside the view', 'n99', 1],
     ['about the receiver itself', 'n1', 1],
   ])('%s is ignored', (_, peer, incarnation) => {
-    const play = district();
-    play.hear(leaderBeat(stranger));
-    expect(play.hear(obituary(peer, incarnation))).toEqual([]);
+    const runner = district();
+    runner.send(leaderBeat(nonNeighbour));
+    expect(runner.send(obituary(peer, incarnation))).toEqual([]);
   });
 });
 
 test('no node is marked as failed when a view grows or shrinks across the threshold for large views', () => {
-  const play = new Play(detectorMachine, { id: 'n1', store: 's1', timing });
-  const said: Emitted[] = [];
-  for (const peer of others) said.push(...play.hear(joined(peer)));
+  const runner = new MachineRunner(detectorMachine, { id: 'n1', store: 's1', timing });
+  const emitted: Emitted[] = [];
+  for (const peer of others) emitted.push(...runner.send(joined(peer)));
   for (const peer of others) {
     if (peer === victim) continue;
-    said.push(...play.hear({ type: 'membership.left', peer, how: 'goodbye', reason: '' }));
+    emitted.push(...runner.send({ type: 'membership.left', peer, how: 'goodbye', reason: '' }));
   }
-  expect(typesOf(said).filter((type) => /failed|obituary/.test(type))).toEqual([]);
-  expect(play.snapshot.context.peers[victim]).toMatchObject({ everyMs: beatMs });
+  expect(typesOf(emitted).filter((type) => /failed|obituary/.test(type))).toEqual([]);
+  expect(runner.snapshot.context.peers[victim]).toMatchObject({ everyMs: beatMs });
 });

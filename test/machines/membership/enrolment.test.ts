@@ -8,7 +8,7 @@ import type { Member } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { crossroad } from '../../e2e/crossroads.ts';
 import { elected } from '../consensus/log-words.ts';
-import { Play } from '../play.ts';
+import { MachineRunner } from '../play.ts';
 import { isPlain, prove, type Row } from '../table.ts';
 
 const timing = lan();
@@ -45,127 +45,127 @@ const answered = (problems: string[], transient = false, owner = 'enrolment') =>
   problems,
   transient,
 });
-const asks = {
+const admissionRequest = {
   type: 'replica.request',
   owner: 'enrolment',
   command: { kind: 'district.admit', ...me },
 };
-const play = () => new Play(enrolmentMachine, input);
-const rows = (...table: Row<typeof enrolmentMachine>[]) => prove(play, table);
+const runner = () => new MachineRunner(enrolmentMachine, input);
+const rows = (...table: Row<typeof enrolmentMachine>[]) => prove(runner, table);
 
 test('an observer does not request admission', () => {
-  const observer = new Play(enrolmentMachine, { ...input, isObserver: true });
-  observer.hear(elected('a', 1));
+  const observer = new MachineRunner(enrolmentMachine, { ...input, isObserver: true });
+  observer.send(elected('a', 1));
   expect(observer.pass(timing.retryMs * 3)).toEqual([]);
 });
 
 describe('a node', () => {
   rows(
-    { proves: 'requests admission when a leader is elected', when: elected('a', 1), says: [asks] },
+    { proves: 'requests admission when a leader is elected', when: elected('a', 1), emits: [admissionRequest] },
     {
       proves: 'repeats the request until it is admitted',
       given: [elected('a', 1)],
       when: timing.retryMs * 2,
-      says: [asks, asks],
+      emits: [admissionRequest, admissionRequest],
     },
     {
       proves: 'retries after a transient error because no leader is known',
       given: [elected('a', 1), answered(['no leader is known'], true)],
       when: timing.retryMs,
-      says: [asks],
+      emits: [admissionRequest],
       state: 'asking',
     },
     {
       proves: 'is not enrolled by a successful response before the commit',
       given: [elected('a', 1)],
       when: answered([]),
-      says: [],
+      emits: [],
       state: 'asking',
     },
     {
       proves: 'is enrolled when its own description is committed',
       given: [elected('a', 1)],
       when: commits(me),
-      says: [{ type: 'enrolment.enrolled' }],
+      emits: [{ type: 'enrolment.enrolled' }],
       state: 'enrolled',
     },
     {
       proves: 'is not enrolled by an entry with its id but a different store',
       given: [elected('a', 1)],
       when: commits({ ...me, store: 'old' }),
-      says: [],
+      emits: [],
       state: 'asking',
     },
     {
       proves: 'is not enrolled by the entry of another node',
       given: [elected('a', 1)],
       when: commits({ ...me, node: 'n2' }),
-      says: [],
+      emits: [],
       state: 'asking',
     },
     {
       proves: 'is enrolled without a request by a snapshot that contains it',
       when: restored(me),
-      says: [{ type: 'enrolment.enrolled' }],
+      emits: [{ type: 'enrolment.enrolled' }],
       state: 'enrolled',
     },
     {
       proves: 'sends no more requests once it is enrolled',
       given: [elected('a', 1), commits(me), elected('c', 2)],
       when: timing.retryMs * 3,
-      says: [],
+      emits: [],
     },
     {
       proves: 'reports all reasons when it is rejected',
       given: [elected('a', 1)],
       when: answered(['one', 'two']),
-      says: [{ type: 'enrolment.refused', reason: 'one; two' }],
+      emits: [{ type: 'enrolment.refused', reason: 'one; two' }],
       state: 'refused',
     },
     {
       proves: 'sends no more requests once it is rejected',
       given: [elected('a', 1), answered(['one'])],
       when: timing.retryMs * 3,
-      says: [],
+      emits: [],
     },
     {
       proves: 'ignores a response addressed to another machine',
       given: [elected('a', 1)],
       when: answered(['one'], false, 'electorate'),
-      says: [],
+      emits: [],
       state: 'asking',
     },
     {
       proves: 'requests admission again after it is dismissed',
       given: [restored(me)],
       when: dismissed('n1'),
-      says: [asks],
+      emits: [admissionRequest],
       state: 'asking',
     },
     {
       proves: 'stays enrolled when another node is dismissed',
       given: [restored(me)],
       when: dismissed('n2'),
-      says: [],
+      emits: [],
       state: 'enrolled',
     },
     {
       proves: 'requests admission again if a snapshot no longer contains it',
       given: [restored(me)],
       when: restored(),
-      says: [asks],
+      emits: [admissionRequest],
       state: 'asking',
     },
   );
 });
 
 test('the order of keys in a description does not matter', () => {
-  const node = play();
-  const turned = Object.fromEntries(Object.entries(me).reverse()) as Member;
-  node.hear(restored(turned));
+  const node = runner();
+  const reordered = Object.fromEntries(Object.entries(me).reverse()) as Member;
+  node.send(restored(reordered));
   expect(node.value).toBe('enrolled');
 });
 
 test('the context is plain JSON', () => {
-  expect(isPlain(play().snapshot.context)).toBe(true);
+  expect(isPlain(runner().snapshot.context)).toBe(true);
 });

@@ -3,7 +3,7 @@ import { type GenesisInput, genesisMachine } from '../../../machines/membership/
 import type { Ballot, Proposal } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { voter } from '../consensus/log-words.ts';
-import { heard, Play } from '../play.ts';
+import { receivedFrom, MachineRunner } from '../play.ts';
 
 export const timing = lan();
 export const input: GenesisInput = {
@@ -16,8 +16,8 @@ export const input: GenesisInput = {
   stored: null,
   ballot: null,
 };
-export const play = (rest: Partial<GenesisInput> = {}) =>
-  new Play(genesisMachine, { ...input, ...rest });
+export const runner = (rest: Partial<GenesisInput> = {}) =>
+  new MachineRunner(genesisMachine, { ...input, ...rest });
 
 const district = 'town';
 export const settled = { type: 'membership.settled' as const };
@@ -52,9 +52,9 @@ export const proposal = (
   ...rest,
 });
 export const prepare = (of: Ballot) =>
-  heard(of.node, { type: 'genesis.prepare', district, ballot: of });
+  receivedFrom(of.node, { type: 'genesis.prepare', district, ballot: of });
 export const promise = (from: string, of: Ballot, accepted?: Proposal, store = `s${from}`) =>
-  heard(from, {
+  receivedFrom(from, {
     type: 'genesis.promise',
     district,
     store,
@@ -62,17 +62,17 @@ export const promise = (from: string, of: Ballot, accepted?: Proposal, store = `
     ...(accepted && { accepted }),
   });
 export const propose = (of: Proposal) =>
-  heard(of.ballot.node, { type: 'genesis.propose', district, ...of });
+  receivedFrom(of.ballot.node, { type: 'genesis.propose', district, ...of });
 export const accept = (from: string, of: Ballot, store = `s${from}`) =>
-  heard(from, { type: 'genesis.accept', district, store, ballot: of });
+  receivedFrom(from, { type: 'genesis.accept', district, store, ballot: of });
 
 /** The expected storage write of a promise and, optionally, an accepted proposal. */
-export const notes = (promised: Ballot, accepted: Proposal | null = null) => ({
+export const ballotWrite = (promised: Ballot, accepted: Proposal | null = null) => ({
   type: 'storage.write',
   owner: 'genesis',
   puts: [{ key: 'genesis', value: { promised, accepted } }],
 });
-export const joins = (group: string, voters: readonly string[] = []) => ({
+export const clusterWrite = (group: string, voters: readonly string[] = []) => ({
   type: 'storage.write',
   owner: 'genesis',
   puts: [{ key: 'group', value: { group, voters: voters.map((node) => voter(node)) } }],

@@ -4,14 +4,14 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { genesisMachine } from '../../../machines/membership/genesis.ts';
-import { firstVoters } from '../../../machines/membership/genesis-ballot.ts';
+import { chooseInitialVoters } from '../../../machines/membership/genesis-ballot.ts';
 import { voter } from '../consensus/log-words.ts';
-import { isPlain, prove, type Row, take, takeAll } from '../table.ts';
+import { isPlain, prove, type Row, runStep, runSteps } from '../table.ts';
 import {
   accept,
   ballot,
-  joins,
-  play,
+  clusterWrite,
+  runner,
   prepare,
   promise,
   proposal,
@@ -22,7 +22,7 @@ import {
   written,
 } from './genesis-fixtures.ts';
 
-const rows = (...table: Row<typeof genesisMachine>[]) => prove(() => play(), table);
+const rows = (...table: Row<typeof genesisMachine>[]) => prove(() => runner(), table);
 const ofA = proposal(ballot(1, 'a'), ['a', 'b', 'c']);
 const accepted = [settled, propose(ofA), written(1)];
 
@@ -32,48 +32,48 @@ describe('a learner (section 2.3)', () => {
       proves: 'joins the cluster when a majority, including itself, has accepted one ballot',
       given: accepted,
       when: accept('c', ofA.ballot),
-      says: [joins(ofA.genesis, ['a', 'b', 'c'])],
+      emits: [clusterWrite(ofA.genesis, ['a', 'b', 'c'])],
       state: 'joining',
     },
     {
       proves: 'reports the cluster and its initial voters once they are persisted',
       given: [...accepted, accept('c', ofA.ballot)],
       when: written(2),
-      says: [{ type: 'genesis.formed', group: ofA.genesis, voters: ofA.voters }],
+      emits: [{ type: 'genesis.formed', group: ofA.genesis, voters: ofA.voters }],
       state: 'formed',
     },
     {
       proves: 'counts acceptances that it received before its own',
       given: [settled, accept('c', ofA.ballot), propose(ofA)],
       when: written(1),
-      says: [{ message: { type: 'genesis.accept' } }, joins(ofA.genesis, ['a', 'b', 'c'])],
+      emits: [{ message: { type: 'genesis.accept' } }, clusterWrite(ofA.genesis, ['a', 'b', 'c'])],
     },
     {
       proves: 'does not count itself until its acceptance is persisted',
       given: [settled, propose(ofA)],
       when: accept('c', ofA.ballot),
-      says: [],
+      emits: [],
       state: { groupless: 'accepting' },
     },
     {
       proves: 'counts each node once',
       given: [...accepted, accept('b', ofA.ballot), accept('b', ofA.ballot)],
       when: accept('b', ofA.ballot),
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'does not count acceptances of a different ballot',
       given: accepted,
       when: accept('c', ballot(2, 'c')),
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'does not count a voter that accepted with a different store',
       given: accepted,
       when: accept('c', ofA.ballot, 'new'),
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
@@ -86,7 +86,7 @@ describe('a learner (section 2.3)', () => {
         accept('x', ofA.ballot),
       ],
       when: accept('y', ofA.ballot),
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
@@ -94,19 +94,19 @@ describe('a learner (section 2.3)', () => {
         'that missed the acceptances uses the voters of its accepted proposal when it discovers the cluster',
       given: accepted,
       when: sighted('c', ofA.genesis),
-      says: [joins(ofA.genesis, ['a', 'b', 'c'])],
+      emits: [clusterWrite(ofA.genesis, ['a', 'b', 'c'])],
     },
     {
       proves: 'that accepted a different proposal joins the chosen cluster as a non-voter',
       given: accepted,
       when: sighted('c', 'another'),
-      says: [joins('another')],
+      emits: [clusterWrite('another')],
     },
     {
       proves: 'ignores all ballots once it has a cluster',
       given: [...accepted, accept('c', ofA.ballot), written(2), prepare(ballot(8, 'c'))],
       when: propose(proposal(ballot(8, 'c'), ['c'])),
-      says: [],
+      emits: [],
       state: 'formed',
     },
   );
@@ -114,11 +114,11 @@ describe('a learner (section 2.3)', () => {
 
 test('a restarted node stays in its previous cluster, and does not take part in ballots', () => {
   const stored = { group: 'g', voters: [voter('a'), voter('b')] };
-  const back = play({ stored });
-  expect(takeAll(back, [sighted('c', 'another'), settled])).toEqual([
+  const back = runner({ stored });
+  expect(runSteps(back, [sighted('c', 'another'), settled])).toEqual([
     { type: 'genesis.formed', ...stored },
   ]);
-  expect(takeAll(back, [prepare(ballot(2, 'a')), sighted('c', 'another')])).toEqual([]);
+  expect(runSteps(back, [prepare(ballot(2, 'a')), sighted('c', 'another')])).toEqual([]);
 });
 
 test.each([
@@ -136,16 +136,16 @@ test.each([
     const nodes = Array.from({ length: founders }, (_, k) =>
       voter(`n${String(k).padStart(3, '0')}`),
     );
-    expect(firstVoters(nodes)).toEqual(nodes.slice(0, count));
+    expect(chooseInitialVoters(nodes)).toEqual(nodes.slice(0, count));
   },
 );
 
 test('the context is plain JSON', () => {
-  const node = play();
+  const node = runner();
   const [mine, { discoveryMs }] = [ballot(1, 'b'), timing];
   const steps = [sighted('c'), settled, sighted('d'), discoveryMs, written(1), promise('c', mine)];
   for (const step of [...steps, promise('d', mine, ofA), written(2), accept('c', mine)]) {
-    take(node, step);
+    runStep(node, step);
     expect(isPlain(node.snapshot.context)).toBe(true);
   }
 });

@@ -7,12 +7,12 @@ import type { genesisMachine } from '../../../machines/membership/genesis.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { voter } from '../consensus/log-words.ts';
 import { only } from '../play.ts';
-import { prove, type Row, sends, take, takeAll } from '../table.ts';
+import { prove, type Row, sends, runStep, runSteps } from '../table.ts';
 import {
   ballot,
-  joins,
-  notes,
-  play,
+  clusterWrite,
+  ballotWrite,
+  runner,
   prepare,
   promise,
   proposal,
@@ -23,13 +23,13 @@ import {
   written,
 } from './genesis-fixtures.ts';
 
-const rows = (...table: Row<typeof genesisMachine>[]) => prove(() => play(), table);
+const rows = (...table: Row<typeof genesisMachine>[]) => prove(() => runner(), table);
 const ours = ballot(1, 'b');
 const ofA = proposal(ballot(1, 'a'), ['a', 'b', 'c']);
 const { discoveryMs, retryMs } = timing;
 
 /** Node b has started a ballot, persisted its own promise and sent the prepare request. */
-const asking = [settled, sighted('c'), sighted('d'), discoveryMs, written(1)];
+const preparing = [settled, sighted('c'), sighted('d'), discoveryMs, written(1)];
 
 describe('a node without a cluster', () => {
   rows(
@@ -37,21 +37,21 @@ describe('a node without a cluster', () => {
       proves: 'makes no promise until the check for a duplicate id has finished',
       given: [sighted('c', 'g')],
       when: prepare(ballot(1, 'a')),
-      says: [],
+      emits: [],
       state: 'unsettled',
     },
     {
       proves: 'starts no ballot until it has discovered a majority of the expected nodes',
       given: [settled],
       when: discoveryMs * 9,
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'lets the node with the lowest id propose first',
       given: [settled, sighted('a'), sighted('c')],
       when: discoveryMs,
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
@@ -59,48 +59,48 @@ describe('a node without a cluster', () => {
         'starts a ballot if the preceding node has not done so after one more discovery window',
       given: [settled, sighted('a'), sighted('c'), discoveryMs],
       when: discoveryMs,
-      says: [notes(ours)],
+      emits: [ballotWrite(ours)],
     },
     {
       proves: 'joins a cluster that it discovers, as a learner',
       given: [settled, sighted('a'), sighted('c')],
       when: sighted('a', 'there'),
-      says: [joins('there')],
+      emits: [clusterWrite('there')],
       state: 'joining',
     },
     {
       proves: 'reports a discovered cluster only after persisting it',
       given: [settled, sighted('c', 'there'), { ...written(1), owner: 'election' }],
       when: written(1),
-      says: [{ type: 'genesis.formed', group: 'there' }],
+      emits: [{ type: 'genesis.formed', group: 'there' }],
       state: 'formed',
     },
     {
       proves: 'does not count observers',
       given: [settled, sighted('c', '', 'observer')],
       when: discoveryMs,
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
   );
 
   test('does not report voters when it joins an existing cluster', () => {
-    const said = takeAll(play(), [settled, sighted('c', 'g'), written(1)]);
-    expect(only(said, 'genesis.formed')[0]).not.toHaveProperty('voters');
+    const emitted = runSteps(runner(), [settled, sighted('c', 'g'), written(1)]);
+    expect(only(emitted, 'genesis.formed')[0]).not.toHaveProperty('voters');
   });
 
   test('that is an observer ignores ballots but joins an existing cluster', () => {
-    const observer = play({ isObserver: true, expect: 1 });
-    expect(takeAll(observer, [settled, discoveryMs * 3])).toEqual([]);
-    expect(take(observer, prepare(ballot(1, 'a')))).toEqual([]);
-    expect(take(observer, propose(ofA))).toEqual([]);
-    expect(take(observer, sighted('c', 'g'))).toMatchObject([joins('g')]);
+    const observer = runner({ isObserver: true, expect: 1 });
+    expect(runSteps(observer, [settled, discoveryMs * 3])).toEqual([]);
+    expect(runStep(observer, prepare(ballot(1, 'a')))).toEqual([]);
+    expect(runStep(observer, propose(ofA))).toEqual([]);
+    expect(runStep(observer, sighted('c', 'g'))).toMatchObject([clusterWrite('g')]);
   });
 
   test('that is alone and expects no peers creates a single-node cluster', () => {
-    const alone = play({ expect: 1 });
-    const said = takeAll(alone, [settled, discoveryMs, written(1), written(2), written(3)]);
-    expect(said).toEqual([
+    const alone = runner({ expect: 1 });
+    const emitted = runSteps(alone, [settled, discoveryMs, written(1), written(2), written(3)]);
+    expect(emitted).toEqual([
       {
         type: 'genesis.formed',
         group: expect.stringMatching(/^1\.1\.b\.[0-9a-f]{8}$/),
@@ -110,16 +110,16 @@ describe('a node without a cluster', () => {
   });
 
   test('does not wait indefinitely for nodes that have disappeared', () => {
-    const node = play({ expect: 1 });
-    const { told } = node;
-    takeAll(node, [settled, sighted('a'), sighted('c')]);
+    const node = runner({ expect: 1 });
+    const { emitted: told } = node;
+    runSteps(node, [settled, sighted('a'), sighted('c')]);
     for (let step = 0; step < 40 && node.value !== 'formed'; step += 1) {
-      take(node, retryMs);
+      runStep(node, retryMs);
       const write = only(
         told.map(({ event }) => event),
         'storage.write',
       ).at(-1);
-      if (write) take(node, written(write.ticket));
+      if (write) runStep(node, written(write.ticket));
     }
     expect(told.at(-1)?.event).toMatchObject({ type: 'genesis.formed', voters: [voter('b')] });
   });
@@ -131,49 +131,49 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       proves: 'persists its ballot number before sending any message',
       given: [sighted('c'), settled, sighted('d', '', 'joining')],
       when: discoveryMs,
-      says: [notes(ours)],
+      emits: [ballotWrite(ours)],
       state: { groupless: 'promising' },
     },
     {
       proves: 'starts a ballot as soon as the last expected node is able to respond',
       given: [sighted('c'), settled, sighted('d', '', 'joining')],
       when: sighted('d'),
-      says: [notes(ours)],
+      emits: [ballotWrite(ours)],
       state: { groupless: 'promising' },
     },
     {
       proves: 'lets an expected node with a lower id start the first ballot',
       given: [sighted('c'), settled],
       when: sighted('a'),
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'does not start a ballot immediately after another node’s ballot',
       given: [sighted('c'), settled, prepare(ballot(1, 'd')), written(1)],
       when: sighted('d'),
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'multicasts the prepare request once its ballot is persisted',
-      given: asking.slice(0, -1),
+      given: preparing.slice(0, -1),
       when: written(1),
-      says: [sends(ALL, { type: 'genesis.prepare', ballot: ours })],
+      emits: [sends(ALL, { type: 'genesis.prepare', ballot: ours })],
       state: { groupless: 'preparing' },
     },
     {
       proves: 'repeats the prepare request if there is no response',
-      given: asking,
+      given: preparing,
       when: retryMs,
-      says: [sends(ALL, { type: 'genesis.prepare', ballot: ours })],
+      emits: [sends(ALL, { type: 'genesis.prepare', ballot: ours })],
     },
     {
       proves: 'persists its own acceptance when all discovered nodes have promised',
-      given: [...asking, promise('c', ours)],
+      given: [...preparing, promise('c', ours)],
       when: promise('d', ours),
-      says: [
-        notes(ours, {
+      emits: [
+        ballotWrite(ours, {
           ...proposal(ours, ['b', 'c', 'd']),
           genesis: expect.stringMatching(/^1\.3\.b\./) as unknown as string,
         }),
@@ -183,28 +183,28 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
     {
       proves:
         'proceeds with a majority after retryMs, and chooses the voters from the nodes that promised',
-      given: [...asking, promise('c', ours)],
+      given: [...preparing, promise('c', ours)],
       when: retryMs,
-      says: [{ puts: [{ value: { accepted: { voters: [voter('b')], quorum: 2 } } }] }],
+      emits: [{ puts: [{ value: { accepted: { voters: [voter('b')], quorum: 2 } } }] }],
     },
     {
       proves: 'does not proceed without a majority',
-      given: asking,
+      given: preparing,
       when: retryMs * 2,
       state: { groupless: 'preparing' },
     },
     {
       proves: 'does not count a promise for a different ballot',
-      given: [...asking, promise('c', ballot(0, 'b'))],
+      given: [...preparing, promise('c', ballot(0, 'b'))],
       when: promise('d', ballot(1, 'a')),
-      says: [],
+      emits: [],
       context: { promises: [voter('b')] },
     },
     {
       proves: 'multicasts the proposal and its own acceptance once the acceptance is persisted',
-      given: [...asking, promise('c', ours), promise('d', ours)],
+      given: [...preparing, promise('c', ours), promise('d', ours)],
       when: written(2),
-      says: [
+      emits: [
         sends(ALL, { type: 'genesis.propose', ballot: ours }),
         sends(ALL, { type: 'genesis.accept', ballot: ours }),
       ],
@@ -212,9 +212,9 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
     },
     {
       proves: 'repeats the proposal if there is no response',
-      given: [...asking, promise('c', ours), promise('d', ours), written(2)],
+      given: [...preparing, promise('c', ours), promise('d', ours), written(2)],
       when: retryMs,
-      says: [
+      emits: [
         sends(ALL, { type: 'genesis.propose', ballot: ours }),
         sends(ALL, { type: 'genesis.accept', ballot: ours }),
       ],
@@ -222,12 +222,12 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
     {
       proves: 'adopts the accepted value with the highest ballot among the promises',
       given: [
-        ...asking,
+        ...preparing,
         promise('c', ours, proposal(ballot(0, 'x'), ['x'])),
         promise('d', ours, proposal(ballot(0, 'y'), ['c', 'd', 'y'])),
       ],
       when: written(2),
-      says: [
+      emits: [
         sends(ALL, {
           type: 'genesis.propose',
           ...proposal(ours, ['c', 'd', 'y'], { genesis: 'g-0y' }),
@@ -239,12 +239,12 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       proves:
         'does not adopt an accepted value if a majority of its voters now have different stores',
       given: [
-        ...asking,
+        ...preparing,
         promise('c', ours, proposal(ballot(0, 'y'), ['c', 'd', 'y']), 'new'),
         promise('d', ours, undefined, 'new'),
       ],
       when: written(2),
-      says: [
+      emits: [
         sends(ALL, {
           type: 'genesis.propose',
           genesis: expect.stringMatching(/^1\.3\.b\./),
@@ -255,28 +255,28 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
     },
     {
       proves: 'abandons its ballot and promises a higher one',
-      given: [...asking, promise('c', ours)],
+      given: [...preparing, promise('c', ours)],
       when: prepare(ballot(2, 'a')),
-      says: [notes(ballot(2, 'a'))],
+      emits: [ballotWrite(ballot(2, 'a'))],
     },
     {
       proves: 'abandons its ballot when another node has promised a higher one',
-      given: asking,
+      given: preparing,
       when: promise('c', ballot(4, 'a')),
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'chooses a next ballot that is higher than all ballots it has seen',
-      given: [...asking, promise('c', ballot(4, 'a')), discoveryMs],
+      given: [...preparing, promise('c', ballot(4, 'a')), discoveryMs],
       when: discoveryMs,
       context: { promised: ballot(5, 'b') },
     },
     {
       proves: 'that gets no response returns to discovery and takes the last turn',
-      given: [...asking, retryMs * 3],
+      given: [...preparing, retryMs * 3],
       when: retryMs,
-      says: [],
+      emits: [],
       state: { groupless: 'seeking' },
       context: { waited: -3 },
     },
@@ -289,80 +289,80 @@ describe('an acceptor (section 2.2, phases 1b and 2b)', () => {
       proves: 'persists its promise',
       given: [settled],
       when: prepare(ballot(1, 'a')),
-      says: [notes(ballot(1, 'a'))],
+      emits: [ballotWrite(ballot(1, 'a'))],
       state: { groupless: 'promising' },
     },
     {
       proves: 'sends the promise once it is persisted',
       given: [settled, prepare(ballot(1, 'a'))],
       when: written(1),
-      says: [sends(ALL, { type: 'genesis.promise', store: 'sb', ballot: ballot(1, 'a') })],
+      emits: [sends(ALL, { type: 'genesis.promise', store: 'sb', ballot: ballot(1, 'a') })],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'ignores the completion of another machine’s write',
       given: [settled, prepare(ballot(1, 'a'))],
       when: { ...written(1), owner: 'election' },
-      says: [],
+      emits: [],
       state: { groupless: 'promising' },
     },
     {
       proves: 'does not send a promise that a higher one superseded during the write',
       given: [settled, prepare(ballot(1, 'a')), prepare(ballot(1, 'c'))],
       when: written(1),
-      says: [],
+      emits: [],
     },
     {
       proves: 'repeats its promise in response to a duplicate prepare request',
       given: [settled, prepare(ballot(1, 'a')), written(1)],
       when: prepare(ballot(1, 'a')),
-      says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(1, 'a') })],
+      emits: [sends(ALL, { type: 'genesis.promise', ballot: ballot(1, 'a') })],
     },
     {
       proves: 'responds to a lower ballot with the ballot that it has promised',
       given: [settled, prepare(ballot(2, 'a')), written(1)],
       when: prepare(ballot(1, 'c')),
-      says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'a') })],
+      emits: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'a') })],
     },
     {
       proves: 'includes its previously accepted proposal in a promise',
       given: [settled, propose(ofA), written(1), prepare(ballot(2, 'c'))],
       when: written(2),
-      says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c'), accepted: { ...ofA } })],
+      emits: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c'), accepted: { ...ofA } })],
     },
     {
       proves: 'persists its acceptance of the promised ballot before sending it',
       given: [settled, prepare(ballot(1, 'a')), written(1)],
       when: propose(ofA),
-      says: [notes(ofA.ballot, ofA)],
+      emits: [ballotWrite(ofA.ballot, ofA)],
       state: { groupless: 'accepting' },
     },
     {
       proves: 'sends the acceptance once it is persisted',
       given: [settled, propose(ofA)],
       when: written(1),
-      says: [sends(ALL, { type: 'genesis.accept', store: 'sb', ballot: ofA.ballot })],
+      emits: [sends(ALL, { type: 'genesis.accept', store: 'sb', ballot: ofA.ballot })],
       state: { groupless: 'seeking' },
     },
     {
       proves: 'rejects a proposal with a lower ballot than it has promised',
       given: [settled, prepare(ballot(2, 'c')), written(1)],
       when: propose(ofA),
-      says: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c') })],
+      emits: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c') })],
       context: { accepted: null },
     },
     {
       proves: 'repeats its acceptance in response to a duplicate proposal',
       given: [settled, propose(ofA), written(1)],
       when: propose(ofA),
-      says: [sends(ALL, { type: 'genesis.accept', ballot: ofA.ballot })],
+      emits: [sends(ALL, { type: 'genesis.accept', ballot: ofA.ballot })],
     },
   );
 
   test('honours its persisted promise after a restart', () => {
-    const back = play({ ballot: { promised: ballot(3, 'a'), accepted: ofA } });
-    take(back, settled);
-    expect(take(back, prepare(ballot(2, 'c')))).toMatchObject([
+    const back = runner({ ballot: { promised: ballot(3, 'a'), accepted: ofA } });
+    runStep(back, settled);
+    expect(runStep(back, prepare(ballot(2, 'c')))).toMatchObject([
       sends(ALL, { type: 'genesis.promise', ballot: ballot(3, 'a'), accepted: { ...ofA } }),
     ]);
   });

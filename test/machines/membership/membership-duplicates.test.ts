@@ -3,57 +3,57 @@ import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
 import { ALL, type Message, type Only } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { heard, only, Play, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 describe('with a duplicate node id,', () => {
-  const doubleOf = (store: string) =>
-    heard('n1', announce(9, { store, phase: 'joining', asks: true }));
+  const duplicateAnnouncement = (store: string) =>
+    receivedFrom('n1', announce(9, { store, phase: 'joining', asks: true }));
   const joining = (store = 's1') => {
-    const play = new Play(membershipMachine, inputOf({ store }));
-    play.hear({ type: 'wire.opened', ...address(1) });
-    return play;
+    const runner = new MachineRunner(membershipMachine, inputOf({ store }));
+    runner.send({ type: 'wire.opened', ...address(1) });
+    return runner;
   };
 
   test('a joining node challenges the other node at its address, and joins if there is no response', () => {
-    const play = joining();
-    expect(sent(play.hear(doubleOf('s9')))).toMatchObject([
+    const runner = joining();
+    expect(sent(runner.send(duplicateAnnouncement('s9')))).toMatchObject([
       { to: address(9), message: { type: 'membership.challenge', reply: address(1) } },
     ]);
-    expect(typesOf(play.pass(500))).toContain('membership.settled');
+    expect(typesOf(runner.pass(500))).toContain('membership.settled');
   });
 
   test('a joining node becomes an inactive duplicate if the other node responds', () => {
-    const play = joining();
-    play.hear(doubleOf('s9'));
+    const runner = joining();
+    runner.send(duplicateAnnouncement('s9'));
     const present = { type: 'membership.present', store: 's9' } as const;
-    const said = play.hear(heard('n1', present));
-    expect(said).toMatchObject([
+    const emitted = runner.send(receivedFrom('n1', present));
+    expect(emitted).toMatchObject([
       { type: 'membership.duplicate', reason: expect.stringContaining('s9') },
     ]);
-    expect(play.pass(60_000)).toEqual([]);
-    expect(play.value).toBe('duplicate');
+    expect(runner.pass(60_000)).toEqual([]);
+    expect(runner.value).toBe('duplicate');
   });
 
   test('a joining node ignores challenge responses from a different id', () => {
-    const play = joining();
-    play.hear(heard('n7', { type: 'membership.present', store: 's7' }));
-    expect(typesOf(play.pass(500))).toContain('membership.settled');
+    const runner = joining();
+    runner.send(receivedFrom('n7', { type: 'membership.present', store: 's7' }));
+    expect(typesOf(runner.pass(500))).toContain('membership.settled');
   });
 
   test('a settled member responds to a challenge at the address given in the challenge', () => {
-    const play = memberOf();
+    const runner = memberOf();
     const challenge = {
       type: 'membership.challenge',
       district: 'town',
       store: 's9',
       reply: address(9),
     } as const;
-    expect(sent(play.hear(heard('n1', challenge)))).toEqual([
+    expect(sent(runner.send(receivedFrom('n1', challenge)))).toEqual([
       { to: address(9), message: { type: 'membership.present', store: 's1' } },
     ]);
-    expect(play.hear(heard('n2', challenge))).toEqual([]);
-    expect(play.hear(heard('n1', { ...challenge, district: 'village' }))).toEqual([]);
+    expect(runner.send(receivedFrom('n2', challenge))).toEqual([]);
+    expect(runner.send(receivedFrom('n1', { ...challenge, district: 'village' }))).toEqual([]);
   });
 
   test.each<{ who: string; later: number; phase: 'joining' | 'member'; isChallenged: boolean }>([
@@ -71,32 +71,32 @@ describe('with a duplicate node id,', () => {
       isChallenged: false,
     },
   ])('a member challenges $who: $isChallenged', ({ later, phase, isChallenged }) => {
-    const play = memberOf();
+    const runner = memberOf();
     const { incarnation } = inputOf();
-    const double = heard('n1', announce(9, { store: 's9', phase }));
-    const said = sent(play.hear({ ...double, incarnation: incarnation + later }));
-    expect(said.map(({ message }) => message.type)).toEqual(
+    const double = receivedFrom('n1', announce(9, { store: 's9', phase }));
+    const emitted = sent(runner.send({ ...double, incarnation: incarnation + later }));
+    expect(emitted.map(({ message }) => message.type)).toEqual(
       isChallenged ? ['membership.challenge'] : [],
     );
     if (!isChallenged) return;
-    expect(play.hear(heard('n1', { type: 'membership.present', store: 's9' }))).toEqual([
+    expect(runner.send(receivedFrom('n1', { type: 'membership.present', store: 's9' }))).toEqual([
       {
         type: 'membership.duplicate',
         reason:
           'another node with the id n1 is running (its store is s9); give each host its own id and its own store',
       },
     ]);
-    expect(play.value).toBe('duplicate');
+    expect(runner.value).toBe('duplicate');
   });
 
   const BOUND_MS = lan().heartbeatTimeoutMs;
   const HOUR_MS = 3_600_000;
   const beat = { type: 'detector.beat', term: 1, store: 's2', index: 0, commit: 0 } as const;
   /** Advances the clock while a peer sends heartbeats. */
-  const passWithPeer = (play: ReturnType<typeof memberOf>, ms: number) => {
+  const passWithPeer = (runner: ReturnType<typeof memberOf>, ms: number) => {
     for (let passedMs = 0; passedMs < ms; passedMs += BOUND_MS / 2) {
-      play.pass(Math.min(BOUND_MS / 2, ms - passedMs));
-      play.hear(heard('n2', beat));
+      runner.pass(Math.min(BOUND_MS / 2, ms - passedMs));
+      runner.send(receivedFrom('n2', beat));
     }
   };
   test.each([
@@ -108,10 +108,10 @@ describe('with a duplicate node id,', () => {
   ])(
     'a node with a leader for $ledMs ms stops if the challenger has had one for $theirs: $ends',
     ({ presentMs, ledMs, ends }) => {
-      const play = memberOf();
-      play.hear(heard('n2', announce(2)));
-      play.hear({ type: 'election.elected', leader: 'n2', term: 1 });
-      passWithPeer(play, ledMs);
+      const runner = memberOf();
+      runner.send(receivedFrom('n2', announce(2)));
+      runner.send({ type: 'election.elected', leader: 'n2', term: 1 });
+      passWithPeer(runner, ledMs);
       const challenge = {
         type: 'membership.challenge',
         district: 'town',
@@ -119,9 +119,9 @@ describe('with a duplicate node id,', () => {
         reply: address(9),
         ...(presentMs !== undefined && { presentMs }),
       } as const;
-      const said = play.hear(heard('n1', challenge, 7));
-      expect(typesOf(said)).toEqual([ends ? 'membership.duplicate' : 'membership.present']);
-      expect(play.value === 'duplicate').toBe(ends);
+      const emitted = runner.send(receivedFrom('n1', challenge, 7));
+      expect(typesOf(emitted)).toEqual([ends ? 'membership.duplicate' : 'membership.present']);
+      expect(runner.value === 'duplicate').toBe(ends);
     },
   );
 
@@ -130,11 +130,11 @@ describe('with a duplicate node id,', () => {
     ['a pause of its host', { type: 'clock.jumped', byMs: 9_000 }],
     ['losing its last peer', { type: 'detector.failed', peer: 'n2', reason: '' }],
   ] as const)('a node yields to an established challenger after %s', (_, silence) => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2)));
-    play.hear({ type: 'election.elected', leader: 'n2', term: 1 });
-    passWithPeer(play, HOUR_MS);
-    play.hear(silence);
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2)));
+    runner.send({ type: 'election.elected', leader: 'n2', term: 1 });
+    passWithPeer(runner, HOUR_MS);
+    runner.send(silence);
     const challenge = {
       type: 'membership.challenge',
       district: 'town',
@@ -142,7 +142,7 @@ describe('with a duplicate node id,', () => {
       reply: address(9),
       presentMs: HOUR_MS,
     } as const;
-    expect(only(play.hear(heard('n1', challenge, 7)), 'membership.duplicate')).toEqual([
+    expect(only(runner.send(receivedFrom('n1', challenge, 7)), 'membership.duplicate')).toEqual([
       {
         type: 'membership.duplicate',
         reason:
@@ -157,15 +157,15 @@ describe('with a duplicate node id,', () => {
   ])(
     'a paused member resets its presence time if the first message after the pause is from %s',
     (_, before) => {
-      const play = memberOf();
-      play.hear(heard('n2', announce(2)));
-      play.hear({ type: 'election.elected', leader: 'n2', term: 1 });
-      passWithPeer(play, HOUR_MS);
-      const rival = { ...heard('n1', announce(9, { store: 's9' })), incarnation: 2 };
-      expect(sent(play.hear(rival))).toMatchObject([{ message: { presentMs: HOUR_MS } }]);
-      play.pass(BOUND_MS + 1);
-      for (const message of before) play.hear(heard('n2', message));
-      expect(sent(play.hear(rival))).toMatchObject([{ message: { presentMs: 0 } }]);
+      const runner = memberOf();
+      runner.send(receivedFrom('n2', announce(2)));
+      runner.send({ type: 'election.elected', leader: 'n2', term: 1 });
+      passWithPeer(runner, HOUR_MS);
+      const rival = { ...receivedFrom('n1', announce(9, { store: 's9' })), incarnation: 2 };
+      expect(sent(runner.send(rival))).toMatchObject([{ message: { presentMs: HOUR_MS } }]);
+      runner.pass(BOUND_MS + 1);
+      for (const message of before) runner.send(receivedFrom('n2', message));
+      expect(sent(runner.send(rival))).toMatchObject([{ message: { presentMs: 0 } }]);
     },
   );
 
@@ -179,14 +179,14 @@ describe('with a duplicate node id,', () => {
         [{ incarnation: 1 }, { incarnation: 2 }],
         [{ incarnation: 2 }, { incarnation: 1 }],
       ]) {
-        const plays = pair.map((rest) => new Play(membershipMachine, inputOf(rest)));
+        const plays = pair.map((rest) => new MachineRunner(membershipMachine, inputOf(rest)));
         for (let ms = 0; ms <= 4000; ms += 1) {
-          for (const [k, play] of plays.entries()) {
-            const said = play.pass(ms === 0 ? 0 : 1);
+          for (const [k, runner] of plays.entries()) {
+            const emitted = runner.pass(ms === 0 ? 0 : 1);
             if (ms === k * laterMs) {
-              said.push(...play.hear({ type: 'wire.opened', ...address(k) }));
+              emitted.push(...runner.send({ type: 'wire.opened', ...address(k) }));
             }
-            carry(plays, k, sent(said));
+            deliver(plays, k, sent(emitted));
           }
         }
         expect(plays.map(({ value }) => JSON.stringify(value)).sort()).toEqual([
@@ -199,17 +199,17 @@ describe('with a duplicate node id,', () => {
 });
 
 /** Immediately delivers all messages between the two nodes. */
-const carry = (
-  plays: readonly Play<typeof membershipMachine>[],
+const deliver = (
+  plays: readonly MachineRunner<typeof membershipMachine>[],
   from: number,
-  said: ReturnType<typeof sent>,
+  emitted: ReturnType<typeof sent>,
 ): void => {
-  for (const { to, message } of said) {
+  for (const { to, message } of emitted) {
     const other = plays[1 - from];
     const isThere = to === ALL || (typeof to !== 'string' && to.port === 6000 + 1 - from);
     if (!other || !isThere || message.type.startsWith('membership.') === false) continue;
     const membershipMessage = message as Only<Message, 'membership.announce'>;
     const { incarnation } = (plays[from] as typeof other).snapshot.context;
-    carry(plays, 1 - from, sent(other.hear(heard('n1', membershipMessage, incarnation))));
+    deliver(plays, 1 - from, sent(other.send(receivedFrom('n1', membershipMessage, incarnation))));
   }
 };

@@ -5,7 +5,7 @@ import {
 } from '../../../machines/membership/membership.ts';
 import type { Message, Only } from '../../../protocol/cluster/event.ts';
 import { contractDigest } from '../../../protocol/district/timing.ts';
-import { contract, Play } from '../play.ts';
+import { contract, MachineRunner } from '../play.ts';
 
 export const address = (k: number) => ({ host: '10.0.0.1', port: 6000 + k });
 
@@ -41,10 +41,10 @@ export const announce = (
 
 /** Starts a node that has settled and belongs to a cluster. */
 export const memberOf = (rest: Partial<MembershipInput> = {}) => {
-  const play = new Play(membershipMachine, inputOf(rest));
-  play.hear({ type: 'wire.opened', ...address(1) });
-  play.pass(500);
-  play.hear({ type: 'genesis.formed', group: 'g' });
-  play.pass(50);
-  return play;
+  const runner = new MachineRunner(membershipMachine, inputOf(rest));
+  runner.send({ type: 'wire.opened', ...address(1) });
+  runner.pass(500);
+  runner.send({ type: 'genesis.formed', group: 'g' });
+  runner.pass(50);
+  return runner;
 };

@@ -6,50 +6,50 @@ import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import type { Contract } from '../../../protocol/district/timing.ts';
-import { contract, heard, only, Play, sent, typesOf } from '../play.ts';
+import { contract, receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
-const viewOf = (play: ReturnType<typeof memberOf>) =>
-  Object.fromEntries(play.snapshot.context.view);
+const viewOf = (runner: ReturnType<typeof memberOf>) =>
+  Object.fromEntries(runner.snapshot.context.view);
 
 describe('a new node', () => {
   test('joins without seed addresses: it multicasts a request, waits for responses and settles', () => {
-    const play = new Play(membershipMachine, inputOf());
-    expect(typesOf(play.pass(10_000))).toEqual([]);
-    const asked = sent(play.hear({ type: 'wire.opened', ...address(1) }));
+    const runner = new MachineRunner(membershipMachine, inputOf());
+    expect(typesOf(runner.pass(10_000))).toEqual([]);
+    const asked = sent(runner.send({ type: 'wire.opened', ...address(1) }));
     expect(asked).toMatchObject([
       { to: ALL, message: { type: 'membership.announce', phase: 'joining', asks: true } },
     ]);
     expect(asked[0]?.message).toMatchObject({ ...address(1), store: 's1', district: 'town' });
-    expect(typesOf(play.pass(500))).toEqual([
+    expect(typesOf(runner.pass(500))).toEqual([
       'membership.announce',
       'membership.settled',
       'membership.announce',
     ]);
-    expect(play.value).toEqual({ member: 'settled' });
+    expect(runner.value).toEqual({ member: 'settled' });
   });
 
   test('announces itself every announceMs after joining', () => {
-    const play = memberOf();
-    expect(typesOf(play.pass(15_000))).toEqual(Array(3).fill('membership.announce'));
+    const runner = memberOf();
+    expect(typesOf(runner.pass(15_000))).toEqual(Array(3).fill('membership.announce'));
   });
 
   test('responds to other new nodes after joining', () => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2, { asks: true })));
-    expect(sent(play.pass(50))).toMatchObject([{ message: { asks: false, phase: 'member' } }]);
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2, { asks: true })));
+    expect(sent(runner.pass(50))).toMatchObject([{ message: { asks: false, phase: 'member' } }]);
   });
 });
 
 describe('a peer', () => {
   test('enters the view when it announces the same district, configuration and cluster', () => {
-    const play = memberOf();
-    const said = play.hear(heard('n2', announce(2)));
-    expect(typesOf(said)).toEqual(['membership.sighted', 'membership.joined']);
-    expect(only(said, 'membership.joined')).toMatchObject([
+    const runner = memberOf();
+    const emitted = runner.send(receivedFrom('n2', announce(2)));
+    expect(typesOf(emitted)).toEqual(['membership.sighted', 'membership.joined']);
+    expect(only(emitted, 'membership.joined')).toMatchObject([
       { peer: 'n2', peerIncarnation: 1, store: 's2', ...address(2) },
     ]);
-    expect(typesOf(play.hear(heard('n2', announce(2))))).toEqual(['membership.sighted']);
+    expect(typesOf(runner.send(receivedFrom('n2', announce(2))))).toEqual(['membership.sighted']);
   });
 
   test.each([
@@ -74,72 +74,72 @@ describe('a peer', () => {
     ],
     ['belongs to another district, and is not reported', {}, { district: 'village' }, []],
   ] as const)('does not enter the view if it %s', (_, header, rest, expected) => {
-    const play = memberOf();
-    const said = play.hear({ ...heard('n2', announce(2, rest)), ...header });
-    expect(typesOf(said)).toEqual(expected);
-    expect(viewOf(play)).toEqual({});
+    const runner = memberOf();
+    const emitted = runner.send({ ...receivedFrom('n2', announce(2, rest)), ...header });
+    expect(typesOf(emitted)).toEqual(expected);
+    expect(viewOf(runner)).toEqual({});
   });
 
   test('keeps its incarnation and address when an older incarnation announces itself (SWIM 4.2)', () => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2), 7));
-    const said = play.hear(heard('n2', announce(3, { store: 's2' }), 6));
-    expect(typesOf(said)).toEqual(['membership.life']);
-    expect(viewOf(play)['n2']).toMatchObject({ incarnation: 7, ...address(2) });
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2), 7));
+    const emitted = runner.send(receivedFrom('n2', announce(3, { store: 's2' }), 6));
+    expect(typesOf(emitted)).toEqual(['membership.life']);
+    expect(viewOf(runner)['n2']).toMatchObject({ incarnation: 7, ...address(2) });
   });
 
   test('is replaced by its newer incarnation, and the older one leaves as restarted', () => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2), 7));
-    const said = play.hear(heard('n2', announce(3), 8));
-    expect(only(said, 'membership.left')).toMatchObject([{ peer: 'n2', how: 'restarted' }]);
-    expect(only(said, 'membership.joined')).toMatchObject([{ peerIncarnation: 8 }]);
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2), 7));
+    const emitted = runner.send(receivedFrom('n2', announce(3), 8));
+    expect(only(emitted, 'membership.left')).toMatchObject([{ peer: 'n2', how: 'restarted' }]);
+    expect(only(emitted, 'membership.joined')).toMatchObject([{ peerIncarnation: 8 }]);
   });
 
   test.each(['__proto__', 'constructor', 'toString'])(
     'can enter and leave the view even if its id is %s',
     (id) => {
-      const play = memberOf();
-      play.hear(heard(id, announce(2)));
-      expect(Object.keys(viewOf(play))).toEqual([id]);
-      const said = play.hear({ type: 'detector.failed', peer: id, reason: 'silent' });
-      expect(only(said, 'membership.left')).toHaveLength(1);
+      const runner = memberOf();
+      runner.send(receivedFrom(id, announce(2)));
+      expect(Object.keys(viewOf(runner))).toEqual([id]);
+      const emitted = runner.send({ type: 'detector.failed', peer: id, reason: 'silent' });
+      expect(only(emitted, 'membership.left')).toHaveLength(1);
     },
   );
 });
 
 describe('a peer leaves the view', () => {
   test('immediately when it sends a leave message', () => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2)));
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2)));
     const goodbye = { type: 'membership.goodbye', district: 'town', why: 'goodbye' } as const;
-    expect(play.hear(heard('n2', goodbye, 0))).toEqual([]);
-    expect(play.hear(heard('n2', goodbye))).toMatchObject([
+    expect(runner.send(receivedFrom('n2', goodbye, 0))).toEqual([]);
+    expect(runner.send(receivedFrom('n2', goodbye))).toMatchObject([
       { type: 'membership.left', peer: 'n2', how: 'goodbye' },
     ]);
-    expect(viewOf(play)).toEqual({});
-    expect(play.hear(heard('n2', goodbye))).toEqual([]);
+    expect(viewOf(runner)).toEqual({});
+    expect(runner.send(receivedFrom('n2', goodbye))).toEqual([]);
   });
 
   test('and is not added again by an announcement that arrives after its leave message', () => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2)));
-    play.hear(heard('n2', { type: 'membership.goodbye', district: 'town', why: 'goodbye' }));
-    expect(play.hear(heard('n2', announce(2)))).toEqual([]);
-    expect(viewOf(play)).toEqual({});
-    expect(typesOf(play.hear(heard('n2', announce(2), 2)))).toEqual([
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2)));
+    runner.send(receivedFrom('n2', { type: 'membership.goodbye', district: 'town', why: 'goodbye' }));
+    expect(runner.send(receivedFrom('n2', announce(2)))).toEqual([]);
+    expect(viewOf(runner)).toEqual({});
+    expect(typesOf(runner.send(receivedFrom('n2', announce(2), 2)))).toEqual([
       'membership.sighted',
       'membership.joined',
     ]);
   });
 
   test('when the failure detector marks it as failed', () => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2)));
-    expect(play.hear({ type: 'detector.failed', peer: 'n2', reason: 'silent' })).toMatchObject([
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2)));
+    expect(runner.send({ type: 'detector.failed', peer: 'n2', reason: 'silent' })).toMatchObject([
       { type: 'membership.left', peer: 'n2', how: 'failed', reason: 'silent' },
     ]);
-    expect(play.hear({ type: 'detector.failed', peer: 'n2', reason: 'silent' })).toEqual([]);
+    expect(runner.send({ type: 'detector.failed', peer: 'n2', reason: 'silent' })).toEqual([]);
   });
 });
 
@@ -155,14 +155,14 @@ describe('an incompatible node', () => {
     const codes: unknown[] = [];
     const messages: unknown[] = [];
     /** Delivers messages between the two nodes until neither sends any more. */
-    const exchange = (said: ReturnType<typeof sent>, isOurs: boolean) => {
-      for (const { message } of said) {
+    const exchange = (emitted: ReturnType<typeof sent>, isOurs: boolean) => {
+      for (const { message } of emitted) {
         if (message.type !== 'membership.announce' && message.type !== 'membership.contract') {
           throw new Error(`unexpected ${message.type}`);
         }
         messages.push(message.type);
-        const hearer = isOurs ? theirs : ours;
-        const answer = hearer.hear(heard(isOurs ? 'n1' : 'n2', message));
+        const receiver = isOurs ? theirs : ours;
+        const answer = receiver.send(receivedFrom(isOurs ? 'n1' : 'n2', message));
         reasons.push(...only(answer, 'membership.refused').map(({ reason }) => reason));
         codes.push(...only(answer, 'membership.refused').map(({ code }) => code));
         exchange(sent(answer), !isOurs);
@@ -179,25 +179,25 @@ describe('an incompatible node', () => {
   });
 
   test('is rejected again after a restart', () => {
-    const play = memberOf();
+    const runner = memberOf();
     const message = { type: 'membership.contract', district: 'town', contract: other } as const;
-    for (const [life, count] of [
+    for (const [incarnation, count] of [
       [1, 1],
       [1, 0],
       [2, 1],
     ] as const) {
-      const said = play.hear(heard('n2', message, life));
-      expect(only(said, 'membership.refused')).toHaveLength(count);
+      const emitted = runner.send(receivedFrom('n2', message, incarnation));
+      expect(only(emitted, 'membership.refused')).toHaveLength(count);
     }
   });
 
   test('is rejected for its protocol version, and the reason gives both version ranges', () => {
-    const play = memberOf();
-    const said = play.hear(heard('n2', announce(2, { versions: [2, 3] })));
-    expect(only(said, 'membership.refused')).toMatchObject([
+    const runner = memberOf();
+    const emitted = runner.send(receivedFrom('n2', announce(2, { versions: [2, 3] })));
+    expect(only(emitted, 'membership.refused')).toMatchObject([
       { peer: 'n2', reason: expect.stringContaining('(peer: 2–3, local: 1–1)') },
     ]);
-    expect(viewOf(play)).toEqual({});
+    expect(viewOf(runner)).toEqual({});
   });
 });
 
@@ -205,55 +205,55 @@ describe('a heartbeat', () => {
   const beat = { type: 'detector.beat', term: 1, store: 's2', index: 0, commit: 0 } as const;
 
   test('from an unknown node makes a member request announcements from all nodes', () => {
-    const play = memberOf();
-    play.hear(heard('n2', beat));
-    expect(sent(play.pass(50))).toMatchObject([{ to: ALL, message: { asks: true } }]);
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', beat));
+    expect(sent(runner.pass(50))).toMatchObject([{ to: ALL, message: { asks: true } }]);
   });
 
   test('from a node in the view triggers no request for announcements', () => {
-    const play = memberOf();
-    play.hear(heard('n2', announce(2)));
-    play.hear(heard('n2', beat));
-    expect(play.pass(50)).toEqual([]);
+    const runner = memberOf();
+    runner.send(receivedFrom('n2', announce(2)));
+    runner.send(receivedFrom('n2', beat));
+    expect(runner.pass(50)).toEqual([]);
   });
 });
 
 describe('a graceful shutdown', () => {
   test('of a follower sends the leave message twice and then completes', () => {
-    const play = memberOf();
-    expect(sent(play.hear({ type: 'node.stopping' }))).toMatchObject([
+    const runner = memberOf();
+    expect(sent(runner.send({ type: 'node.stopping' }))).toMatchObject([
       { to: ALL, message: { type: 'membership.goodbye', why: 'goodbye' } },
     ]);
-    expect(typesOf(play.pass(50))).toEqual(['membership.goodbye']);
-    expect(play.value).toBe('left');
+    expect(typesOf(runner.pass(50))).toEqual(['membership.goodbye']);
+    expect(runner.value).toBe('left');
   });
 
   test('of the leader delays the leave message until a new leader is elected or a timeout expires', () => {
     for (const isAnswered of [true, false]) {
-      const play = memberOf();
-      play.hear({ type: 'election.elected', leader: 'n1', term: 1 });
-      expect(play.hear({ type: 'node.stopping' })).toEqual([]);
-      const said = isAnswered
-        ? play.hear({ type: 'election.elected', leader: 'n2', term: 2 })
-        : play.pass(500);
-      expect(typesOf(said)).toEqual(['membership.goodbye']);
+      const runner = memberOf();
+      runner.send({ type: 'election.elected', leader: 'n1', term: 1 });
+      expect(runner.send({ type: 'node.stopping' })).toEqual([]);
+      const emitted = isAnswered
+        ? runner.send({ type: 'election.elected', leader: 'n2', term: 2 })
+        : runner.pass(500);
+      expect(typesOf(emitted)).toEqual(['membership.goodbye']);
     }
   });
 
   test('of a node that the district rejected sends nothing, because the node has already left the view', () => {
-    const play = memberOf();
-    const said = play.hear({ type: 'enrolment.refused', reason: 'the description differs' });
-    expect(sent(said)).toMatchObject([{ message: { why: 'refused' } }]);
+    const runner = memberOf();
+    const emitted = runner.send({ type: 'enrolment.refused', reason: 'the description differs' });
+    expect(sent(emitted)).toMatchObject([{ message: { why: 'refused' } }]);
     // The leave message is repeated exactly once, because a datagram may be lost.
-    const later = play.pass(60_000);
+    const later = runner.pass(60_000);
     expect(later).toHaveLength(1);
     expect(sent(later)).toMatchObject([{ message: { why: 'refused' } }]);
-    expect(play.hear({ type: 'node.stopping' })).toEqual([]);
-    expect(play.value).toBe('left');
+    expect(runner.send({ type: 'node.stopping' })).toEqual([]);
+    expect(runner.value).toBe('left');
   });
 });
 
 test('an observer announces itself with the phase observer', () => {
-  const play = memberOf({ isObserver: true });
-  expect(sent(play.pass(5000))).toMatchObject([{ message: { phase: 'observer' } }]);
+  const runner = memberOf({ isObserver: true });
+  expect(sent(runner.pass(5000))).toMatchObject([{ message: { phase: 'observer' } }]);
 });

@@ -5,40 +5,40 @@
 import { describe, expect, test } from 'vitest';
 import {
   ALL_TO_ALL_MAX,
-  checksumOf,
-  entryIn,
+  computeChecksum,
+  findEntry,
   entryOf,
   isSmall,
   MONITORS,
   monitoredBy,
   monitorsOf,
-  partChecksums,
+  computePartChecksums,
   type Ring,
   type RingEntry,
   withEntry,
   withoutEntry,
 } from '../../../machines/membership/monitor-ring.ts';
-import { PARTS } from '../../../protocol/cluster/event.ts';
+import { VIEW_PARTS } from '../../../protocol/cluster/event.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 
 const ringOf = (ids: readonly string[]): Ring =>
   ids.reduce<Ring>((ring, id) => withEntry(ring, entryOf(id, 1)), []);
-const named = (count: number) => Array.from({ length: count }, (_, k) => `n${k + 1}`);
+const nodeIds = (count: number) => Array.from({ length: count }, (_, k) => `n${k + 1}`);
 const sizes = [ALL_TO_ALL_MAX + 1, 25, 100, 500];
 
 describe('the ring', () => {
   test('does not depend on the order in which its nodes joined', () => {
-    const ids = named(40);
+    const ids = nodeIds(40);
     expect(ringOf(ids)).toEqual(ringOf([...ids].reverse()));
     expect(withoutEntry(ringOf(ids), 'n7')).toEqual(ringOf(ids.filter((id) => id !== 'n7')));
     expect(withoutEntry(ringOf(ids), 'n99')).toEqual(ringOf(ids));
   });
 
   test('contains only the latest incarnation of a node', () => {
-    const ring = withEntry(ringOf(named(20)), entryOf('n3', 2));
+    const ring = withEntry(ringOf(nodeIds(20)), entryOf('n3', 2));
     expect(ring).toHaveLength(20);
-    expect(entryIn(ring, 'n3')?.incarnation).toBe(2);
-    expect(entryIn(ring, 'n99')).toBeUndefined();
+    expect(findEntry(ring, 'n3')?.incarnation).toBe(2);
+    expect(findEntry(ring, 'n99')).toBeUndefined();
   });
 
   test('accepts any node id', () => {
@@ -51,13 +51,13 @@ describe('the ring', () => {
   });
 
   test('is small up to the maximum size for all-to-all heartbeats', () => {
-    expect(isSmall(ringOf(named(ALL_TO_ALL_MAX)))).toBe(true);
-    expect(isSmall(ringOf(named(ALL_TO_ALL_MAX + 1)))).toBe(false);
+    expect(isSmall(ringOf(nodeIds(ALL_TO_ALL_MAX)))).toBe(true);
+    expect(isSmall(ringOf(nodeIds(ALL_TO_ALL_MAX + 1)))).toBe(false);
   });
 });
 
 describe.each(sizes)('in a ring of %i nodes,', (count) => {
-  const ids = named(count);
+  const ids = nodeIds(count);
   const ring = ringOf(ids);
 
   test('each node has a full set of distinct monitors other than itself, and monitors as many nodes', () => {
@@ -99,17 +99,17 @@ const rounds = (ids: readonly string[], isHere: (id: string) => boolean): number
 };
 
 describe('a partition', () => {
-  const ids = named(100);
-  const place = (id: string) => Number(id.slice(1));
-  const draw = seeded(3);
-  const lot = new Set(ids.filter(() => draw() < 0.5));
+  const ids = nodeIds(100);
+  const indexOf = (id: string) => Number(id.slice(1));
+  const nextRandom = seeded(3);
+  const randomHalf = new Set(ids.filter(() => nextRandom() < 0.5));
 
   test.each<[string, (id: string) => boolean]>([
-    ['between the two halves of a street', (id) => place(id) <= 50],
-    ['between even and odd nodes', (id) => place(id) % 2 === 0],
-    ['that separates every fourth node', (id) => place(id) % 4 === 0],
-    ['between two random sets of nodes', (id) => lot.has(id)],
-    ['that separates a fifth of the nodes', (id) => place(id) <= 20],
+    ['between the two halves of a street', (id) => indexOf(id) <= 50],
+    ['between even and odd nodes', (id) => indexOf(id) % 2 === 0],
+    ['that separates every fourth node', (id) => indexOf(id) % 4 === 0],
+    ['between two random sets of nodes', (id) => randomHalf.has(id)],
+    ['that separates a fifth of the nodes', (id) => indexOf(id) <= 20],
   ])('%s is detected by both sides within a few rounds', (_, isHere) => {
     expect(rounds(ids, isHere)).toBeLessThanOrEqual(4);
     expect(rounds(ids, (id) => !isHere(id))).toBeLessThanOrEqual(4);
@@ -131,24 +131,24 @@ describe('a partition', () => {
 });
 
 describe('the checksum of a view', () => {
-  const lives = named(60).map((id) => entryOf(id, 1));
-  const without = (life: RingEntry) => lives.filter((one) => one !== life);
+  const entries = nodeIds(60).map((id) => entryOf(id, 1));
+  const without = (entry: RingEntry) => entries.filter((one) => one !== entry);
 
   test('does not depend on the order', () => {
-    expect(checksumOf(lives)).toBe(checksumOf([...lives].reverse()));
+    expect(computeChecksum(entries)).toBe(computeChecksum([...entries].reverse()));
   });
 
   test('changes when any node is missing or has a different incarnation', () => {
-    const prints = lives.map((life) => checksumOf(without(life)));
-    const others = lives.map((life) => checksumOf([...without(life), entryOf(life.id, 2)]));
-    expect(new Set([checksumOf(lives), ...prints, ...others]).size).toBe(2 * lives.length + 1);
+    const prints = entries.map((entry) => computeChecksum(without(entry)));
+    const others = entries.map((entry) => computeChecksum([...without(entry), entryOf(entry.id, 2)]));
+    expect(new Set([computeChecksum(entries), ...prints, ...others]).size).toBe(2 * entries.length + 1);
   });
 
   test('differs only for the part in which the views differ', () => {
-    const parts = partChecksums(lives);
-    expect(parts).toHaveLength(PARTS);
-    for (const life of lives) {
-      const other = partChecksums(without(life));
+    const parts = computePartChecksums(entries);
+    expect(parts).toHaveLength(VIEW_PARTS);
+    for (const entry of entries) {
+      const other = computePartChecksums(without(entry));
       expect(parts.filter((print, part) => print !== other[part])).toHaveLength(1);
     }
   });

@@ -3,7 +3,7 @@
  * Katayama: "The φ accrual failure detector", SRDS 2004, section IV).
  */
 import { describe, expect, test } from 'vitest';
-import { arrivalsOf, phiAfter, silenceUntil } from '../../../machines/membership/phi-accrual.ts';
+import { computeIntervalStats, phiAfter, timeToPhiMs } from '../../../machines/membership/phi-accrual.ts';
 
 const arrivals = { meanMs: 1000, deviationMs: 100 };
 
@@ -39,7 +39,7 @@ test('φ grows with the time since the last heartbeat, and is finite for every t
 test('φ reaches a threshold exactly at the computed time', () => {
   for (const phi of [1, 3, 8, 12, 15.9]) {
     for (const deviationMs of [1, 40, 400]) {
-      const silenceMs = silenceUntil(phi, { meanMs: 620, deviationMs });
+      const silenceMs = timeToPhiMs(phi, { meanMs: 620, deviationMs });
       expect(phiAfter(silenceMs, { meanMs: 620, deviationMs })).toBeCloseTo(phi, 6);
       expect(phiAfter(silenceMs - 1, { meanMs: 620, deviationMs })).toBeLessThan(phi);
     }
@@ -50,15 +50,15 @@ describe('heartbeat interval statistics', () => {
   const limits = { expectedMs: 320, floorMs: 40 };
 
   test('use default values while there are few samples', () => {
-    expect(arrivalsOf([], limits)).toEqual({ meanMs: 320, deviationMs: 80 });
-    expect(arrivalsOf([900, 900, 900], limits)).toEqual({ meanMs: 320, deviationMs: 80 });
+    expect(computeIntervalStats([], limits)).toEqual({ meanMs: 320, deviationMs: 80 });
+    expect(computeIntervalStats([900, 900, 900], limits)).toEqual({ meanMs: 320, deviationMs: 80 });
   });
 
   test('use the measured mean and standard deviation once there are enough samples', () => {
-    expect(arrivalsOf([200, 400, 200, 400], limits)).toEqual({ meanMs: 300, deviationMs: 100 });
+    expect(computeIntervalStats([200, 400, 200, 400], limits)).toEqual({ meanMs: 300, deviationMs: 100 });
   });
 
   test('have a minimum deviation on a network without jitter, so that φ does not jump', () => {
-    expect(arrivalsOf([320, 320, 320, 320], limits)).toEqual({ meanMs: 320, deviationMs: 40 });
+    expect(computeIntervalStats([320, 320, 320, 320], limits)).toEqual({ meanMs: 320, deviationMs: 40 });
   });
 });

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
-import { only, Play } from '../play.ts';
+import { only, MachineRunner } from '../play.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const HOUR_MS = 3_600_000;
@@ -23,30 +23,30 @@ const order = (kind: Order['order'], hours: number): Order => ({
  * Restores the given orders on a node. Returns the orders that become active and the commands that
  * remove the others from the replicated state.
  */
-const taken = (...orders: Order[]) => {
+const restoreOrders = (...orders: Order[]) => {
   const stored = { orders: [], index: 0, term: 0 };
   const input = { intersection: crossroads, forcedMsMax: 24 * HOUR_MS, stored };
-  const play = new Play(ordersMachine, input);
-  play.hear({ type: 'membership.settled' });
+  const runner = new MachineRunner(ordersMachine, input);
+  runner.send({ type: 'membership.settled' });
   const state = { voters: [], members: [], orders };
-  play.hear({ type: 'replica.restored', index: 1, term: 1, state });
-  const said = play.hear({ type: 'clock.told', minute: 720, wallMs: NOON_MS });
+  runner.send({ type: 'replica.restored', index: 1, term: 1, state });
+  const emitted = runner.send({ type: 'clock.told', minute: 720, wallMs: NOON_MS });
   return {
-    active: only(said, 'orders.changed').flatMap((event) => event.orders),
-    removed: only(said, 'replica.request').map(({ command }) => command),
+    active: only(emitted, 'orders.changed').flatMap((event) => event.orders),
+    removed: only(emitted, 'replica.request').map(({ command }) => command),
   };
 };
 
 test('a sensor can be forced for up to a day, with a tolerance for clock skew', () => {
-  expect(taken(order('sensor', 24.1)).active).toHaveLength(1);
-  const { active, removed } = taken(order('sensor', 25));
+  expect(restoreOrders(order('sensor', 24.1)).active).toHaveLength(1);
+  const { active, removed } = restoreOrders(order('sensor', 25));
   expect(active).toEqual([]);
   expect(removed).toMatchObject([{ kind: 'order.end', order: 'sensor', of: 'x' }]);
 });
 
 test('the duration limit does not apply to a flashing order', () => {
   const flash = order('flash', 24 * 300);
-  expect(taken(flash, order('input', 48))).toMatchObject({
+  expect(restoreOrders(flash, order('input', 48))).toMatchObject({
     active: [flash],
     removed: [{ kind: 'order.end', order: 'input' }],
   });

@@ -4,16 +4,16 @@
  */
 import { describe, expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';
-import { storedOrders } from '../../../machines/orders/stored-orders.ts';
-import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
+import { recoverOrders } from '../../../machines/orders/stored-orders.ts';
+import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
-import { Play } from '../play.ts';
+import { MachineRunner } from '../play.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const NOON_MS = 1_800_000_000_000;
-const place = crossroads.id;
+const intersectionId = crossroads.id;
 const admit: Command = {
   kind: 'district.admit',
   node: crossroads.node ?? '',
@@ -21,38 +21,38 @@ const admit: Command = {
   intersection: crossroads,
   links: [],
 };
-const flash: Command = { kind: 'order.give', intersection: place, order: 'flash' };
+const flash: Command = { kind: 'order.give', intersection: intersectionId, order: 'flash' };
 const until = (untilMs: number): Command => ({ ...flash, untilMs });
 const state = (...commands: readonly Command[]): State =>
   commands.reduce<State>(apply, { voters: [], members: [] });
 
-const told = (said: readonly Emitted[]): string[] =>
-  said.flatMap((event) =>
+const orderChanges = (emitted: readonly Emitted[]): string[] =>
+  emitted.flatMap((event) =>
     event.type === 'orders.changed' ? [event.orders.map(({ order }) => order).join(' ')] : [],
   );
 
 const none = { orders: [], index: 0, term: 0 };
 
 /** Starts the orders machine with a wall clock that shows noon. */
-const begin = (stored = none as ReturnType<typeof storedOrders>) => {
-  const play = new Play(ordersMachine, { intersection: crossroads, stored });
+const startNode = (stored = none as ReturnType<typeof recoverOrders>) => {
+  const runner = new MachineRunner(ordersMachine, { intersection: crossroads, stored });
   let wallMs = NOON_MS;
   /** Answers every request for the time of day, and returns all events that the machine emits. */
-  const answered = (said: readonly Emitted[]): Emitted[] => {
-    if (!said.some(({ type }) => type === 'clock.ask')) return [...said];
-    const answer = { type: 'clock.told', minute: 0, wallMs: wallMs + play.nowMs } as const;
-    return [...said, ...answered(play.hear(answer))];
+  const answerClockRequests = (emitted: readonly Emitted[]): Emitted[] => {
+    if (!emitted.some(({ type }) => type === 'clock.ask')) return [...emitted];
+    const answer = { type: 'clock.told', minute: 0, wallMs: wallMs + runner.nowMs } as const;
+    return [...emitted, ...answerClockRequests(runner.send(answer))];
   };
   const committed = (index: number, after: State, command: Command, term = 1) =>
-    answered(play.hear({ type: 'replica.committed', index, term, command, state: after }));
+    answerClockRequests(runner.send({ type: 'replica.committed', index, term, command, state: after }));
   const pass = (ms: number) => {
-    const said: Emitted[] = [];
-    for (let k = 0; k < ms / 1000; k += 1) said.push(...answered(play.pass(1000)));
-    return said;
+    const emitted: Emitted[] = [];
+    for (let k = 0; k < ms / 1000; k += 1) emitted.push(...answerClockRequests(runner.pass(1000)));
+    return emitted;
   };
-  const first = answered(play.hear({ type: 'membership.settled' }));
+  const first = answerClockRequests(runner.send({ type: 'membership.settled' }));
   return {
-    play,
+    runner,
     committed,
     pass,
     first,
@@ -64,49 +64,49 @@ const begin = (stored = none as ReturnType<typeof storedOrders>) => {
 
 describe('an operator order', () => {
   test('without an end time stays active until it is ended', () => {
-    const node = begin();
-    expect(told(node.committed(1, state(admit, flash), flash))).toEqual(['flash']);
-    expect(told(node.pass(3600))).toEqual([]);
-    const end: Command = { kind: 'order.end', intersection: place };
-    expect(told(node.committed(2, state(admit, flash, end), end))).toEqual(['']);
+    const node = startNode();
+    expect(orderChanges(node.committed(1, state(admit, flash), flash))).toEqual(['flash']);
+    expect(orderChanges(node.pass(3600))).toEqual([]);
+    const end: Command = { kind: 'order.end', intersection: intersectionId };
+    expect(orderChanges(node.committed(2, state(admit, flash, end), end))).toEqual(['']);
   });
 
   test('expires by the wall clock even without a quorum, and its removal is then proposed', () => {
-    const node = begin();
+    const node = startNode();
     const order = until(NOON_MS + 90_000);
     node.committed(1, state(admit, order), order);
-    expect(told(node.pass(89_000))).toEqual([]);
-    const said = node.pass(2000);
-    expect(told(said)).toEqual(['']);
+    expect(orderChanges(node.pass(89_000))).toEqual([]);
+    const emitted = node.pass(2000);
+    expect(orderChanges(emitted)).toEqual(['']);
     const command = { ...order, kind: 'order.end' };
-    expect(said).toContainEqual(expect.objectContaining({ type: 'replica.request', command }));
+    expect(emitted).toContainEqual(expect.objectContaining({ type: 'replica.request', command }));
   });
 
   test('expires at the right time after a clock correction', () => {
-    const node = begin();
+    const node = startNode();
     const order = until(NOON_MS + 600_000);
     node.committed(1, state(admit, order), order);
     node.correct(300_000);
-    expect(told(node.pass(299_000))).toEqual([]);
-    expect(told(node.pass(2_000))).toEqual(['']);
+    expect(orderChanges(node.pass(299_000))).toEqual([]);
+    expect(orderChanges(node.pass(2_000))).toEqual(['']);
   });
 
   test('survives a restart, and an older snapshot does not interrupt it', () => {
     const entries = [admit, flash].map((command) => ({ term: 3, command }));
-    const node = begin(storedOrders({ base: null, first: 1, entries }, crossroads));
-    expect(told(node.first)).toEqual(['flash']);
+    const node = startNode(recoverOrders({ base: null, first: 1, entries }, crossroads));
+    expect(orderChanges(node.first)).toEqual(['flash']);
     const older = state(admit);
     expect(
-      told(node.play.hear({ type: 'replica.restored', index: 1, term: 3, state: older })),
+      orderChanges(node.runner.send({ type: 'replica.restored', index: 1, term: 3, state: older })),
     ).toEqual([]);
-    expect(told(node.committed(2, state(admit, flash), flash, 3))).toEqual([]);
+    expect(orderChanges(node.committed(2, state(admit, flash), flash, 3))).toEqual([]);
   });
 
   test('that was never committed ends when the node follows a newer leader', () => {
     const entries = [admit, flash].map((command) => ({ term: 3, command }));
-    const node = begin(storedOrders({ base: null, first: 1, entries }, crossroads));
+    const node = startNode(recoverOrders({ base: null, first: 1, entries }, crossroads));
     const open: Command = { kind: 'term.open', leader: 'x' };
-    expect(told(node.committed(2, state(admit, open), open, 4))).toEqual(['']);
+    expect(orderChanges(node.committed(2, state(admit, open), open, 4))).toEqual(['']);
   });
 });
 
@@ -114,7 +114,7 @@ describe('the replicated state', () => {
   const kinds = ({ orders = [] }: State) => orders.map(({ order, of }) => [order, of].join(' '));
   const give = (order: Order['order'], rest: Partial<Order> = {}): Command => ({
     kind: 'order.give',
-    intersection: place,
+    intersection: intersectionId,
     order,
     ...rest,
   });
@@ -132,10 +132,10 @@ describe('the replicated state', () => {
   });
 
   test('removes an expired order, but not a newer order that replaced it', () => {
-    const end: Command = { kind: 'order.end', intersection: place, order: 'flash', untilMs: 5 };
+    const end: Command = { kind: 'order.end', intersection: intersectionId, order: 'flash', untilMs: 5 };
     expect(kinds(state(admit, until(5), end))).toEqual([]);
-    expect(problemsOf(state(admit, until(5), until(6)), end)).toEqual([
-      `no active flash order at ${place}`,
+    expect(validateCommand(state(admit, until(5), until(6)), end)).toEqual([
+      `no active flash order at ${intersectionId}`,
     ]);
   });
 
@@ -154,6 +154,6 @@ describe('the replicated state', () => {
       'requires an end time',
     ],
   ] as const)('rejects %s with a specific message', (_, command, text) => {
-    expect(problemsOf(state(admit), command as Command).join('; ')).toContain(text);
+    expect(validateCommand(state(admit), command as Command).join('; ')).toContain(text);
   });
 });

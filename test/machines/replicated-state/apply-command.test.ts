@@ -4,8 +4,8 @@ import {
   apply,
   initialState,
   intersectionsOf,
-  problemsOf,
-  stateAfter,
+  validateCommand,
+  applyEventToState,
 } from '../../../machines/replicated-state/apply-command.ts';
 import {
   type Command,
@@ -15,22 +15,22 @@ import {
 import { crossroad } from '../../e2e/crossroads.ts';
 import { admitting, changing, opening, voter, voters } from '../consensus/log-words.ts';
 
-const admit = (place: number, rest: Partial<ReturnType<typeof crossroad>> = {}): Command => ({
+const admit = (index: number, rest: Partial<ReturnType<typeof crossroad>> = {}): Command => ({
   kind: 'district.admit',
-  node: `n${place}`,
-  store: `sn${place}`,
-  intersection: { ...crossroad(place), ...rest },
+  node: `n${index}`,
+  store: `sn${index}`,
+  intersection: { ...crossroad(index), ...rest },
   links: [],
 });
 const dismiss = (node: string): Command => ({ kind: 'district.dismiss', node });
-const reached = (...commands: Command[]): State => commands.reduce(apply, initialState(voters));
-const plan = (...places: number[]): Command => ({
+const stateWith = (...commands: Command[]): State => commands.reduce(apply, initialState(voters));
+const plan = (...indices: number[]): Command => ({
   kind: 'plan.adopt',
   plan: {
     id: 'p',
     cycleS: 10,
-    intersections: places.map((place) => ({
-      id: `x${place}`,
+    intersections: indices.map((index) => ({
+      id: `x${index}`,
       offsetS: 0,
       splits: [
         { stage: 'ns', splitS: 5 },
@@ -42,28 +42,28 @@ const plan = (...places: number[]): Command => ({
 
 describe('the replicated state', () => {
   test('is not changed by the opening of a term', () => {
-    expect(reached(opening('a'))).toEqual(initialState(voters));
+    expect(stateWith(opening('a'))).toEqual(initialState(voters));
   });
 
   test('keeps its members sorted, regardless of the order of admission', () => {
-    expect(reached(admit(2), admit(1))).toEqual(reached(admit(1), admit(2)));
+    expect(stateWith(admit(2), admit(1))).toEqual(stateWith(admit(1), admit(2)));
   });
 
   test('replaces a member that is admitted again with a new store', () => {
-    const { members } = reached(admitting('c'), admitting('c', 'anew'));
+    const { members } = stateWith(admitting('c'), admitting('c', 'anew'));
     expect(members).toEqual([{ node: 'c', store: 'anew', links: [] }]);
   });
 
   test('drops an intersection and its part of the plan when its last node is dismissed', () => {
-    const state = reached(admit(1), admit(2), plan(1, 2), dismiss('n2'));
+    const state = stateWith(admit(1), admit(2), plan(1, 2), dismiss('n2'));
     expect(intersectionsOf(state).map(({ id }) => id)).toEqual(['x1']);
     expect(state.plan?.intersections.map(({ id }) => id)).toEqual(['x1']);
   });
 
   test('is not changed by an invalid command', () => {
-    const state = reached(admit(1));
+    const state = stateWith(admit(1));
     for (const command of [dismiss('x'), changing([voter('b')]), plan(9)]) {
-      expect(problemsOf(state, command)).not.toEqual([]);
+      expect(validateCommand(state, command)).not.toEqual([]);
       expect(apply(state, command)).toBe(state);
     }
   });
@@ -71,10 +71,10 @@ describe('the replicated state', () => {
 
 describe('a command is rejected', () => {
   test.each<[string, State, Command, RegExp]>([
-    ['if it dismisses a node that is not a member', reached(), dismiss('x'), /x is not a member/],
+    ['if it dismisses a node that is not a member', stateWith(), dismiss('x'), /x is not a member/],
     [
       'if it admits a node with an intersection that another node serves',
-      reached(),
+      stateWith(),
       {
         ...admit(1),
         node: 'n2',
@@ -83,7 +83,7 @@ describe('a command is rejected', () => {
     ],
     [
       'if it describes a registered intersection differently',
-      reached(admit(1)),
+      stateWith(admit(1)),
       admit(1, {
         position: [9, 9],
       }),
@@ -91,7 +91,7 @@ describe('a command is rejected', () => {
     ],
     [
       'if it moves a node to another intersection',
-      reached(admit(1)),
+      stateWith(admit(1)),
       {
         ...admit(2, { node: 'n1' }),
         node: 'n1',
@@ -100,21 +100,21 @@ describe('a command is rejected', () => {
     ],
     [
       'if it contains a stage with conflicting signal groups',
-      reached(),
+      stateWith(),
       admit(1, {
         stages: [{ id: 'all', green: ['NS', 'EW'] }],
       }),
       /NS.*EW|EW.*NS/,
     ],
-    ['if it adopts a plan for an unknown intersection', reached(), plan(1), /x1/],
+    ['if it adopts a plan for an unknown intersection', stateWith(), plan(1), /x1/],
   ])('%s', (_, state, command, problem) => {
-    expect(problemsOf(state, command).join('; ')).toMatch(problem);
+    expect(validateCommand(state, command).join('; ')).toMatch(problem);
   });
 });
 
 describe('voters', () => {
-  const state = reached(...['a', 'b', 'c', 'd'].map((node) => admitting(node)));
-  const problems = (...next: ReturnType<typeof voter>[]) => problemsOf(state, changing(next));
+  const state = stateWith(...['a', 'b', 'c', 'd'].map((node) => admitting(node)));
+  const problems = (...next: ReturnType<typeof voter>[]) => validateCommand(state, changing(next));
   const [a, b, c, d] = ['a', 'b', 'c', 'd'].map((node) => voter(node)) as [
     ReturnType<typeof voter>,
     ReturnType<typeof voter>,
@@ -142,8 +142,8 @@ describe('voters', () => {
   });
 
   test('may include one node twice until its lost store is removed', () => {
-    const anew = apply(state, admitting('c', 'anew'));
-    expect(problemsOf(anew, changing([a, b, c, voter('c', 'anew')]))).toEqual([]);
+    const readmitted = apply(state, admitting('c', 'anew'));
+    expect(validateCommand(readmitted, changing([a, b, c, voter('c', 'anew')]))).toEqual([]);
   });
 
   test('are kept sorted', () => {
@@ -164,30 +164,30 @@ describe('preemptions', () => {
   const idsOf = (state: State) => state.preemptions?.map(({ id }) => id);
 
   test('are listed in call order, and a repeated call moves to the end', () => {
-    const state = reached(admit(1), call('b'), call('a'), call('b'));
+    const state = stateWith(admit(1), call('b'), call('a'), call('b'));
     expect(idsOf(state)).toEqual(['a', 'b']);
   });
 
   test('leave the state unchanged once they are cleared', () => {
-    expect(reached(admit(1), call('a'), clear('a'))).toEqual(reached(admit(1)));
+    expect(stateWith(admit(1), call('a'), clear('a'))).toEqual(stateWith(admit(1)));
   });
 
   test('are limited in number: the oldest one is dropped', () => {
     const calls = Array.from({ length: PREEMPTIONS_MAX + 1 }, (_, k) => call(`c${k}`));
-    const ids = idsOf(reached(admit(1), ...calls));
+    const ids = idsOf(stateWith(admit(1), ...calls));
     expect(ids).toHaveLength(PREEMPTIONS_MAX);
     expect(ids?.[0]).toBe('c1');
   });
 
   test('are removed together with their intersection', () => {
     const away = call('a', { intersection: 'x2' });
-    expect(idsOf(reached(admit(1), admit(2), call('b'), away, dismiss('n2')))).toEqual(['b']);
+    expect(idsOf(stateWith(admit(1), admit(2), call('b'), away, dismiss('n2')))).toEqual(['b']);
   });
 
   test('are not changed by a priority call', () => {
-    const state = reached(admit(1), call('a'));
-    const favour = { id: 't', intersection: 'x1', group: 'EW', forS: 30 };
-    expect(apply(state, { kind: 'priority.call', ...favour })).toBe(state);
+    const state = stateWith(admit(1), call('a'));
+    const priority = { id: 't', intersection: 'x1', group: 'EW', forS: 30 };
+    expect(apply(state, { kind: 'priority.call', ...priority })).toBe(state);
   });
 
   test.each<[Command, RegExp]>([
@@ -199,8 +199,8 @@ describe('preemptions', () => {
     ],
     [clear('a'), /^no active preemption with id a$/],
   ])('%j is rejected', (command, reason) => {
-    const state = reached(admit(1));
-    const problems = problemsOf(state, command);
+    const state = stateWith(admit(1));
+    const problems = validateCommand(state, command);
     expect(problems).toHaveLength(1);
     expect(problems[0]).toMatch(reason);
     expect(apply(state, command)).toBe(state);
@@ -211,15 +211,15 @@ describe('the state after an event', () => {
   const entry = { type: 'replica.committed' as const, index: 1, term: 1, command: admit(1) };
 
   test('is the state that the replica includes in the event', () => {
-    const state = reached(admit(1));
-    expect(stateAfter(reached(), { ...entry, state })).toBe(state);
+    const state = stateWith(admit(1));
+    expect(applyEventToState(stateWith(), { ...entry, state })).toBe(state);
   });
   test('is computed from the command if the event includes no state', () => {
-    expect(stateAfter(reached(), entry)).toEqual(reached(admit(1)));
+    expect(applyEventToState(stateWith(), entry)).toEqual(stateWith(admit(1)));
   });
   test('is the restored state if the event is a snapshot', () => {
-    const state = reached(admit(2));
-    expect(stateAfter(reached(), { type: 'replica.restored', index: 1, term: 1, state })).toBe(
+    const state = stateWith(admit(2));
+    expect(applyEventToState(stateWith(), { type: 'replica.restored', index: 1, term: 1, state })).toBe(
       state,
     );
   });

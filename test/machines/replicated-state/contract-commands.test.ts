@@ -5,9 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { FORMER_MAX } from '../../../protocol/cluster/timing-change.ts';
+import { FORMER_CONTRACTS_MAX } from '../../../protocol/cluster/timing-change.ts';
 import {
-  agreed,
+  stateWith,
   change,
   first,
   prepare,
@@ -15,18 +15,18 @@ import {
   second,
   switching,
   third,
-  verdict,
+  problemText,
   withdraw,
 } from '../consensus/contract-words.ts';
 import { admitting } from '../consensus/log-words.ts';
 
 describe('the cluster configuration', () => {
   test('is not in the replicated state before the first change', () => {
-    expect(agreed().contract).toBeUndefined();
+    expect(stateWith().contract).toBeUndefined();
   });
 
   test('stays active while a change is prepared, and no member is ready initially', () => {
-    expect(agreed(prepare()).contract).toEqual({
+    expect(stateWith(prepare()).contract).toEqual({
       version: 1,
       timing: first,
       former: [],
@@ -36,34 +36,34 @@ describe('the cluster configuration', () => {
   });
 
   test('is unaffected by a duplicate prepare command, which retains the ready members', () => {
-    const state = agreed(prepare(), ready('a'), prepare());
+    const state = stateWith(prepare(), ready('a'), prepare());
     expect(state.contract?.next?.ready).toEqual([{ node: 'a', store: 'sa' }]);
     expect(state.contract?.version).toBe(1);
   });
 
   test('is replaced by the switch, and the former configuration is recorded', () => {
-    const { contract } = agreed(...change());
+    const { contract } = stateWith(...change());
     expect(contract).toMatchObject({ version: 2, timing: second, former: [first] });
     expect(contract?.next).toBeUndefined();
   });
 
   test('keeps its timing when the change is withdrawn', () => {
-    const { contract } = agreed(prepare(), ready('a'), withdraw());
+    const { contract } = stateWith(prepare(), ready('a'), withdraw());
     expect(contract).toMatchObject({ version: 2, timing: first, former: [] });
     expect(contract?.next).toBeUndefined();
   });
 
   test('retains the longest lease permanently, and a limited number of former configurations', () => {
-    const steps = Array.from({ length: FORMER_MAX + 2 }, (_, k) => ({ ...first, beatMs: 319 - k }));
+    const steps = Array.from({ length: FORMER_CONTRACTS_MAX + 2 }, (_, k) => ({ ...first, beatMs: 319 - k }));
     const all = [first, second, ...steps, first];
-    const state = agreed(...all.slice(1).flatMap((to, k) => change(to, all[k])));
+    const state = stateWith(...all.slice(1).flatMap((to, k) => change(to, all[k])));
     expect(state.contract).toMatchObject({ timing: first, longest: { leaseMs: 1100 } });
     // A configuration that becomes active again is removed from the list of former configurations.
-    expect(state.contract?.former).toEqual(steps.slice(-FORMER_MAX));
+    expect(state.contract?.former).toEqual(steps.slice(-FORMER_CONTRACTS_MAX));
   });
 
   test('is retained when a member is dismissed', () => {
-    const state = agreed(...change(), { kind: 'district.dismiss', node: 'c' });
+    const state = stateWith(...change(), { kind: 'district.dismiss', node: 'c' });
     expect(state.contract?.timing).toEqual(second);
   });
 });
@@ -73,64 +73,64 @@ describe('a command is rejected', () => {
   test.each<[string, State, Command, string]>([
     [
       'if it prepares a change from a configuration that is not active',
-      agreed(...change()),
+      stateWith(...change()),
       prepare(third, first),
       'the district uses a different cluster configuration: beatMs 320 → 300, leaseMs 1000 → 1100',
     ],
     [
       'if it prepares a change while another is in progress',
-      agreed(prepare()),
+      stateWith(prepare()),
       prepare(third),
       'another configuration change is in progress: beatMs 320 → 300, leaseMs 1000 → 1100',
     ],
     [
       'if it prepares an invalid configuration',
-      agreed(),
+      stateWith(),
       prepare({ ...first, retryMs: 1000 }),
       'timing.retryMs: must be less than leaseMs, or a lease round expires before it can be retried (is 1000)',
     ],
-    ['if it reports readiness while no change is pending', agreed(), ready('a'), none],
-    ['if it reports readiness for a different change', agreed(prepare()), ready('a', third), none],
+    ['if it reports readiness while no change is pending', stateWith(), ready('a'), none],
+    ['if it reports readiness for a different change', stateWith(prepare()), ready('a', third), none],
     [
       'if it reports readiness for a node that is not a member',
-      agreed(prepare()),
+      stateWith(prepare()),
       ready('x'),
       'x with store sx is not a member',
     ],
     [
       'if it reports readiness for a lost store',
-      agreed(prepare()),
+      stateWith(prepare()),
       ready('a', second, 'old'),
       'a with store old is not a member',
     ],
-    ['if it switches without a prepare phase', agreed(), switching(), none],
+    ['if it switches without a prepare phase', stateWith(), switching(), none],
     [
       'if it switches to a configuration other than the prepared one',
-      agreed(prepare()),
+      stateWith(prepare()),
       switching(third),
       none,
     ],
     [
       'if it switches after the change was withdrawn',
-      agreed(prepare(), withdraw()),
+      stateWith(prepare(), withdraw()),
       switching(),
       none,
     ],
     [
       'if it switches while a member is neither ready nor listed as absent',
-      agreed(prepare(), ready('a')),
+      stateWith(prepare(), ready('a')),
       switching(second, 'b'),
       'c has not reported that it is ready',
     ],
     [
       'if it switches after a ready member has rejoined with a new store',
-      agreed(prepare(), ready('a'), ready('b'), ready('c'), admitting('c', 'anew')),
+      stateWith(prepare(), ready('a'), ready('b'), ready('c'), admitting('c', 'anew')),
       switching(),
       'c has not reported that it is ready',
     ],
-    ['if it withdraws a change that is not pending', agreed(...change()), withdraw(), none],
+    ['if it withdraws a change that is not pending', stateWith(...change()), withdraw(), none],
   ])('%s', (_, state, command, problem) => {
-    expect(verdict(state, command)).toBe(problem);
+    expect(problemText(state, command)).toBe(problem);
     expect(apply(state, command)).toBe(state);
   });
 });

@@ -3,7 +3,7 @@
  * flash interval, `right.rest`).
  */
 import { describe, expect, test } from 'vitest';
-import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
+import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { shared } from '../signal-control/two-stage-intersection.ts';
 
@@ -51,15 +51,15 @@ const base: readonly Command[] = [
     driftPpm: 0,
   },
 ];
-const reached = (...commands: readonly Command[]): State =>
+const stateWith = (...commands: readonly Command[]): State =>
   [...base, ...commands].reduce<State>(apply, { voters: [], members: [] });
 const all = [flash, ready('n1'), ready('n2')];
 
 describe('a flash interval', () => {
   test('is granted and can be extended when all nodes are present and have left normal signal operation', () => {
-    const begun = reached(...all, rest(2_000, 20_000));
+    const begun = stateWith(...all, rest(2_000, 20_000));
     expect(begun.rights?.[0]?.intervals).toHaveLength(2);
-    expect(problemsOf(begun, rest(2_000, 30_000))).toEqual([]);
+    expect(validateCommand(begun, rest(2_000, 30_000))).toEqual([]);
   });
 
   test.each<[string, readonly Command[], Command, string]>([
@@ -101,14 +101,14 @@ describe('a flash interval', () => {
       'the flash interval starts before the grant time',
     ],
   ])('is rejected %s', (_, before, command, problem) => {
-    expect(problemsOf(reached(...before), command).join('; ')).toContain(problem);
+    expect(validateCommand(stateWith(...before), command).join('; ')).toContain(problem);
   });
 
   test('cannot be extended over a green that was granted after it', () => {
     const end: Command = { kind: 'order.end', intersection: 'x' };
-    const state = reached(...all, rest(2_000, 9_000), end, green(9_200, 20_000), ...all);
+    const state = stateWith(...all, rest(2_000, 9_000), end, green(9_200, 20_000), ...all);
     expect(state.rights?.[0]?.intervals).toHaveLength(3);
-    expect(problemsOf(state, rest(2_000, 12_000))).toEqual([
+    expect(validateCommand(state, rest(2_000, 12_000))).toEqual([
       'the flash interval is too close to a green',
     ]);
   });
@@ -117,14 +117,14 @@ describe('a flash interval', () => {
 describe('a green', () => {
   test('is rejected while a flash order is active, and until the cabinets have stopped flashing', () => {
     const end: Command = { kind: 'order.end', intersection: 'x' };
-    const flashing = reached(...all, rest(2_000, 9_000));
-    expect(problemsOf(flashing, green(12_000, 20_000))).toEqual([
+    const flashing = stateWith(...all, rest(2_000, 9_000));
+    expect(validateCommand(flashing, green(12_000, 20_000))).toEqual([
       'a flashing or dark order is active at x',
     ]);
     const ended = apply(flashing, end);
-    expect(problemsOf(ended, green(9_199, 20_000)).join()).toContain(
+    expect(validateCommand(ended, green(9_199, 20_000)).join()).toContain(
       'too close to the conflicting right of',
     );
-    expect(problemsOf(ended, green(9_200, 20_000))).toEqual([]);
+    expect(validateCommand(ended, green(9_200, 20_000))).toEqual([]);
   });
 });

@@ -1,10 +1,10 @@
 /** Tests how each right-of-way command changes the replicated state, and when it is rejected. */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
-import { clearOf, driftMs, settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
+import { computeClearTimeMs, maxDriftMs, computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Timescale } from '../../../protocol/cluster/right-of-way.ts';
-import { RIGHT_KEYS } from '../../../protocol/cluster/timing-change.ts';
+import { RIGHT_OF_WAY_KEYS } from '../../../protocol/cluster/timing-change.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
 import { admissions, admit } from './rights-place.ts';
 import {
@@ -18,30 +18,30 @@ import {
   NODES,
   open,
   PPM,
-  reached,
+  stateWith,
   release,
   spans,
   UP,
-  verdict,
+  problemText,
 } from './rights-words.ts';
 
 describe('a node', () => {
   test('registers each new incarnation, and cannot register an older one', () => {
-    const state = reached(...admissions, enter('n1', 3), enter('n1', 3), enter('n1', 4));
+    const state = stateWith(...admissions, enter('n1', 3), enter('n1', 3), enter('n1', 4));
     expect(state.entered).toEqual([{ node: 'n1', incarnation: 4 }]);
-    expect(verdict(state, enter('n1', 3))).toBe(
+    expect(problemText(state, enter('n1', 3))).toBe(
       'a newer incarnation of n1 is already registered (4)',
     );
   });
 
   test('cannot register unless it serves a shared intersection', () => {
-    expect(verdict(reached(...admissions), enter('n9'))).toBe(
+    expect(problemText(stateWith(...admissions), enter('n9'))).toBe(
       'n9 does not serve a shared intersection',
     );
   });
 
   test('is unregistered when it is dismissed', () => {
-    expect(reached(...UP, dismiss('n2')).entered?.map(({ node }) => node)).toEqual([
+    expect(stateWith(...UP, dismiss('n2')).entered?.map(({ node }) => node)).toEqual([
       'n1',
       'n3',
       'n4',
@@ -49,26 +49,26 @@ describe('a node', () => {
   });
 
   test('that holds rights stays registered when dismissed, so that an older incarnation cannot return', () => {
-    const state = reached(...LIT, enter('n1', 2), dismiss('n1'), admit('n1'));
-    expect(verdict(state, enter('n1', 1))).toBe(
+    const state = stateWith(...LIT, enter('n1', 2), dismiss('n1'), admit('n1'));
+    expect(problemText(state, enter('n1', 1))).toBe(
       'a newer incarnation of n1 is already registered (2)',
     );
-    expect(verdict(state, release())).toBe('this incarnation of n1 is not registered');
+    expect(problemText(state, release())).toBe('this incarnation of n1 is not registered');
   });
 });
 
 describe('a timescale', () => {
-  const chain = (...opens: Command[]) => reached(...LIT, ...opens).timescales?.at(-1)?.related;
-  const grown = (ms: number) => driftMs(ms, PPM);
+  const chain = (...opens: Command[]) => stateWith(...LIT, ...opens).timescales?.at(-1)?.related;
+  const grown = (ms: number) => maxDriftMs(ms, PPM);
 
   test('must be newer than all existing timescales', () => {
-    expect(verdict(reached(...UP), open(1, 2000))).toBe(
+    expect(problemText(stateWith(...UP), open(1, 2000))).toBe(
       'timescale 1 is not newer than timescale 1',
     );
   });
 
   test('must use the values of the active cluster configuration once the configuration has changed', () => {
-    const state = reached(...UP);
+    const state = stateWith(...UP);
     const [scale] = state.timescales as [Timescale];
     const { horizonMs, clockBoundMs, driftPpm } = scale;
     const inForce = {
@@ -77,18 +77,18 @@ describe('a timescale', () => {
       clockBoundMsMax: clockBoundMs,
       clockDriftPpmMax: driftPpm,
     };
-    const judged = (timing: Timing) => {
+    const validateWith = (timing: Timing) => {
       const contract = { version: 2, timing, former: [], longest: timing };
-      return verdict({ ...state, contract }, open(2, 2000));
+      return problemText({ ...state, contract }, open(2, 2000));
     };
     const others =
       'the horizon, clock bound or drift differs from the active cluster configuration';
-    expect(judged(inForce)).toBe('');
-    for (const key of RIGHT_KEYS) expect(judged({ ...inForce, [key]: 1 })).toBe(others);
+    expect(validateWith(inForce)).toBe('');
+    for (const key of RIGHT_OF_WAY_KEYS) expect(validateWith({ ...inForce, [key]: 1 })).toBe(others);
   });
 
   test('cannot be related to an unknown timescale', () => {
-    expect(verdict(reached(...UP), open(3, 2000, [2, 5]))).toBe('no timescale 2');
+    expect(problemText(stateWith(...UP), open(3, 2000, [2, 5]))).toBe('no timescale 2');
   });
 
   test.each<[string, Command[], Kind<'timescale.open'>['to'][]]>([
@@ -123,9 +123,9 @@ describe('a timescale', () => {
   });
 
   test('is discarded when it is not the newest and has no rights of way', () => {
-    const state = reached(...UP, open(2, 5000, [1, 7]));
+    const state = stateWith(...UP, open(2, 5000, [1, 7]));
     expect(state.timescales?.map(({ term }) => term)).toEqual([2]);
-    const lit = reached(...LIT, open(2, 5000, [1, 7]), open(3, 6000, [2, 7]));
+    const lit = stateWith(...LIT, open(2, 5000, [1, 7]), open(3, 6000, [2, 7]));
     expect(lit.timescales?.map(({ term }) => term)).toEqual([1, 3]);
   });
 });
@@ -137,7 +137,7 @@ describe('the earliest safe start after a right of way that ends at 10,000 ms', 
     [
       'includes the error bound of 7 ms and the drift on the next timescale',
       [open(2, 5000, [1, 7])],
-      5000 + (5000 + GAP + 7) / (1 - driftMs(1, PPM)),
+      5000 + (5000 + GAP + 7) / (1 - maxDriftMs(1, PPM)),
     ],
     [
       'is the start of a timescale that was opened after the right had ended',
@@ -147,24 +147,24 @@ describe('the earliest safe start after a right of way that ends at 10,000 ms', 
     [
       'is derived from the horizon on an unrelated timescale',
       [open(2, -70_000)],
-      -70_000 + H + driftMs(H, 1.5 * PPM) + GAP,
+      -70_000 + H + maxDriftMs(H, 1.5 * PPM) + GAP,
     ],
     [
       'includes both error bounds and the drift after a chain of two timescales',
       [open(2, 5000, [1, 7]), open(3, 9000, [2, 11])],
-      9000 + (1000 + GAP + 18 + driftMs(4000, PPM)) / (1 - driftMs(1, PPM)),
+      9000 + (1000 + GAP + 18 + maxDriftMs(4000, PPM)) / (1 - maxDriftMs(1, PPM)),
     ],
   ])('%s', (_, opens, clearMs) => {
-    expect(clearOf(reached(...LIT, ...opens), right)).toBeCloseTo(clearMs, 6);
+    expect(computeClearTimeMs(stateWith(...LIT, ...opens), right)).toBeCloseTo(clearMs, 6);
   });
 
   test('is infinite if the timescale of the right is unknown', () => {
-    expect(clearOf(reached(...LIT), { term: 9, untilMs: 0 })).toBe(Number.POSITIVE_INFINITY);
+    expect(computeClearTimeMs(stateWith(...LIT), { term: 9, untilMs: 0 })).toBe(Number.POSITIVE_INFINITY);
   });
 });
 
 describe('a release', () => {
-  const released = (...commands: Command[]) => spans(reached(...LIT, ...commands));
+  const released = (...commands: Command[]) => spans(stateWith(...LIT, ...commands));
 
   test.each<[string, Command[], string]>([
     ['shortens the right of way', [release()], 'a1 1000–5000'],
@@ -227,8 +227,8 @@ describe('a release', () => {
       'n1 is not the holder of signal group z',
     ],
   ])('%s is rejected', (_, given, command, problem) => {
-    const state = reached(...given);
-    expect(verdict(state, command)).toBe(problem);
+    const state = stateWith(...given);
+    expect(problemText(state, command)).toBe(problem);
     expect(apply(state, command)).toBe(state);
   });
 
@@ -242,21 +242,21 @@ describe('a release', () => {
     if (!intersection) throw new Error('the admission has no intersection');
     const nodes = { a: 'n2', b: 'n1', c: 'n3', d: 'n4' };
     const described = { intersection: { ...intersection, nodes } };
-    const anew = NODES.map((node): Command => ({ ...first, node, store: node, ...described }));
-    const state = reached(...LIT, ...NODES.map(dismiss), ...anew, ...NODES.map((n) => enter(n, 2)));
-    expect(verdict(state, release({ node: 'n2', incarnation: 2 }))).toBe(
+    const readmissions = NODES.map((node): Command => ({ ...first, node, store: node, ...described }));
+    const state = stateWith(...LIT, ...NODES.map(dismiss), ...readmissions, ...NODES.map((n) => enter(n, 2)));
+    expect(problemText(state, release({ node: 'n2', incarnation: 2 }))).toBe(
       'n2 is not the holder of signal group a',
     );
-    expect(verdict(state, grantAt(2000, [['a', 1000, 12_000]]))).toBe(
+    expect(problemText(state, grantAt(2000, [['a', 1000, 12_000]]))).toBe(
       'a: the right of way is held by n1',
     );
-    expect(verdict(state, release({ incarnation: 2 }))).toBe('');
+    expect(problemText(state, release({ incarnation: 2 }))).toBe('');
   });
 });
 
 describe('settling', () => {
   test('lasts for the horizon plus the clock bound, even with maximum clock drift', () => {
-    const settleMs = settlingMs(lan());
+    const settleMs = computeSettlingTimeMs(lan());
     const drift = lan().clockDriftPpmMax / 1e6;
     const litMs = lan().rightHorizonMs + lan().clockBoundMsMax;
     // Worst case: the node's clock is as fast as allowed, and the timescale is as slow as allowed.

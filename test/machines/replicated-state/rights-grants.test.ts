@@ -1,7 +1,7 @@
 /** Tests which grants of a right of way are accepted, and why the others are rejected. */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
-import { clearOf, rightOf } from '../../../machines/replicated-state/right-of-way.ts';
+import { computeClearTimeMs, rightOf } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
 import { admissions } from './rights-place.ts';
@@ -15,11 +15,11 @@ import {
   NODES,
   open,
   type Rest,
-  reached,
+  stateWith,
   release,
   spans,
   UP,
-  verdict,
+  problemText,
 } from './rights-words.ts';
 
 describe('a grant', () => {
@@ -30,49 +30,49 @@ describe('a grant', () => {
   test.each<[string, State, Command, string]>([
     [
       'for an intersection that no node serves',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(1000, [['a', 1000, 2000]], { intersection: 'y' }),
       'no shared intersection y',
     ],
     [
       'on a timescale that is not the newest',
-      reached(...UP, open(2, 2000, [1, 7])),
+      stateWith(...UP, open(2, 2000, [1, 7])),
       grantAt(3000, [['a', 3000, 4000]]),
       'timescale 1 is not the newest',
     ],
     [
       'before any timescale is opened',
-      reached(...admissions),
+      stateWith(...admissions),
       grantAt(1000, [['a', 1000, 2000]]),
       'timescale 1 is not the newest',
     ],
     [
       'with a grant time before the start of its timescale',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(999, [['a', 1000, 2000]]),
       'the grant time 999 ms is before the start of its timescale',
     ],
     [
       'for an unknown signal group',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(1000, [['z', 1000, 2000]]),
       'no group z',
     ],
     [
       'that does not end after it starts',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(1000, [['a', 2000, 2000]]),
       'a: the right of way must end after it starts',
     ],
     [
       'that starts in the past',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(5000, [['a', 4999, 6000]]),
       'a: the right of way starts before the grant time',
     ],
     [
       'that lists a signal group twice',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
         ['a', 3000, 4000],
@@ -81,7 +81,7 @@ describe('a grant', () => {
     ],
     [
       'for two conflicting signal groups without a sufficient gap',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
         ['b', 1999 + GAP, 4000],
@@ -90,87 +90,87 @@ describe('a grant', () => {
     ],
     [
       'that starts too soon after a conflicting right of way',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['b', 9999 + GAP, 12_000]]),
       'b: the right of way is too close to the conflicting right of a',
     ],
     [
       'that ends too close to the start of a conflicting right of way',
-      reached(...UP, grantAt(1000, [['a', 6000, 10_000]])),
+      stateWith(...UP, grantAt(1000, [['a', 6000, 10_000]])),
       grantAt(2000, [['b', 2000, 6001 - GAP]]),
       'b: the right of way is too close to the conflicting right of a',
     ],
     [
       'of a protected green to a signal group that must yield',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['c', 2000, 9000]]),
       'c: the right of way is too close to the conflicting right of a',
     ],
     [
       'that overlaps another right of way of the same signal group',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['a', 9999, 12_000]]),
       'a: the right of way overlaps another right of the same signal group',
     ],
     [
       'that shortens a right of way',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['a', 1000, 9999]]),
       'a: an extension cannot shorten a right of way',
     ],
     [
       'that extends a protected green as a permissive green',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['a', 1000, 12_000, 'permissive']]),
       'a: an extension cannot switch between protected and permissive green',
     ],
     [
       'that extends a released right of way',
-      reached(...LIT, release()),
+      stateWith(...LIT, release()),
       grantAt(2000, [['a', 1000, 12_000]]),
       'a: cannot extend a released right of way',
     ],
     [
       'that extends an expired right of way',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(10_001, [['a', 1000, 12_000]]),
       'a: cannot extend a right of way that has ended',
     ],
     [
       'that extends a right of way too close to a conflicting one',
-      reached(...LIT, grantAt(2000, [['b', 11_000, 12_000]])),
+      stateWith(...LIT, grantAt(2000, [['b', 11_000, 12_000]])),
       grantAt(3000, [['a', 1000, 10_601]]),
       'a: the right of way is too close to the conflicting right of b',
     ],
   ])('%s is rejected', (_, state, command, problem) => {
-    expect(verdict(state, command)).toBe(problem);
+    expect(problemText(state, command)).toBe(problem);
     expect(apply(state, command)).toBe(state);
   });
 
   test.each<[string, State, Command]>([
     [
       'that starts twice the clock bound after a conflicting right of way',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['b', 10_000 + GAP, 12_000]]),
     ],
     [
       'that ends twice the clock bound before a conflicting right of way',
-      reached(...UP, grantAt(1000, [['a', 6000, 10_000]])),
+      stateWith(...UP, grantAt(1000, [['a', 6000, 10_000]])),
       grantAt(2000, [['b', 2000, 6000 - GAP]]),
     ],
     [
       'that overlaps the right of way of a compatible signal group',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['d', 2000, 9000]]),
     ],
     [
       'of a permissive green that overlaps the signal group it yields to',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['c', 2000, 9000, 'permissive']]),
     ],
     [
       'for two conflicting signal groups in sequence',
-      reached(...UP),
+      stateWith(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
         ['b', 2000 + GAP, 4000],
@@ -178,29 +178,29 @@ describe('a grant', () => {
     ],
     [
       'that starts exactly when the previous right of the same signal group ends',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(2000, [['a', 10_000, 12_000]]),
     ],
     [
       'that extends a right of way exactly at its end time',
-      reached(...LIT),
+      stateWith(...LIT),
       grantAt(10_000, [['a', 1000, 12_000]]),
     ],
     [
       'that overlaps a right of the same signal group on another timescale',
-      reached(...LIT, open(2, 2000)),
+      stateWith(...LIT, open(2, 2000)),
       grantAt(3000, [['a', 3000, 12_000]], { term: 2 }),
     ],
   ])('%s is accepted', (_, state, command) => {
-    expect(verdict(state, command)).toBe('');
+    expect(problemText(state, command)).toBe('');
   });
 
   test('extends the right of way that has the same start time', () => {
-    expect(spans(reached(...LIT, grantAt(2000, [['a', 1000, 12_000]])))).toEqual(['a1 1000–12000']);
+    expect(spans(stateWith(...LIT, grantAt(2000, [['a', 1000, 12_000]])))).toEqual(['a1 1000–12000']);
   });
 
   test('records the holder of the right of way', () => {
-    expect(rightOf(reached(...LIT), 'x')?.intervals).toEqual<Interval[]>([
+    expect(rightOf(stateWith(...LIT), 'x')?.intervals).toEqual<Interval[]>([
       {
         group: 'a',
         node: 'n1',
@@ -214,23 +214,23 @@ describe('a grant', () => {
   });
 
   test('is checked against an older timescale by the relation to it, or by the horizon if there is none', () => {
-    const related = reached(...LIT, open(2, 5000, [1, 7]));
-    const clearMs = clearOf(related, { term: 1, untilMs: 10_000 });
+    const related = stateWith(...LIT, open(2, 5000, [1, 7]));
+    const clearMs = computeClearTimeMs(related, { term: 1, untilMs: 10_000 });
     const at = (fromMs: number) => grantAt(6000, [['b', fromMs, 20_000]], { term: 2 });
-    expect(verdict(related, at(clearMs - 0.01))).toBe(
+    expect(problemText(related, at(clearMs - 0.01))).toBe(
       'b: the right of way is too close to the conflicting right of a',
     );
-    expect(verdict(related, at(clearMs))).toBe('');
-    const unrelated = reached(...LIT, open(2, 5000));
-    expect(verdict(unrelated, at(clearMs))).toBe(
+    expect(problemText(related, at(clearMs))).toBe('');
+    const unrelated = stateWith(...LIT, open(2, 5000));
+    expect(problemText(unrelated, at(clearMs))).toBe(
       'b: the right of way is too close to the conflicting right of a',
     );
   });
 
   test('removes only the rights of way that can no longer overlap with new ones', () => {
     const atClear = (nowMs: number) => grantAt(nowMs, [['d', nowMs, nowMs + 1000]]);
-    expect(spans(reached(...LIT, atClear(9999 + GAP)))).toContain('a1 1000–10000');
-    expect(spans(reached(...LIT, atClear(10_000 + GAP)))).toEqual(['d1 10400–11400']);
+    expect(spans(stateWith(...LIT, atClear(9999 + GAP)))).toContain('a1 1000–10000');
+    expect(spans(stateWith(...LIT, atClear(10_000 + GAP)))).toEqual(['d1 10400–11400']);
   });
 
   describe('is limited to one horizon', () => {
@@ -252,8 +252,8 @@ describe('a grant', () => {
         5000 + H,
       ],
     ])('%s', (_, present, mostMs) => {
-      expect(verdict(reached(...UP), at(mostMs, present))).toBe('');
-      expect(verdict(reached(...UP), at(mostMs + 1, present))).toMatch(
+      expect(problemText(stateWith(...UP), at(mostMs, present))).toBe('');
+      expect(problemText(stateWith(...UP), at(mostMs + 1, present))).toMatch(
         /^the end time \d+ ms is more than one horizon after/,
       );
     });
@@ -277,14 +277,14 @@ describe('a grant', () => {
       ],
       ['dismissed nodes', [...UP, dismiss('n3')], seen(5000, 5000, 5000)],
     ])('and is rejected if it relies on the presence of %s', (_, given, present) => {
-      expect(verdict(reached(...given), at(6000, present))).toBe(
+      expect(problemText(stateWith(...given), at(6000, present))).toBe(
         'the end time 6000 ms is more than one horizon after a majority of n1, n2, n3, n4 was last known to be present',
       );
     });
 
     test('even when it extends a right of way', () => {
       const extension = grantAt(2000, [['a', 1000, 1001 + H]], far(3));
-      expect(verdict(reached(...LIT), extension)).toMatch(
+      expect(problemText(stateWith(...LIT), extension)).toMatch(
         /^the end time 46001 ms is more than one horizon after/,
       );
     });

@@ -50,7 +50,7 @@ interface Light {
  * True if two signal groups may be lit together. Implemented independently of the code under test,
  * so that it can serve as an oracle.
  */
-export const isTogether = (a: Light, b: Light): boolean => {
+export const areCompatible = (a: Light, b: Light): boolean => {
   const pair = [a.group, b.group].sort().join('');
   const yielding = [a, b].find((lit) => lit.group === 'c');
   return pair === 'ac'

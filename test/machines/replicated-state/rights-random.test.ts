@@ -8,21 +8,21 @@
 import { expect, test } from 'vitest';
 import * as state from '../../../machines/replicated-state/apply-command.ts';
 import * as rights from '../../../machines/replicated-state/right-of-way.ts';
-import { RightsWorld, STEPS } from './rights-world.ts';
+import { RightsSimulation, STEPS } from './rights-world.ts';
 
 /** `RIGHTS_SEEDS=50` runs fifty times as many simulations. */
-const MORE = Number(process.env['RIGHTS_SEEDS'] ?? 1);
-const WORLDS = 1000 * MORE;
+const SEED_FACTOR = Number(process.env['RIGHTS_SEEDS'] ?? 1);
+const SIMULATIONS = 1000 * SEED_FACTOR;
 
 test('two conflicting signal groups are never lit together in any simulation', {
-  timeout: 120_000 * MORE,
+  timeout: 120_000 * SEED_FACTOR,
 }, () => {
   let granted = 0;
-  for (let seed = 1; seed <= WORLDS; seed += 1) {
-    const world = new RightsWorld({ state, rights }, seed);
-    expect({ seed, wrong: world.run(STEPS) }).toEqual({ seed, wrong: undefined });
-    granted += world.granted;
+  for (let seed = 1; seed <= SIMULATIONS; seed += 1) {
+    const simulation = new RightsSimulation({ state, rights }, seed);
+    expect({ seed, wrong: simulation.run(STEPS) }).toEqual({ seed, wrong: undefined });
+    granted += simulation.granted;
   }
   // Simulations without any grants would pass trivially.
-  expect(granted).toBeGreaterThan(8 * WORLDS);
+  expect(granted).toBeGreaterThan(8 * SIMULATIONS);
 });

@@ -7,7 +7,7 @@
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import { type Copy, copyOf, type Sabotage } from '../../simulation/model-checker/sabotaged-copy.ts';
-import { type House, RightsWorld, STEPS } from './rights-world.ts';
+import { type Rules, RightsSimulation, STEPS } from './rights-world.ts';
 
 const file = 'machines/replicated-state/right-of-way.ts';
 const cases: Record<string, Omit<Sabotage, 'file'>> = {
@@ -91,23 +91,23 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
 };
 
 /** Maximum number of simulations per test. Every broken rule is detected in fewer. */
-const WORLDS_MAX = 4000;
+const SIMULATIONS_MAX = 4000;
 /**
  * Timeout per test. Detection takes one or two seconds, but the CPU may be shared with other tests.
  */
-const SABOTAGE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 const copies: Copy[] = [];
 afterAll(() => {
   for (const copy of copies) copy.remove();
 });
 
-const brokenBy = async (sabotage: Omit<Sabotage, 'file'>): Promise<House> => {
+const loadSabotagedRules = async (sabotage: Omit<Sabotage, 'file'>): Promise<Rules> => {
   const copy = copyOf({ file, ...sabotage });
   copies.push(copy);
   return {
-    state: (await copy.load('machines/replicated-state/apply-command.ts')) as House['state'],
-    rights: (await copy.load('machines/replicated-state/right-of-way.ts')) as House['rights'],
+    state: (await copy.load('machines/replicated-state/apply-command.ts')) as Rules['state'],
+    rights: (await copy.load('machines/replicated-state/right-of-way.ts')) as Rules['rights'],
   };
 };
 
@@ -115,13 +115,13 @@ describe('two conflicting signal groups are lit together when', () => {
   test.each(Object.entries(cases))(
     '%s',
     async (_, sabotage) => {
-      const house = await brokenBy(sabotage);
-      let wrong: string | undefined;
-      for (let seed = 1; wrong === undefined && seed <= WORLDS_MAX; seed += 1) {
-        wrong = new RightsWorld(house, seed).run(STEPS);
+      const rules = await loadSabotagedRules(sabotage);
+      let violation: string | undefined;
+      for (let seed = 1; violation === undefined && seed <= SIMULATIONS_MAX; seed += 1) {
+        violation = new RightsSimulation(rules, seed).run(STEPS);
       }
-      expect(wrong).toMatch(/^n\d\.\d+ by .* and n\d\.\d+ by .* for [\d.e-]+ ms$/);
+      expect(violation).toMatch(/^n\d\.\d+ by .* and n\d\.\d+ by .* for [\d.e-]+ ms$/);
     },
-    SABOTAGE_MS,
+    TIMEOUT_MS,
   );
 });

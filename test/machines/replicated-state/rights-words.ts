@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import {
   apply,
   initialState,
-  problemsOf,
+  validateCommand,
 } from '../../../machines/replicated-state/apply-command.ts';
 import { rightOf } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
@@ -75,10 +75,10 @@ export const release = (rest: Partial<Kind<'right.release'>> = {}): Command => (
   ...rest,
 });
 
-export const reached = (...commands: Command[]): State => {
+export const stateWith = (...commands: Command[]): State => {
   let state = initialState([]);
   for (const command of commands) {
-    expect(problemsOf(state, command)).toEqual([]);
+    expect(validateCommand(state, command)).toEqual([]);
     state = apply(state, command);
   }
   return state;
@@ -87,7 +87,7 @@ export const spans = (state: State) =>
   (rightOf(state, 'x')?.intervals ?? []).map(
     ({ group, term, fromMs, untilMs }) => `${group}${term} ${fromMs}–${untilMs}`,
   );
-export const verdict = (state: State, command: Command) => problemsOf(state, command).join('; ');
+export const problemText = (state: State, command: Command) => validateCommand(state, command).join('; ');
 
 /**
  * The four nodes are admitted and registered. The timescale of term 1 starts at 1000 ms and equals

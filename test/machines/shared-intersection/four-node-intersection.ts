@@ -6,14 +6,14 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval, RightOfWay, Timescale } from '../../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { sharedTown } from '../../../simulation/district/shared-town.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
 
 export const timing = lan();
 /**
  * An intersection with signal groups N, E, S, W and `walk`, and stages `ns` (including `walk`) and
  * `ew`.
  */
-export const crossing = sharedTown([4]).intersections[0] as Intersection;
+export const crossing = createSharedDistrict([4]).intersections[0] as Intersection;
 export const NODES = ['n1n', 'n1e', 'n1s', 'n1w'] as const;
 export const BOUND_MS = timing.clockBoundMsMax;
 /** Time from the end of N's green to the end of its right of way. */
@@ -57,7 +57,7 @@ export const lastStage = (more: Partial<RightOfWay['last']> = {}): RightOfWay['l
   ...more,
 });
 
-interface Agreed {
+interface StateOptions {
   readonly intervals?: readonly Interval[];
   readonly last?: RightOfWay['last'];
   readonly timescales?: readonly Timescale[];
@@ -67,13 +67,13 @@ interface Agreed {
 }
 
 /** Creates the replicated state of the shared intersection. */
-export const agreed = ({
+export const replicatedState = ({
   intervals = [],
   last = lastStage(),
   timescales = [timescale(1)],
   entered = NODES,
   members = NODES,
-}: Agreed = {}): State => ({
+}: StateOptions = {}): State => ({
   voters: [],
   members: members.map((node) => ({ node, store: node, intersection: crossing, links: [] })),
   entered: entered.map((node) => ({ node, incarnation: 1 })),

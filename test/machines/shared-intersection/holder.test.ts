@@ -3,14 +3,14 @@
  * sequences that it sends to its lamp driver.
  */
 import { describe, expect, test } from 'vitest';
-import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import { holderMachine } from '../../../machines/shared-intersection/holder.ts';
-import type { Emitted, Show } from '../../../protocol/cluster/event.ts';
-import { town } from '../../../simulation/district/town.ts';
-import { only, Play } from '../play.ts';
+import type { Emitted, ShowLampsRequest } from '../../../protocol/cluster/event.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
+import { only, MachineRunner } from '../play.ts';
 import { isPlain } from '../table.ts';
 import {
-  agreed,
+  replicatedState,
   committed,
   crossing,
   interval,
@@ -21,8 +21,8 @@ import {
   timing,
 } from './four-node-intersection.ts';
 
-const life = { id: 'n1n', incarnation: 1, timing, filed: timing };
-const input = { ...life, intersection: crossing, settled: null };
+const identity = { id: 'n1n', incarnation: 1, timing, filed: timing };
+const input = { ...identity, intersection: crossing, settled: null };
 const formed = { type: 'genesis.formed', group: 'g' } as const;
 const ready = { type: 'lamps.ready' } as const;
 const synced = (term = 1, { offsetMs = 0, boundMs = 1 } = {}) =>
@@ -33,63 +33,63 @@ const written = (owner = 'holder') => ({ type: 'storage.written', owner, ticket:
 const accepted = (ticket: number) => ({ type: 'lamps.accepted', ticket }) as const;
 const enter = (incarnation = 1) => committed({ kind: 'right.enter', node: 'n1n', incarnation });
 
-type Playing = Play<typeof holderMachine>;
-const played = (more: Partial<typeof input> | { settled: string } = {}): Playing =>
-  new Play(holderMachine, { ...input, ...more }, { nowMs: 1_000 });
+type Runner = MachineRunner<typeof holderMachine>;
+const startNode = (more: Partial<typeof input> | { settled: string } = {}): Runner =>
+  new MachineRunner(holderMachine, { ...input, ...more }, { nowMs: 1_000 });
 
 /** Starts a registered node that holds the given rights of way and has a connected lamp driver. */
-const following = (...intervals: Parameters<typeof interval>[]): Playing => {
-  const play = played({ settled: 'g' });
-  play.hear(synced());
-  play.hear(ready);
-  play.hear(formed);
-  play.hear(restored(agreed({ intervals: intervals.map((one) => interval(...one)) })));
-  return play;
+const following = (...intervals: Parameters<typeof interval>[]): Runner => {
+  const runner = startNode({ settled: 'g' });
+  runner.send(synced());
+  runner.send(ready);
+  runner.send(formed);
+  runner.send(restored(replicatedState({ intervals: intervals.map((one) => interval(...one)) })));
+  return runner;
 };
 
-const standingOf = ({ value }: Playing) =>
+const activeStateOf = ({ value }: Runner) =>
   (value as { active: { standing: string; lamps: string } }).active;
-const shows = (said: readonly Emitted[]): Show[] => only(said, 'lamps.show');
+const shows = (emitted: readonly Emitted[]): ShowLampsRequest[] => only(emitted, 'lamps.show');
 /** Returns the last timeline sent for signal group N, as lamp states with rounded end times. */
-const toldN = (play: Playing) =>
-  shows(play.told.map(({ event }) => event))
+const lastTimelineOfN = (runner: Runner) =>
+  shows(runner.emitted.map(({ event }) => event))
     .at(-1)
     ?.timelines['N']?.map(({ lamp, untilMs }) => `${lamp} ${Math.round(untilMs)}`);
 
 describe('settling', () => {
   test('the machine is inactive unless the node serves a shared intersection', () => {
-    const whole = town(1).intersections[0];
+    const whole = createDistrict(1).intersections[0];
     for (const intersection of [whole, null]) {
-      const play = new Play(holderMachine, { ...input, intersection: intersection ?? null });
-      expect(play.hear(formed)).toEqual([]);
-      expect(play.value).toBe('inactive');
+      const runner = new MachineRunner(holderMachine, { ...input, intersection: intersection ?? null });
+      expect(runner.send(formed)).toEqual([]);
+      expect(runner.value).toBe('inactive');
     }
   });
 
   test('a node that joins a cluster does not count as present until all earlier rights have expired', () => {
-    const play = played();
-    play.hear(formed);
-    expect(only(play.pass(settlingMs(timing) - 1), 'storage.write')).toEqual([]);
-    expect(standingOf(play).standing).toBe('settling');
-    expect(only(play.pass(1), 'storage.write')).toMatchObject([
+    const runner = startNode();
+    runner.send(formed);
+    expect(only(runner.pass(computeSettlingTimeMs(timing) - 1), 'storage.write')).toEqual([]);
+    expect(activeStateOf(runner).standing).toBe('settling');
+    expect(only(runner.pass(1), 'storage.write')).toMatchObject([
       { owner: 'holder', puts: [{ key: 'settled', value: { group: 'g' } }] },
     ]);
-    expect(standingOf(play).standing).toBe('writing');
+    expect(activeStateOf(runner).standing).toBe('writing');
   });
 
   test('settling takes longer than any right of way can last, even with maximum clock drift', () => {
     const slowest = 1 - timing.clockDriftPpmMax / 1e6;
     const fastest = 1 + timing.clockDriftPpmMax / 1e6;
     const lastsMs = ((timing.rightHorizonMs + timing.clockBoundMsMax) / slowest) * fastest;
-    expect(settlingMs(timing)).toBeGreaterThanOrEqual(lastsMs);
+    expect(computeSettlingTimeMs(timing)).toBeGreaterThanOrEqual(lastsMs);
   });
 
   test('a node persists that it has settled before it requests registration', () => {
-    const play = played();
-    play.hear(formed);
-    play.pass(settlingMs(timing));
-    expect(play.hear(written('replica'))).toEqual([]);
-    expect(play.hear(written())).toMatchObject([
+    const runner = startNode();
+    runner.send(formed);
+    runner.pass(computeSettlingTimeMs(timing));
+    expect(runner.send(written('replica'))).toEqual([]);
+    expect(runner.send(written())).toMatchObject([
       { type: 'holder.settled' },
       { type: 'replica.request', command: { kind: 'right.enter', node: 'n1n', incarnation: 1 } },
       { type: 'holder.changed', mode: 'entering' },
@@ -97,98 +97,98 @@ describe('settling', () => {
   });
 
   test('a node that has settled in this cluster registers immediately after a restart', () => {
-    const play = played({ settled: 'g' });
-    expect(only(play.hear(formed), 'holder.settled')).toHaveLength(1);
-    expect(standingOf(play).standing).toBe('entering');
+    const runner = startNode({ settled: 'g' });
+    expect(only(runner.send(formed), 'holder.settled')).toHaveLength(1);
+    expect(activeStateOf(runner).standing).toBe('entering');
   });
 
   test('a node waits for the horizon in its own district file if that is longer than the cluster’s', () => {
-    const play = played({ timing: { ...timing, rightHorizonMs: timing.rightHorizonMs - 10_000 } });
-    play.hear(formed);
-    expect(only(play.pass(settlingMs(timing) - 1), 'storage.write')).toEqual([]);
-    expect(only(play.pass(1), 'storage.write')).toHaveLength(1);
+    const runner = startNode({ timing: { ...timing, rightHorizonMs: timing.rightHorizonMs - 10_000 } });
+    runner.send(formed);
+    expect(only(runner.pass(computeSettlingTimeMs(timing) - 1), 'storage.write')).toEqual([]);
+    expect(only(runner.pass(1), 'storage.write')).toHaveLength(1);
   });
 
   test('a node that settled in a different cluster must settle again', () => {
-    const play = played({ settled: 'another' });
-    expect(only(play.hear(formed), 'holder.settled')).toEqual([]);
-    expect(standingOf(play).standing).toBe('settling');
+    const runner = startNode({ settled: 'another' });
+    expect(only(runner.send(formed), 'holder.settled')).toEqual([]);
+    expect(activeStateOf(runner).standing).toBe('settling');
   });
 });
 
 describe('registration', () => {
   const entering = () => {
-    const play = played({ settled: 'g' });
-    play.hear(synced());
-    play.hear(ready);
-    play.hear(formed);
-    return play;
+    const runner = startNode({ settled: 'g' });
+    runner.send(synced());
+    runner.send(ready);
+    runner.send(formed);
+    return runner;
   };
 
   test('a node retries its request until its registration is committed', () => {
-    const play = entering();
+    const runner = entering();
     for (let k = 0; k < 3; k += 1) {
-      expect(only(play.pass(timing.retryMs), 'replica.request')).toHaveLength(1);
+      expect(only(runner.pass(timing.retryMs), 'replica.request')).toHaveLength(1);
     }
-    play.hear(restored(agreed({ entered: [] })));
-    play.hear(enter());
-    expect(standingOf(play).standing).toBe('following');
-    expect(only(play.pass(timing.retryMs), 'replica.request')).toEqual([]);
+    runner.send(restored(replicatedState({ entered: [] })));
+    runner.send(enter());
+    expect(activeStateOf(runner).standing).toBe('following');
+    expect(only(runner.pass(timing.retryMs), 'replica.request')).toEqual([]);
   });
 
   test('a node lights nothing until its incarnation is registered, even if it holds rights of way', () => {
-    const play = entering();
-    const state = agreed({ entered: [], intervals: [interval(2_000, 20_000)] });
-    expect(shows(play.hear(restored(state)))).toEqual([]);
-    expect(shows(play.hear(synced()))).toEqual([]);
-    expect(shows(play.hear(enter()))).toHaveLength(1);
+    const runner = entering();
+    const state = replicatedState({ entered: [], intervals: [interval(2_000, 20_000)] });
+    expect(shows(runner.send(restored(state)))).toEqual([]);
+    expect(shows(runner.send(synced()))).toEqual([]);
+    expect(shows(runner.send(enter()))).toHaveLength(1);
   });
 
   test('the registration of an earlier incarnation does not apply to the current incarnation', () => {
-    const play = new Play(holderMachine, { ...input, incarnation: 2, settled: 'g' });
-    play.hear(formed);
-    play.hear(restored(agreed()));
-    expect(standingOf(play).standing).toBe('entering');
-    play.hear(enter(2));
-    expect(standingOf(play).standing).toBe('following');
+    const runner = new MachineRunner(holderMachine, { ...input, incarnation: 2, settled: 'g' });
+    runner.send(formed);
+    runner.send(restored(replicatedState()));
+    expect(activeStateOf(runner).standing).toBe('entering');
+    runner.send(enter(2));
+    expect(activeStateOf(runner).standing).toBe('following');
   });
 
   test('a node that finds a newer incarnation of itself in the log reports it once and never registers', () => {
-    const play = entering();
-    const said = play.hear(restored(agreed({ entered: [] })));
-    expect(only(said, 'holder.outlived')).toEqual([]);
-    expect(only(play.hear(enter(4)), 'holder.outlived')).toEqual([
+    const runner = entering();
+    const emitted = runner.send(restored(replicatedState({ entered: [] })));
+    expect(only(emitted, 'holder.outlived')).toEqual([]);
+    expect(only(runner.send(enter(4)), 'holder.outlived')).toEqual([
       { type: 'holder.outlived', by: 4 },
     ]);
-    expect(only(play.hear(synced()), 'holder.outlived')).toEqual([]);
-    play.pass(10 * timing.retryMs);
-    expect(standingOf(play).standing).toBe('entering');
+    expect(only(runner.send(synced()), 'holder.outlived')).toEqual([]);
+    runner.pass(10 * timing.retryMs);
+    expect(activeStateOf(runner).standing).toBe('entering');
     // An earlier incarnation in the log is normal.
-    const later = new Play(holderMachine, { ...input, incarnation: 5, settled: 'g' });
-    later.hear(formed);
-    expect(only(later.hear(enter(4)), 'holder.outlived')).toEqual([]);
+    const later = new MachineRunner(holderMachine, { ...input, incarnation: 5, settled: 'g' });
+    later.send(formed);
+    expect(only(later.send(enter(4)), 'holder.outlived')).toEqual([]);
   });
 
   test('a dismissed node registers again and leaves its lamps unchanged in the meantime', () => {
-    const play = following([2_000, 20_000]);
-    const before = toldN(play);
+    const runner = following([2_000, 20_000]);
+    const before = lastTimelineOfN(runner);
     const intervals = [interval(2_000, 20_000)];
     const others = NODES.slice(1);
-    const said = play.hear(restored(agreed({ intervals, entered: others, members: others })));
-    expect(standingOf(play)).toMatchObject({ standing: 'entering', lamps: 'silent' });
-    expect(only(said, 'replica.request')).toHaveLength(1);
-    expect(shows(said)).toEqual([]);
-    expect(toldN(play)).toEqual(before);
-    play.hear(restored(agreed({ intervals })));
-    expect(standingOf(play)).toMatchObject({ standing: 'following', lamps: 'speaking' });
+    const emitted = runner.send(restored(replicatedState({ intervals, entered: others, members: others })));
+    expect(activeStateOf(runner)).toMatchObject({ standing: 'entering', lamps: 'silent' });
+    expect(only(emitted, 'replica.request')).toHaveLength(1);
+    expect(shows(emitted)).toEqual([]);
+    expect(lastTimelineOfN(runner)).toEqual(before);
+    runner.send(restored(replicatedState({ intervals })));
+    expect(activeStateOf(runner)).toMatchObject({ standing: 'following', lamps: 'speaking' });
   });
 });
 
 describe('using rights of way', () => {
   test('green, amber and red clearance all fit within the right of way', () => {
-    const play = following([2_000, 20_000]);
+    const runner = following([2_000, 20_000]);
     const green = 20_000 - TAIL_MS;
-    expect(toldN(play)).toEqual([
+    expect(lastTimelineOfN(runner)).toEqual([
       'red 2000',
       `green ${green}`,
       `amber ${green + 3_000}`,
@@ -197,130 +197,130 @@ describe('using rights of way', () => {
   });
 
   test('a sequence is resent only if its times have shifted significantly', () => {
-    const play = following([2_000, 20_000]);
-    expect(shows(play.hear(synced(1, { offsetMs: 10 })))).toEqual([]);
-    expect(shows(play.hear(synced(1, { offsetMs: 30 })))).toHaveLength(1);
-    expect(toldN(play)?.[0]).toBe('red 1970');
+    const runner = following([2_000, 20_000]);
+    expect(shows(runner.send(synced(1, { offsetMs: 10 })))).toEqual([]);
+    expect(shows(runner.send(synced(1, { offsetMs: 30 })))).toHaveLength(1);
+    expect(lastTimelineOfN(runner)?.[0]).toBe('red 1970');
   });
 
   test('a node sends nothing while its lamp driver is disconnected, and the full sequence when it connects', () => {
-    const play = played({ settled: 'g' });
-    play.hear(synced());
-    play.hear(formed);
-    play.hear(restored(agreed({ intervals: [interval(2_000, 20_000)] })));
-    expect(toldN(play)).toBeUndefined();
-    expect(shows(play.hear(ready))).toHaveLength(1);
-    play.hear({ type: 'lamps.lost', reason: 'gone' });
-    expect(shows(play.hear(synced(1, { offsetMs: 100 })))).toEqual([]);
-    expect(shows(play.hear(ready))).toHaveLength(1);
+    const runner = startNode({ settled: 'g' });
+    runner.send(synced());
+    runner.send(formed);
+    runner.send(restored(replicatedState({ intervals: [interval(2_000, 20_000)] })));
+    expect(lastTimelineOfN(runner)).toBeUndefined();
+    expect(shows(runner.send(ready))).toHaveLength(1);
+    runner.send({ type: 'lamps.lost', reason: 'gone' });
+    expect(shows(runner.send(synced(1, { offsetMs: 100 })))).toEqual([]);
+    expect(shows(runner.send(ready))).toHaveLength(1);
   });
 
   test('a right of way is not used until the driver’s clock is known accurately enough', () => {
-    const play = played({ settled: 'g' });
-    play.hear(synced());
-    play.hear({ ...ready, boundMs: 232 });
-    play.hear(formed);
-    play.hear(restored(agreed({ intervals: [interval(2_000, 20_000)] })));
-    expect(toldN(play)).toBeUndefined();
-    play.hear({ ...ready, boundMs: 12 });
-    expect(toldN(play)?.[0]).toBe('red 2000');
-    play.hear(synced());
-    expect(shows(play.told.map(({ event }) => event))).toHaveLength(1);
+    const runner = startNode({ settled: 'g' });
+    runner.send(synced());
+    runner.send({ ...ready, boundMs: 232 });
+    runner.send(formed);
+    runner.send(restored(replicatedState({ intervals: [interval(2_000, 20_000)] })));
+    expect(lastTimelineOfN(runner)).toBeUndefined();
+    runner.send({ ...ready, boundMs: 12 });
+    expect(lastTimelineOfN(runner)?.[0]).toBe('red 2000');
+    runner.send(synced());
+    expect(shows(runner.emitted.map(({ event }) => event))).toHaveLength(1);
   });
 
   test('a node needs neither a leader nor a majority to use its rights of way', () => {
-    const play = following([2_000, 20_000], [30_000, 40_000]);
-    const before = toldN(play);
-    play.hear({ type: 'election.elected', leader: 'n1e', term: 9 });
-    play.pass(15_000);
-    expect(toldN(play)).toEqual(before);
+    const runner = following([2_000, 20_000], [30_000, 40_000]);
+    const before = lastTimelineOfN(runner);
+    runner.send({ type: 'election.elected', leader: 'n1e', term: 9 });
+    runner.pass(15_000);
+    expect(lastTimelineOfN(runner)).toEqual(before);
     expect(before).toContain('red 30000');
   });
 
   test('a rejected sequence is resent', () => {
-    const play = following([2_000, 20_000]);
-    expect(play.hear(refused)).toMatchObject([{ type: 'clock.wake', id: 'holder:again' }]);
-    expect(shows(play.pass(timing.retryMs))).toHaveLength(1);
-    expect(shows(play.pass(timing.retryMs))).toEqual([]);
+    const runner = following([2_000, 20_000]);
+    expect(runner.send(refused)).toMatchObject([{ type: 'clock.wake', id: 'holder:again' }]);
+    expect(shows(runner.pass(timing.retryMs))).toHaveLength(1);
+    expect(shows(runner.pass(timing.retryMs))).toEqual([]);
   });
 
   test('after a restart, a node uses the timescale bound that a later leader recorded', () => {
-    const play = played({ settled: 'g' });
-    play.hear(synced(2, { offsetMs: 0 }));
-    play.hear(ready);
-    play.hear(formed);
+    const runner = startNode({ settled: 'g' });
+    runner.send(synced(2, { offsetMs: 0 }));
+    runner.send(ready);
+    runner.send(formed);
     const timescales = [timescale(1), timescale(2, 900, [{ term: 1, boundMs: 5 }])];
-    play.hear(restored(agreed({ timescales, intervals: [interval(2_000, 20_000)] })));
-    expect(toldN(play)?.[0]).toBe('red 2000');
+    runner.send(restored(replicatedState({ timescales, intervals: [interval(2_000, 20_000)] })));
+    expect(lastTimelineOfN(runner)?.[0]).toBe('red 2000');
   });
 
   test('a green is not cut short by repeated leader changes', () => {
-    const play = following([500, 40_000]);
-    play.hear(accepted(1));
-    play.pass(2_000);
-    for (let term = 2; term <= 12; term += 1) play.hear(synced(term));
-    play.pass(5_000);
-    expect(toldN(play)).toContain(`green ${40_000 - TAIL_MS}`);
+    const runner = following([500, 40_000]);
+    runner.send(accepted(1));
+    runner.pass(2_000);
+    for (let term = 2; term <= 12; term += 1) runner.send(synced(term));
+    runner.pass(5_000);
+    expect(lastTimelineOfN(runner)).toContain(`green ${40_000 - TAIL_MS}`);
   });
 
   test('a stopping node leaves the current sequence running and sends no further sequences', () => {
-    const play = following([2_000, 20_000]);
-    expect(play.hear({ type: 'node.stopping' })).toMatchObject([{ type: 'lamps.leave' }]);
-    expect(shows(play.hear(synced(1, { offsetMs: 500 })))).toEqual([]);
-    expect(standingOf(play).lamps).toBe('left');
+    const runner = following([2_000, 20_000]);
+    expect(runner.send({ type: 'node.stopping' })).toMatchObject([{ type: 'lamps.leave' }]);
+    expect(shows(runner.send(synced(1, { offsetMs: 500 })))).toEqual([]);
+    expect(activeStateOf(runner).lamps).toBe('left');
   });
 
   test('the context is plain JSON', () => {
-    const play = following([2_000, 20_000]);
-    play.hear(accepted(1));
-    expect(isPlain((play.snapshot as { context: object }).context)).toBe(true);
+    const runner = following([2_000, 20_000]);
+    runner.send(accepted(1));
+    expect(isPlain((runner.snapshot as { context: object }).context)).toBe(true);
   });
 });
 
 describe('when cluster time is lost', () => {
   test('a signal group whose green has not started stays red', () => {
-    const play = following([5_000, 20_000]);
-    play.hear(accepted(1));
-    play.hear(voided);
-    expect(toldN(play)).toHaveLength(1);
-    expect(toldN(play)?.[0]).toMatch(/^red/);
+    const runner = following([5_000, 20_000]);
+    runner.send(accepted(1));
+    runner.send(voided);
+    expect(lastTimelineOfN(runner)).toHaveLength(1);
+    expect(lastTimelineOfN(runner)?.[0]).toMatch(/^red/);
   });
 
   test('a green ends immediately and is followed by amber', () => {
-    const play = following([2_000, 30_000]);
-    play.hear(accepted(1));
-    play.pass(9_000);
-    play.hear(voided);
-    expect(toldN(play)?.slice(0, 2)).toEqual(['green 10000', 'amber 13000']);
+    const runner = following([2_000, 30_000]);
+    runner.send(accepted(1));
+    runner.pass(9_000);
+    runner.send(voided);
+    expect(lastTimelineOfN(runner)?.slice(0, 2)).toEqual(['green 10000', 'amber 13000']);
   });
 
   test('a green that has just started completes its minimum green', () => {
-    const play = following([2_000, 30_000]);
-    play.hear(accepted(1));
-    play.pass(2_000);
-    play.hear(voided);
-    expect(toldN(play)?.slice(0, 2)).toEqual(['green 6000', 'amber 9000']);
+    const runner = following([2_000, 30_000]);
+    runner.send(accepted(1));
+    runner.pass(2_000);
+    runner.send(voided);
+    expect(lastTimelineOfN(runner)?.slice(0, 2)).toEqual(['green 6000', 'amber 9000']);
   });
 
   test('the sequence is retried until the lamp driver accepts it', () => {
-    const play = following([2_000, 30_000]);
-    play.hear(accepted(1));
-    play.pass(9_000);
-    play.hear(voided);
-    play.hear(refused);
-    expect(shows(play.pass(timing.retryMs))).toHaveLength(1);
-    expect(toldN(play)?.[1]).toBe(`amber ${13_000 + timing.retryMs}`);
+    const runner = following([2_000, 30_000]);
+    runner.send(accepted(1));
+    runner.pass(9_000);
+    runner.send(voided);
+    runner.send(refused);
+    expect(shows(runner.pass(timing.retryMs))).toHaveLength(1);
+    expect(lastTimelineOfN(runner)?.[1]).toBe(`amber ${13_000 + timing.retryMs}`);
   });
 
   test('a green resumes only after its amber has ended, even if time is synchronised again', () => {
-    const play = following([2_000, 40_000]);
-    play.hear(accepted(1));
-    play.pass(9_000);
-    play.hear(voided);
-    play.hear(accepted(2));
-    play.pass(100);
-    play.hear(synced());
-    expect(toldN(play)).toEqual([
+    const runner = following([2_000, 40_000]);
+    runner.send(accepted(1));
+    runner.pass(9_000);
+    runner.send(voided);
+    runner.send(accepted(2));
+    runner.pass(100);
+    runner.send(synced());
+    expect(lastTimelineOfN(runner)).toEqual([
       'amber 13000',
       'red 14000',
       `green ${40_000 - TAIL_MS}`,
@@ -340,15 +340,15 @@ describe('releasing a right of way', () => {
   });
 
   test('a release is proposed only after the lamp driver has accepted the shortened green', () => {
-    const play = following([500, 40_000]);
-    play.hear(accepted(1));
-    play.pass(9_000);
-    const said = play.hear(call);
-    expect(only(said, 'replica.request')).toEqual([]);
+    const runner = following([500, 40_000]);
+    runner.send(accepted(1));
+    runner.pass(9_000);
+    const emitted = runner.send(call);
+    expect(only(emitted, 'replica.request')).toEqual([]);
     const untilMs = 10_000 + 300 + TAIL_MS;
-    expect(toldN(play)?.slice(0, 3)).toEqual(['red 500', 'green 10300', 'amber 13300']);
-    expect(play.hear(accepted(1))).toEqual([]);
-    expect(only(play.hear(accepted(2)), 'replica.request')).toMatchObject([
+    expect(lastTimelineOfN(runner)?.slice(0, 3)).toEqual(['red 500', 'green 10300', 'amber 13300']);
+    expect(runner.send(accepted(1))).toEqual([]);
+    expect(only(runner.send(accepted(2)), 'replica.request')).toMatchObject([
       {
         command: { kind: 'right.release', node: 'n1n', group: 'N', term: 1, fromMs: 500, untilMs },
       },
@@ -356,50 +356,50 @@ describe('releasing a right of way', () => {
   });
 
   test('the release is retried until it is committed', () => {
-    const play = following([500, 40_000]);
-    play.hear(accepted(1));
-    play.pass(9_000);
-    play.hear(call);
-    play.hear(accepted(2));
-    expect(shows(play.pass(timing.retryMs))).toHaveLength(1);
-    const [request] = only(play.hear(accepted(3)), 'replica.request');
+    const runner = following([500, 40_000]);
+    runner.send(accepted(1));
+    runner.pass(9_000);
+    runner.send(call);
+    runner.send(accepted(2));
+    expect(shows(runner.pass(timing.retryMs))).toHaveLength(1);
+    const [request] = only(runner.send(accepted(3)), 'replica.request');
     if (!request) throw new Error('expected a release request');
-    play.hear(committed(request.command));
-    play.pass(5 * timing.retryMs);
-    expect(only(play.hear(accepted(4)), 'replica.request')).toEqual([]);
+    runner.send(committed(request.command));
+    runner.pass(5 * timing.retryMs);
+    expect(only(runner.send(accepted(4)), 'replica.request')).toEqual([]);
   });
 
   test('the release time covers the minimum green and clearance of a green that started late', () => {
-    const play = following([500, 40_000]);
-    play.hear(accepted(1));
-    play.pass(2_000);
-    play.hear(call);
-    expect(toldN(play)).toContain('green 4750');
+    const runner = following([500, 40_000]);
+    runner.send(accepted(1));
+    runner.pass(2_000);
+    runner.send(call);
+    expect(lastTimelineOfN(runner)).toContain('green 4750');
     // The driver showed start-up red first, so it rejects this early end of the green.
-    while (play.nowMs < 7_000) {
-      play.hear(refused);
-      play.pass(timing.retryMs);
+    while (runner.nowMs < 7_000) {
+      runner.send(refused);
+      runner.pass(timing.retryMs);
     }
-    const [last] = shows(play.told.map(({ event }) => event)).slice(-1);
+    const [last] = shows(runner.emitted.map(({ event }) => event)).slice(-1);
     const darkMs = last?.timelines['N']?.findLast(({ lamp }) => lamp === 'amber')?.untilMs ?? 0;
-    expect(darkMs).toBeGreaterThan(play.nowMs);
-    const [released] = only(play.hear(accepted(last?.ticket ?? 0)), 'replica.request');
+    expect(darkMs).toBeGreaterThan(runner.nowMs);
+    const [released] = only(runner.send(accepted(last?.ticket ?? 0)), 'replica.request');
     // Adds one second of red clearance and the allowance for a late lamp change.
     expect(released).toMatchObject({ command: { group: 'N', untilMs: darkMs + 1_250 } });
   });
 
   test('a green is not released while cluster time is unknown', () => {
-    const play = following([500, 40_000]);
-    play.hear(accepted(1));
-    play.pass(9_000);
-    play.hear(call);
-    play.hear(voided);
-    const { ticket = 0 } = shows(play.told.map(({ event }) => event)).at(-1) ?? {};
-    expect(only(play.hear(accepted(ticket)), 'replica.request')).toEqual([]);
-    play.hear(synced());
-    play.pass(timing.retryMs);
-    const { ticket: next = 0 } = shows(play.told.map(({ event }) => event)).at(-1) ?? {};
+    const runner = following([500, 40_000]);
+    runner.send(accepted(1));
+    runner.pass(9_000);
+    runner.send(call);
+    runner.send(voided);
+    const { ticket = 0 } = shows(runner.emitted.map(({ event }) => event)).at(-1) ?? {};
+    expect(only(runner.send(accepted(ticket)), 'replica.request')).toEqual([]);
+    runner.send(synced());
+    runner.pass(timing.retryMs);
+    const { ticket: next = 0 } = shows(runner.emitted.map(({ event }) => event)).at(-1) ?? {};
     expect(next).toBeGreaterThan(ticket);
-    expect(only(play.hear(accepted(next)), 'replica.request')).toHaveLength(1);
+    expect(only(runner.send(accepted(next)), 'replica.request')).toHaveLength(1);
   });
 });

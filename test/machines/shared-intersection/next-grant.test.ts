@@ -1,17 +1,17 @@
 /** Tests which rights of way the leader grants next at a shared intersection. */
 import { describe, expect, test } from 'vitest';
-import { startUpMsOf } from '../../../cabinet/conflict-table.ts';
-import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
+import { computeStartUpRedMs } from '../../../cabinet/conflict-table.ts';
+import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import {
-  type GrantRights,
-  minAheadMs,
-  type Outlook,
+  type GrantCommand,
+  minLookaheadMs,
+  type ScheduleView,
 } from '../../../machines/shared-intersection/grant.ts';
-import { nextGrant } from '../../../machines/shared-intersection/next-grant.ts';
-import { blockingNodes } from '../../../machines/shared-intersection/preemptions.ts';
+import { computeNextGrant } from '../../../machines/shared-intersection/next-grant.ts';
+import { findBlockingNodes } from '../../../machines/shared-intersection/preemptions.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import {
-  agreed,
+  replicatedState,
   BOUND_MS,
   crossing,
   interval,
@@ -23,39 +23,39 @@ import {
 } from './four-node-intersection.ts';
 
 /** Duration of the start-up red that a driver shows between flashing and its first green. */
-const START_UP_MS = startUpMsOf(crossing);
+const START_UP_MS = computeStartUpRedMs(crossing);
 
-const outlook = (state: State, nowMs: number, more: Partial<Outlook> = {}): Outlook => ({
+const outlook = (state: State, nowMs: number, more: Partial<ScheduleView> = {}): ScheduleView => ({
   state,
   timing,
   nowMs,
-  here: NODES,
+  availableNodes: NODES,
   present: Object.fromEntries(NODES.map((node) => [node, nowMs - 500])),
   ...more,
 });
 
-const granted = (state: State, nowMs: number, more: Partial<Outlook> = {}) => {
-  const grant = nextGrant(outlook(state, nowMs, more), crossing);
+const proposeGrant = (state: State, nowMs: number, more: Partial<ScheduleView> = {}) => {
+  const grant = computeNextGrant(outlook(state, nowMs, more), crossing);
   // Every proposed grant must be valid, or the leader would retry it forever.
-  if (grant) expect(problemsOf(state, grant)).toEqual([]);
+  if (grant) expect(validateCommand(state, grant)).toEqual([]);
   return grant;
 };
 
-const groupsOf = (grant: GrantRights | undefined) => grant?.grants.map(({ group }) => group);
+const groupsOf = (grant: GrantCommand | undefined) => grant?.grants.map(({ group }) => group);
 
 /** Applies grants until no further grant is due at `nowMs`. */
-const filled = (state: State, nowMs: number, more: Partial<Outlook> = {}): State => {
-  const grant = granted(state, nowMs, more);
-  return grant ? filled(apply(state, grant), nowMs, more) : state;
+const fillSchedule = (state: State, nowMs: number, more: Partial<ScheduleView> = {}): State => {
+  const grant = proposeGrant(state, nowMs, more);
+  return grant ? fillSchedule(apply(state, grant), nowMs, more) : state;
 };
 const lastOf = (state: State) => state.rights?.[0]?.last ?? lastStage();
 
 /** Runs the scheduler every `retryMs` over a period, and returns each grant with its time. */
-const run = (first: State, [fromMs, toMs]: [number, number], more: Partial<Outlook> = {}) => {
-  const grants: { nowMs: number; grant: GrantRights; state: State }[] = [];
+const run = (first: State, [fromMs, toMs]: [number, number], more: Partial<ScheduleView> = {}) => {
+  const grants: { nowMs: number; grant: GrantCommand; state: State }[] = [];
   let state = first;
   for (let nowMs = fromMs; nowMs <= toMs; nowMs += timing.retryMs) {
-    const grant = granted(state, nowMs, more);
+    const grant = proposeGrant(state, nowMs, more);
     if (!grant) continue;
     state = apply(state, grant);
     grants.push({ nowMs, grant, state });
@@ -65,7 +65,7 @@ const run = (first: State, [fromMs, toMs]: [number, number], more: Partial<Outlo
 
 describe('the schedule', () => {
   test('starts after the commit delay and the start-up red of drivers that were flashing', () => {
-    const grant = granted(agreed(), 10_000);
+    const grant = proposeGrant(replicatedState(), 10_000);
     expect(grant?.last).toMatchObject({ stage: 'ew', fromMs: 11_000 + START_UP_MS });
   });
 
@@ -75,7 +75,7 @@ describe('the schedule', () => {
   ])('waits no longer than necessary for a driver that %s', (_, untilMs, fromMs) => {
     const intervals = [interval(0, untilMs)];
     const last = lastStage({ greenUntilMs: untilMs - TAIL_MS });
-    expect(granted(agreed({ intervals, last }), 10_000)?.last.fromMs).toBe(fromMs);
+    expect(proposeGrant(replicatedState({ intervals, last }), 10_000)?.last.fromMs).toBe(fromMs);
   });
 
   test('starts during start-up red if the horizon does not allow a later start', () => {
@@ -83,22 +83,22 @@ describe('the schedule', () => {
     const present = Object.fromEntries(
       NODES.map((node) => [node, 10_000 + reachMs - timing.rightHorizonMs]),
     );
-    expect(granted(agreed(), 10_000, { present })?.last.fromMs).toBe(11_000);
+    expect(proposeGrant(replicatedState(), 10_000, { present })?.last.fromMs).toBe(11_000);
   });
 
   test('is always granted ahead by at least a heartbeat timeout, two election timeouts and a clearance', () => {
     const ahead = timing.heartbeatTimeoutMs + 2 * timing.electionTimeoutMs + 5_000;
-    expect(minAheadMs(crossing, timing)).toBe(ahead);
-    let state = filled(agreed(), 10_000);
+    expect(minLookaheadMs(crossing, timing)).toBe(ahead);
+    let state = fillSchedule(replicatedState(), 10_000);
     for (let nowMs = 10_000; nowMs < 120_000; nowMs += timing.retryMs) {
       // Check before granting, because the previous run was `retryMs` ago and commits take time.
       expect(lastOf(state).greenUntilMs).toBeGreaterThanOrEqual(nowMs + ahead);
-      state = filled(state, nowMs);
+      state = fillSchedule(state, nowMs);
     }
   });
 
   test('serves every stage in turn, each for at least its minimum green', () => {
-    const { grants } = run(agreed(), [10_000, 95_000]);
+    const { grants } = run(replicatedState(), [10_000, 95_000]);
     const turns = grants
       .map(({ grant }) => grant.last.stage)
       .filter((s, k, all) => s !== all[k - 1]);
@@ -113,7 +113,7 @@ describe('the schedule', () => {
   });
 
   test('grants a stage incrementally, by extending the same right of way', () => {
-    const { grants } = run(agreed(), [10_000, 60_000]);
+    const { grants } = run(replicatedState(), [10_000, 60_000]);
     const slices = grants.filter(({ grant }) => grant.last.stage === 'ns').slice(0, 3);
     const [first, second] = slices;
     expect(second?.grant.last.fromMs).toBe(first?.grant.last.fromMs);
@@ -126,20 +126,20 @@ describe('the schedule', () => {
   test('never extends more than one horizon beyond the last known presence', () => {
     const nowMs = 50_000;
     const present = { n1n: 20_000, n1e: 20_000, n1s: 20_000 };
-    const state = filled(agreed(), nowMs, { present });
+    const state = fillSchedule(replicatedState(), nowMs, { present });
     const ends = (state.rights?.[0]?.intervals ?? []).map(({ untilMs }) => untilMs);
     expect(Math.max(...ends)).toBeLessThanOrEqual(20_000 + timing.rightHorizonMs);
   });
 
   test('grants nothing unless a majority of the intersection’s nodes is known to be present', () => {
     const present = { n1n: 50_000, n1e: 50_000 };
-    expect(granted(agreed(), 50_000, { present })).toBeUndefined();
+    expect(proposeGrant(replicatedState(), 50_000, { present })).toBeUndefined();
   });
 
   test('grants nothing before its timescale starts, or without a timescale', () => {
-    expect(granted(agreed({ timescales: [timescale(1, 60_000)] }), 50_000)).toBeUndefined();
-    const { timescales: _, ...none } = agreed();
-    expect(granted(none, 50_000)).toBeUndefined();
+    expect(proposeGrant(replicatedState({ timescales: [timescale(1, 60_000)] }), 50_000)).toBeUndefined();
+    const { timescales: _, ...none } = replicatedState();
+    expect(proposeGrant(none, 50_000)).toBeUndefined();
   });
 });
 
@@ -148,27 +148,27 @@ describe('absent nodes', () => {
     ['is not registered', { entered: ['n1n', 'n1e', 'n1s'] }, {}],
     ['is not in the membership view', {}, { here: ['n1n', 'n1e', 'n1s'] }],
   ])('a node that %s is omitted, and its stage runs without it', (_, state, more) => {
-    expect(groupsOf(granted(agreed(state), 10_000, more))).toEqual(['E']);
+    expect(groupsOf(proposeGrant(replicatedState(state), 10_000, more))).toEqual(['E']);
   });
 
   test('a stage is skipped if all of its nodes are absent', () => {
     const here = ['n1n', 'n1s'];
-    expect(groupsOf(granted(agreed(), 10_000, { here }))).toEqual(['N', 'S', 'walk']);
+    expect(groupsOf(proposeGrant(replicatedState(), 10_000, { availableNodes: here }))).toEqual(['N', 'S', 'walk']);
   });
 
   test('the remaining stage stays green without a gap if the other stage is skipped', () => {
     const here = ['n1n', 'n1s'];
-    const { grants } = run(agreed(), [10_000, 90_000], { here });
+    const { grants } = run(replicatedState(), [10_000, 90_000], { availableNodes: here });
     const begun = grants.flatMap(({ grant }) => grant.grants.map(({ fromMs }) => fromMs));
     expect(new Set(begun).size).toBe(1);
   });
 
   test('nothing is granted if no node is present', () => {
-    expect(granted(agreed(), 10_000, { here: [] })).toBeUndefined();
+    expect(proposeGrant(replicatedState(), 10_000, { availableNodes: [] })).toBeUndefined();
   });
 
   test('a node that joins late does not delay the schedule, and gets green with its next stage', () => {
-    const without = filled(agreed(), 10_000, { here: ['n1n', 'n1e', 'n1s'] });
+    const without = fillSchedule(replicatedState(), 10_000, { availableNodes: ['n1n', 'n1e', 'n1s'] });
     const { grants } = run(without, [10_600, 60_000]);
     const ew = grants.filter(({ grant }) => grant.last.stage === 'ew');
     expect(ew.some(({ grant }) => groupsOf(grant)?.includes('W'))).toBe(true);
@@ -177,7 +177,7 @@ describe('absent nodes', () => {
 
 describe('earlier rights of way', () => {
   test('conflicting rights of way are separated by twice the clock bound', () => {
-    const { state } = run(agreed(), [10_000, 40_000]);
+    const { state } = run(replicatedState(), [10_000, 40_000]);
     const intervals = state.rights?.[0]?.intervals ?? [];
     const ew = intervals.filter(({ group }) => group === 'E');
     const ns = intervals.filter(({ group }) => group === 'N');
@@ -191,20 +191,20 @@ describe('earlier rights of way', () => {
   });
 
   test('a green that has ended is not extended, and its signal group gets a new right of way', () => {
-    const state = agreed({
+    const state = replicatedState({
       intervals: [interval(0, 20_000)],
       last: lastStage({ greenUntilMs: 20_000 - TAIL_MS, plannedMs: 20_000 - TAIL_MS }),
     });
-    const grant = granted(state, 18_000, { here: ['n1n'] });
+    const grant = proposeGrant(state, 18_000, { availableNodes: ['n1n'] });
     expect(grant?.grants[0]).toMatchObject({ group: 'N', fromMs: 20_100 });
   });
 
   test('a released green is not extended, and a new right of way starts after it', () => {
-    const state = agreed({
+    const state = replicatedState({
       intervals: [interval(0, 20_000, { released: true })],
       last: lastStage({ greenUntilMs: 40_000, plannedMs: 40_000 }),
     });
-    const grant = granted(state, 18_000, { here: ['n1n'] });
+    const grant = proposeGrant(state, 18_000, { availableNodes: ['n1n'] });
     expect(grant?.grants.find(({ group }) => group === 'N')?.fromMs).toBe(20_100);
   });
 });
@@ -212,40 +212,40 @@ describe('earlier rights of way', () => {
 describe('a preemption', () => {
   const call = { id: 'c', group: 'N' };
   const called = (state: State, nowMs: number, isLate = false) => {
-    const grant = nextGrant(outlook(state, nowMs), crossing, { caller: { ...call, isLate } });
-    if (grant) expect(problemsOf(state, grant)).toEqual([]);
+    const grant = computeNextGrant(outlook(state, nowMs), crossing, { caller: { ...call, isReleaseOverdue: isLate } });
+    if (grant) expect(validateCommand(state, grant)).toEqual([]);
     return grant;
   };
   const untilMs = 30_000;
   const clear = untilMs + 2 * BOUND_MS;
-  const kept = interval(12_000, untilMs, { group: 'E', node: 'n1e' });
+  const held = interval(12_000, untilMs, { group: 'E', node: 'n1e' });
 
   test('waits until conflicting greens are released or, if their nodes do not respond, until they expire', () => {
-    const state = agreed({ intervals: [kept], last: lastStage({ stage: 'ew' }) });
+    const state = replicatedState({ intervals: [held], last: lastStage({ stage: 'ew' }) });
     expect(called(state, 15_000)).toBeUndefined();
     expect(called(state, 15_000, true)?.last).toMatchObject({ fromMs: clear, call: 'c' });
   });
 
   test('gets a right of way that is distinguishable from one released at the same time', () => {
     const gone = interval(clear, clear, { released: true });
-    const state = agreed({ intervals: [kept, gone], last: lastStage({ stage: 'ew' }) });
+    const state = replicatedState({ intervals: [held, gone], last: lastStage({ stage: 'ew' }) });
     const fromMs = called(state, 15_000, true)?.last.fromMs ?? 0;
     expect(fromMs).toBeGreaterThan(clear);
     expect(fromMs).toBeLessThan(clear + 1_000);
   });
 
   test('lists the nodes that block it', () => {
-    const gave = interval(12_000, 20_000, { group: 'W', node: 'n1w', released: true });
-    const state = agreed({ intervals: [kept, gave, interval(12_000, untilMs, { group: 'S' })] });
-    expect(blockingNodes(state, crossing, { ...call, nowMs: 15_000 })).toEqual(['n1e']);
-    expect(blockingNodes(state, crossing, { ...call, nowMs: clear })).toEqual([]);
+    const released = interval(12_000, 20_000, { group: 'W', node: 'n1w', released: true });
+    const state = replicatedState({ intervals: [held, released, interval(12_000, untilMs, { group: 'S' })] });
+    expect(findBlockingNodes(state, crossing, { ...call, nowMs: 15_000 })).toEqual(['n1e']);
+    expect(findBlockingNodes(state, crossing, { ...call, nowMs: clear })).toEqual([]);
   });
 });
 
 describe('after a leader change', () => {
   const green = 30_000;
   const handedOver = (related: { term: number; boundMs: number }[], startMs = 20_000) =>
-    agreed({
+    replicatedState({
       timescales: [timescale(1), timescale(2, startMs, related)],
       intervals: ['N', 'S'].map((group) =>
         interval(10_000, green + TAIL_MS, { group, node: `n1${group.toLowerCase()}` }),
@@ -254,7 +254,7 @@ describe('after a leader change', () => {
     });
 
   test('the current green continues with rights on the new timescale that overlap the old rights', () => {
-    const grant = granted(handedOver([{ term: 1, boundMs: 3 }]), 21_000);
+    const grant = proposeGrant(handedOver([{ term: 1, boundMs: 3 }]), 21_000);
     expect(grant?.last.greenUntilMs).toBeGreaterThan(green);
     expect(groupsOf(grant)).toEqual(['N', 'S']);
     for (const { fromMs } of grant?.grants ?? []) {
@@ -274,7 +274,7 @@ describe('after a leader change', () => {
   test('on an unrelated timescale, no right is extended and conflicting greens wait for the horizon', () => {
     const state = handedOver([]);
     const waitsMs = timing.rightHorizonMs + 2 * BOUND_MS;
-    expect(granted(state, 21_000, { here: ['n1e'] })).toBeUndefined();
+    expect(proposeGrant(state, 21_000, { availableNodes: ['n1e'] })).toBeUndefined();
     const { grants } = run(state, [21_000, 120_000]);
     expect(grants[0]?.grant.grants[0]?.fromMs).toBeGreaterThanOrEqual(20_000 + waitsMs);
     expect(grants.length).toBeGreaterThan(3);
@@ -286,8 +286,8 @@ describe('after a leader change', () => {
       const intervals = [interval(awayMs, awayMs + 30_000)];
       const last = lastStage({ greenUntilMs: awayMs + 25_000, plannedMs: awayMs + 25_000 });
       const timescales = [timescale(1, awayMs), timescale(2, 20_000)];
-      const { grants } = run(agreed({ timescales, intervals, last }), [21_000, 120_000], {
-        here: ['n1n', 'n1s'],
+      const { grants } = run(replicatedState({ timescales, intervals, last }), [21_000, 120_000], {
+        availableNodes: ['n1n', 'n1s'],
       });
       expect(grants.length).toBeGreaterThan(3);
     },

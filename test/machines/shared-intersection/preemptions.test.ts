@@ -1,14 +1,14 @@
 /** Tests which preemptions are active at a shared intersection, and which has precedence. */
 import { describe, expect, test } from 'vitest';
-import { firstStanding } from '../../../machines/intersection-model/standing-calls.ts';
+import { firstActiveCall } from '../../../machines/intersection-model/standing-calls.ts';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import {
-  callsAt,
+  listPreemptionCalls,
   type ReceivedTimes,
-  receivedTimes,
+  updateReceivedTimes,
 } from '../../../machines/shared-intersection/preemptions.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { agreed } from './four-node-intersection.ts';
+import { replicatedState } from './four-node-intersection.ts';
 
 type Call = Extract<Command, { kind: 'preempt.call' }>;
 const call = (id: string, more: Partial<Call> = {}): Call => ({
@@ -24,21 +24,21 @@ const call = (id: string, more: Partial<Call> = {}): Call => ({
  * Applies each command at its time. The returned `at` gives the id of the call that has precedence
  * at a given time.
  */
-const heard = (...commands: readonly [nowMs: number, command: Command][]) => {
-  let state: State = agreed();
-  let known: ReceivedTimes = {};
+const applyCalls = (...commands: readonly [nowMs: number, command: Command][]) => {
+  let state: State = replicatedState();
+  let times: ReceivedTimes = {};
   for (const [now, command] of commands) {
     state = apply(state, command);
-    known = receivedTimes(state, known, { now, command });
+    times = updateReceivedTimes(state, times, { now, command });
   }
   const first = (now: number) =>
-    firstStanding(callsAt(state, known, { intersection: 'x1', now }), now)?.id;
+    firstActiveCall(listPreemptionCalls(state, times, { intersection: 'x1', now }), now)?.id;
   return { at: first, state };
 };
 
 describe('a preemption', () => {
   test('is timed from its receipt and lasts for the requested duration', () => {
-    const { at } = heard([1_000, call('a', { afterS: 5 })]);
+    const { at } = applyCalls([1_000, call('a', { afterS: 5 })]);
     expect([at(5_999), at(6_000), at(65_999), at(66_000)]).toEqual([
       undefined,
       'a',
@@ -48,13 +48,13 @@ describe('a preemption', () => {
   });
 
   test('restarts when it is renewed, without affecting other preemptions', () => {
-    const { at } = heard([0, call('a')], [30_000, call('b')], [50_000, call('a')]);
+    const { at } = applyCalls([0, call('a')], [30_000, call('b')], [50_000, call('a')]);
     expect([at(59_999), at(89_999), at(90_001)]).toEqual(['b', 'b', 'a']);
   });
 
   test('from a cabinet input takes precedence over earlier calls, and keeps its position when renewed', () => {
     const local = (id: string) => call(id, { isLocal: true });
-    const { at, state } = heard(
+    const { at, state } = applyCalls(
       ...([
         [0, call('a')],
         [1_000, local('b')],

@@ -3,15 +3,15 @@
  * shared intersection.
  */
 import { describe, expect, test } from 'vitest';
-import { apply, problemsOf } from '../../../machines/replicated-state/apply-command.ts';
-import type { GrantRights } from '../../../machines/shared-intersection/grant.ts';
-import { nextGrant, type Requests } from '../../../machines/shared-intersection/next-grant.ts';
+import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
+import type { GrantCommand } from '../../../machines/shared-intersection/grant.ts';
+import { computeNextGrant, type GrantRequests } from '../../../machines/shared-intersection/next-grant.ts';
 import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { only, Play } from '../play.ts';
+import { only, MachineRunner } from '../play.ts';
 import {
-  agreed,
+  replicatedState,
   committed,
   crossing,
   NODES,
@@ -39,7 +39,7 @@ const alone: Intersection = {
   ],
 };
 const stateOf = (intersection: Intersection, more: Partial<State> = {}): State => {
-  const state = agreed();
+  const state = replicatedState();
   const members = state.members.map((member) => ({ ...member, intersection }));
   return { ...state, members, ...more };
 };
@@ -55,7 +55,7 @@ interface Run {
   readonly intersection?: Intersection;
   readonly state?: State;
   readonly untilMs?: number;
-  readonly requestsAt?: (nowMs: number, state: State) => Requests;
+  readonly requestsAt?: (nowMs: number, state: State) => GrantRequests;
 }
 
 /**
@@ -69,25 +69,25 @@ const run = ({
   ...rest
 }: Run) => {
   let { state = stateOf(intersection) } = rest;
-  const grants: { nowMs: number; grant: GrantRights }[] = [];
+  const grants: { nowMs: number; grant: GrantCommand }[] = [];
   for (let nowMs = 10_000; nowMs <= untilMs; nowMs += timing.retryMs) {
     const present = Object.fromEntries(NODES.map((node) => [node, nowMs - 500]));
     const outlook = { state, timing, nowMs, here: NODES, present };
-    const grant = nextGrant(outlook, intersection, requestsAt(nowMs, state));
+    const grant = computeNextGrant(outlook, intersection, requestsAt(nowMs, state));
     if (!grant) continue;
-    expect(problemsOf(state, grant)).toEqual([]);
+    expect(validateCommand(state, grant)).toEqual([]);
     state = apply(state, grant);
     grants.push({ nowMs, grant });
   }
   return { grants, state };
 };
 
-const groupsOf = (grants: readonly { grant: GrantRights }[]) =>
+const groupsOf = (grants: readonly { grant: GrantCommand }[]) =>
   new Set(grants.flatMap(({ grant }) => grant.grants.map(({ group }) => group)));
 
 /** Returns each scheduled stage with its start time and final green duration. */
-const turnsOf = (grants: readonly { grant: GrantRights }[]) => {
-  const turns = new Map<number, GrantRights['last']>();
+const turnsOf = (grants: readonly { grant: GrantCommand }[]) => {
+  const turns = new Map<number, GrantCommand['last']>();
   for (const { grant } of grants) turns.set(grant.last.fromMs, grant.last);
   return [...turns.values()].map((last) => ({ ...last, greenMs: last.greenUntilMs - last.fromMs }));
 };
@@ -121,8 +121,8 @@ describe('an on-call crossing', () => {
   test('is added to an already granted stage if enough green remains', () => {
     const first = run({ untilMs: 10_000 });
     const { fromMs, greenUntilMs } = turnsOf(first.grants).at(-1) ?? { fromMs: 0, greenUntilMs: 0 };
-    const is = (nowMs: number) => nowMs > 10_600;
-    const { grants } = run({ requestsAt: (nowMs) => ({ walks: is(nowMs) ? ['walk'] : [] }) });
+    const isCalled = (nowMs: number) => nowMs > 10_600;
+    const { grants } = run({ requestsAt: (nowMs) => ({ walks: isCalled(nowMs) ? ['walk'] : [] }) });
     const walk = grants.find(({ grant }) => grant.grants.some(({ group }) => group === 'walk'));
     const right = walk?.grant.grants.find(({ group }) => group === 'walk');
     expect(right?.fromMs).toBeGreaterThanOrEqual(fromMs);
@@ -163,9 +163,9 @@ describe('a transit vehicle', () => {
       untilMs: UNTIL_MS,
       requestsAt: (nowMs, { rights }) => {
         const call = rights?.[0]?.last.call;
-        const isStanding = nowMs >= fromMs && nowMs < toMs && !isDone;
+        const isActive = nowMs >= fromMs && nowMs < toMs && !isDone;
         if (call === undefined && grantsOf(rights).includes('t')) isDone = true;
-        return isStanding ? { transit: { id: 't', group } } : {};
+        return isActive ? { transit: { id: 't', group } } : {};
       },
     });
     return turnsOf(grants);
@@ -209,9 +209,9 @@ describe('the leader', () => {
   const START_MS = 10_000;
   const newest = { ...stateOf(quiet), timescales: [timescale(2, START_MS)] };
   const scheduling = (state: State = newest) => {
-    const play = new Play(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
+    const runner = new MachineRunner(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
     for (const peer of NODES.slice(1)) {
-      play.hear({
+      runner.send({
         type: 'membership.joined',
         peer,
         peerIncarnation: 1,
@@ -220,66 +220,66 @@ describe('the leader', () => {
         port: 6000,
       });
     }
-    play.hear({ type: 'holder.settled' });
-    play.hear(restored(state));
-    play.hear({ type: 'timekeeper.kept', term: 2, offsetMs: 0, related: [] });
+    runner.send({ type: 'holder.settled' });
+    runner.send(restored(state));
+    runner.send({ type: 'timekeeper.kept', term: 2, offsetMs: 0, related: [] });
     for (const peer of NODES.slice(1)) {
-      play.hear({ type: 'timekeeper.present', peer, sinceMs: START_MS, term: 2 });
+      runner.send({ type: 'timekeeper.present', peer, sinceMs: START_MS, term: 2 });
     }
-    return play;
+    return runner;
   };
-  const said = (calls: string[], isDark = false) => ({ intersection: 'x1', calls, isDark });
+  const report = (calls: string[], isDark = false) => ({ intersection: 'x1', calls, isDark });
   const from = (peer: string) => ({ from: peer, group: 'g', incarnation: 1, bytes: 9 });
-  const granted = (play: ReturnType<typeof scheduling>, ms = timing.retryMs) => {
-    const [request] = only(play.pass(ms), 'replica.request');
+  const granted = (runner: ReturnType<typeof scheduling>, ms = timing.retryMs) => {
+    const [request] = only(runner.pass(ms), 'replica.request');
     const command = request?.command;
     return command?.kind === 'right.grant' ? command.grants.map(({ group }) => group) : [];
   };
 
   test('grants nothing to a node that reports unavailable lamps', () => {
-    const play = scheduling();
-    play.hear({ type: 'demand.tell', ...from('n1w'), ...said([], true) });
-    expect(granted(play)).toEqual(['E']);
+    const runner = scheduling();
+    runner.send({ type: 'demand.tell', ...from('n1w'), ...report([], true) });
+    expect(granted(runner)).toEqual(['E']);
   });
 
   test('treats its own cabinet like any other', () => {
-    const play = scheduling();
-    play.hear({ type: 'demand.changed', ...said([], true) });
-    play.hear({ type: 'demand.tell', ...from('n1e'), ...said([], true) });
-    play.hear({ type: 'demand.tell', ...from('n1w'), ...said([], true) });
-    expect(granted(play)).toEqual(['S']);
+    const runner = scheduling();
+    runner.send({ type: 'demand.changed', ...report([], true) });
+    runner.send({ type: 'demand.tell', ...from('n1e'), ...report([], true) });
+    runner.send({ type: 'demand.tell', ...from('n1w'), ...report([], true) });
+    expect(granted(runner)).toEqual(['S']);
   });
 
   test('discards a report that is withdrawn or not repeated', () => {
-    const play = scheduling();
-    play.hear({ type: 'demand.tell', ...from('n1w'), ...said([], true) });
-    play.hear({ type: 'demand.tell', ...from('n1w'), ...said([]) });
-    expect(granted(play)).toEqual(['E', 'W']);
+    const runner = scheduling();
+    runner.send({ type: 'demand.tell', ...from('n1w'), ...report([], true) });
+    runner.send({ type: 'demand.tell', ...from('n1w'), ...report([]) });
+    expect(granted(runner)).toEqual(['E', 'W']);
     const silent = scheduling();
-    silent.hear({ type: 'demand.tell', ...from('n1w'), ...said([], true) });
+    silent.send({ type: 'demand.tell', ...from('n1w'), ...report([], true) });
     silent.stall(timing.heartbeatTimeoutMs + 1);
     expect(granted(silent)).toEqual(['E', 'W']);
   });
 
   test('serves reported pedestrian calls', () => {
-    const play = scheduling({ ...newest, rights: [] });
-    play.hear({ type: 'demand.tell', ...from('n1e'), ...said(['walk']) });
-    expect(granted(play)).toContain('walk');
+    const runner = scheduling({ ...newest, rights: [] });
+    runner.send({ type: 'demand.tell', ...from('n1e'), ...report(['walk']) });
+    expect(granted(runner)).toContain('walk');
   });
 
   test('reads transit priority calls from the log, and discards a call once it is served', () => {
-    const play = scheduling();
+    const runner = scheduling();
     const call = { id: 't', intersection: 'x1', group: 'E', forS: 45 };
-    play.hear(committed({ kind: 'priority.call', ...call }));
-    expect(play.snapshot.context.transits).toMatchObject([{ id: 't', group: 'E' }]);
-    let command = only(play.pass(2 * timing.retryMs), 'replica.request')[0]?.command;
+    runner.send(committed({ kind: 'priority.call', ...call }));
+    expect(runner.snapshot.context.transits).toMatchObject([{ id: 't', group: 'E' }]);
+    let command = only(runner.pass(2 * timing.retryMs), 'replica.request')[0]?.command;
     for (let k = 0; command && k < 40; k += 1) {
-      const next = only(play.hear(committed(command)), 'replica.request')[0]?.command;
+      const next = only(runner.send(committed(command)), 'replica.request')[0]?.command;
       for (const peer of NODES.slice(1)) {
-        play.hear({ type: 'timekeeper.present', peer, sinceMs: play.nowMs, term: 2 });
+        runner.send({ type: 'timekeeper.present', peer, sinceMs: runner.nowMs, term: 2 });
       }
-      command = next ?? only(play.pass(3_000), 'replica.request')[0]?.command;
+      command = next ?? only(runner.pass(3_000), 'replica.request')[0]?.command;
     }
-    expect(play.snapshot.context.transits).toEqual([]);
+    expect(runner.snapshot.context.transits).toEqual([]);
   });
 });

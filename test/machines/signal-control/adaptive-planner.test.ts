@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { actuate } from '../../../machines/signal-control/actuation.ts';
+import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
 import type { Stage } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
@@ -12,10 +12,10 @@ import { anyIntersection } from '../any-intersection.ts';
 import { junction, traffic } from './traffic-estimates.ts';
 
 const [A, B] = junction.stages as [Stage, Stage];
-const view = (...words: Parameters<typeof traffic>) => ({
+const view = (...args: Parameters<typeof traffic>) => ({
   intersection: junction,
   stage: A,
-  expected: traffic(...words),
+  expected: traffic(...args),
   walks: [],
 });
 
@@ -80,7 +80,7 @@ const anyView = fc
 
 describe.each([
   ['the planner', planNextStage],
-  ['actuated control', (one: Parameters<typeof planNextStage>[0]) => actuate(one, 20_000)],
+  ['actuated control', (one: Parameters<typeof planNextStage>[0]) => chooseActuatedStage(one, 20_000)],
 ])('%s, for any intersection and traffic estimate', (_, control) => {
   test('returns either null or a stage of the intersection other than the current stage', () => {
     fc.assert(

@@ -7,97 +7,97 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import { SensedIntersection } from './sensed-intersection.ts';
 import { traffic } from './traffic-estimates.ts';
-import { adopt, greensOf, type Playing, plan, ready } from './two-stage-intersection.ts';
+import { adopt, greensOf, type ControllerRunner, plan, ready } from './two-stage-intersection.ts';
 
-const give = (play: Playing, ...orders: Pick<Order, 'order' | 'of'>[]): Emitted[] =>
-  play.hear({
+const setOrders = (runner: ControllerRunner, ...orders: Pick<Order, 'order' | 'of'>[]): Emitted[] =>
+  runner.send({
     type: 'orders.changed',
     orders: orders.map((order) => ({ intersection: 'x', ...order })),
   });
 
-const flashes = (said: readonly Emitted[]) =>
-  said.flatMap((event) => (event.type === 'lamps.show' && event.flash ? [event.flash.lamps] : []));
-const sequences = (said: readonly Emitted[]) =>
-  said.filter((event) => event.type === 'lamps.show' && !event.flash);
+const flashes = (emitted: readonly Emitted[]) =>
+  emitted.flatMap((event) => (event.type === 'lamps.show' && event.flash ? [event.flash.lamps] : []));
+const sequences = (emitted: readonly Emitted[]) =>
+  emitted.filter((event) => event.type === 'lamps.show' && !event.flash);
 
 describe('a flashing or dark override', () => {
   test.each([
     ['flash', 'amber'],
     ['dark', 'dark'],
   ] as const)('repeats the %s command to the driver and sends no sequences', (order, lamps) => {
-    const play = ready();
-    play.pass(30_000);
-    expect(flashes(give(play, { order }))).toEqual([lamps]);
-    const said = play.pass(300_000);
-    expect(flashes(said)).toHaveLength(10);
-    expect(sequences(said)).toEqual([]);
+    const runner = ready();
+    runner.pass(30_000);
+    expect(flashes(setOrders(runner, { order }))).toEqual([lamps]);
+    const emitted = runner.pass(300_000);
+    expect(flashes(emitted)).toHaveLength(10);
+    expect(sequences(emitted)).toEqual([]);
   });
 
   test('takes precedence over a preemption', () => {
-    const play = ready();
-    give(play, { order: 'flash' });
-    play.pass(30_000);
-    play.hear({ type: 'lamps.input', input: 'preempt', group: 'a', active: true });
-    expect(sequences(play.pass(60_000))).toEqual([]);
+    const runner = ready();
+    setOrders(runner, { order: 'flash' });
+    runner.pass(30_000);
+    runner.send({ type: 'lamps.input', input: 'preempt', group: 'a', active: true });
+    expect(sequences(runner.pass(60_000))).toEqual([]);
   });
 
   test('takes effect immediately after a node restart', () => {
-    const play = ready();
-    give(play, { order: 'flash' });
-    expect(flashes(play.pass(1_000))).toEqual(['amber']);
-    expect(greensOf(play)).toEqual([]);
+    const runner = ready();
+    setOrders(runner, { order: 'flash' });
+    expect(flashes(runner.pass(1_000))).toEqual(['amber']);
+    expect(greensOf(runner)).toEqual([]);
   });
 
   test('ends with all-red, like a normal start-up', () => {
-    const play = ready();
-    give(play, { order: 'flash' });
-    play.pass(30_000);
-    give(play);
-    expect(sequences(play.pass(1_000))).toHaveLength(1);
-    expect(greensOf(play)).toEqual([]);
-    play.pass(10_000);
-    expect(greensOf(play)).toHaveLength(1);
+    const runner = ready();
+    setOrders(runner, { order: 'flash' });
+    runner.pass(30_000);
+    setOrders(runner);
+    expect(sequences(runner.pass(1_000))).toHaveLength(1);
+    expect(greensOf(runner)).toEqual([]);
+    runner.pass(10_000);
+    expect(greensOf(runner)).toHaveLength(1);
   });
 });
 
 describe('a stage override', () => {
   test('holds the stage until the next order, and the plan resumes when the override ends', () => {
-    const play = ready();
-    play.hear(adopt(plan(20, 20)));
-    play.pass(10_000);
-    give(play, { order: 'stage', of: 'B' });
-    play.pass(30_000);
-    const sinceMs = play.nowMs;
-    expect(greensOf(play).at(-1)).toMatchObject({ stage: 'B', mode: 'manual' });
-    play.pass(200_000);
-    expect(greensOf(play, sinceMs)).toEqual([]);
-    give(play, { order: 'stage', of: 'A' });
-    play.pass(10_000);
-    expect(greensOf(play, sinceMs)).toMatchObject([{ stage: 'A' }]);
-    give(play);
-    play.pass(60_000);
-    expect(greensOf(play, sinceMs).map(({ stage }) => stage)).toEqual(['A', 'B', 'A', 'B']);
+    const runner = ready();
+    runner.send(adopt(plan(20, 20)));
+    runner.pass(10_000);
+    setOrders(runner, { order: 'stage', of: 'B' });
+    runner.pass(30_000);
+    const sinceMs = runner.nowMs;
+    expect(greensOf(runner).at(-1)).toMatchObject({ stage: 'B', mode: 'manual' });
+    runner.pass(200_000);
+    expect(greensOf(runner, sinceMs)).toEqual([]);
+    setOrders(runner, { order: 'stage', of: 'A' });
+    runner.pass(10_000);
+    expect(greensOf(runner, sinceMs)).toMatchObject([{ stage: 'A' }]);
+    setOrders(runner);
+    runner.pass(60_000);
+    expect(greensOf(runner, sinceMs).map(({ stage }) => stage)).toEqual(['A', 'B', 'A', 'B']);
   });
 
   test('yields to a preemption', () => {
-    const play = ready();
-    give(play, { order: 'stage', of: 'B' });
-    play.pass(60_000);
-    play.hear({ type: 'lamps.input', input: 'preempt', group: 'a', active: true });
-    play.pass(20_000);
-    expect(greensOf(play).at(-1)).toMatchObject({ stage: 'A', mode: 'preempted' });
+    const runner = ready();
+    setOrders(runner, { order: 'stage', of: 'B' });
+    runner.pass(60_000);
+    runner.send({ type: 'lamps.input', input: 'preempt', group: 'a', active: true });
+    runner.pass(20_000);
+    expect(greensOf(runner).at(-1)).toMatchObject({ stage: 'A', mode: 'preempted' });
   });
 });
 
 test('a fixed-time override follows the plan and ignores sensors until it ends', () => {
-  const place = new SensedIntersection();
-  place.play.hear(adopt(plan(20, 20)));
+  const site = new SensedIntersection();
+  site.runner.send(adopt(plan(20, 20)));
   const busy = (second: number) => (second % 60 < 30 ? traffic([1], []) : traffic([], [1]));
-  expect(new Set(place.drive(100, busy).modes)).toEqual(new Set(['adaptive']));
-  const before = place.modes.length;
-  give(place.play, { order: 'fixed' });
-  expect(new Set(place.drive(200, busy).modes.slice(before + 1))).toEqual(new Set(['fixed']));
-  const ordered = place.modes.length;
-  give(place.play);
-  expect(place.drive(200, busy).modes.slice(ordered + 1)).toContain('adaptive');
+  expect(new Set(site.drive(100, busy).modes)).toEqual(new Set(['adaptive']));
+  const before = site.modes.length;
+  setOrders(site.runner, { order: 'fixed' });
+  expect(new Set(site.drive(200, busy).modes.slice(before + 1))).toEqual(new Set(['fixed']));
+  const ordered = site.modes.length;
+  setOrders(site.runner);
+  expect(site.drive(200, busy).modes.slice(ordered + 1)).toContain('adaptive');
 });

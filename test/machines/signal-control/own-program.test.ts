@@ -7,10 +7,10 @@
  */
 import { describe, expect, test } from 'vitest';
 import { clearanceMs } from '../../../machines/intersection-model/stage-sequence.ts';
-import { ownProgram } from '../../../machines/signal-control/own-program.ts';
+import { ownProgramOf } from '../../../machines/signal-control/own-program.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { runsOf } from '../../../protocol/district/timetable.ts';
+import { computeGreenRuns } from '../../../protocol/district/timetable.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { pick } from '../any-intersection.ts';
 import { withTimetable } from '../any-timetable.ts';
@@ -36,7 +36,7 @@ const lampAt = (intersection: Intersection, id: string, atMs: number): Lamp | un
   const cycleMs = program.timetable.cycleS * 1000;
   const since = (fromS: number) =>
     (((atMs - (program.offsetS + fromS) * 1000) % cycleMs) + cycleMs) % cycleMs;
-  for (const { parts, untilS, amberS, isEndless } of runsOf(program.timetable, group)) {
+  for (const { parts, untilS, amberS, isEndless } of computeGreenRuns(program.timetable, group)) {
     for (const { permissive, fromS, untilS: endS } of parts) {
       const left = (endS - fromS) * 1000 - since(fromS);
       if (left > 0) {
@@ -49,13 +49,13 @@ const lampAt = (intersection: Intersection, id: string, atMs: number): Lamp | un
       return ended > LATE_MS && ended < amberS * 1000 ? 'amber' : undefined;
     }
   }
-  const soon = runsOf(program.timetable, group).some(({ fromS, redAmberS }) => {
+  const soon = computeGreenRuns(program.timetable, group).some(({ fromS, redAmberS }) => {
     return cycleMs - since(fromS) < redAmberS * 1000 + LATE_MS;
   });
   return soon ? undefined : 'red';
 };
 
-const started = (seed: number) => {
+const startRun = (seed: number) => {
   const random = seeded(seed);
   const intersection = withTimetable(random);
   const offsetMs = Math.round(1_000_000 * random());
@@ -67,16 +67,16 @@ const started = (seed: number) => {
       const lamps = path.driver.lamps();
       const nowMs = path.clock.now() + offsetMs;
       for (const { id } of intersection.groups) {
-        const wanted = lampAt(intersection, id, nowMs);
-        if (!wanted) continue;
+        const expected = lampAt(intersection, id, nowMs);
+        if (!expected) continue;
         compared += 1;
-        expect({ seed, id, nowMs, lamp: lamps[id] }).toMatchObject({ lamp: wanted });
+        expect({ seed, id, nowMs, lamp: lamps[id] }).toMatchObject({ lamp: expected });
       }
     }
     return compared;
   };
   const expectSafe = () => {
-    const { unsafe } = path.judge.verdict();
+    const { unsafe } = path.checker.verdict();
     expect({ seed, unsafe, refusals: path.refusals() }).toEqual({ seed, unsafe: [], refusals: [] });
   };
   return { random, intersection, offsetMs, path, expectInStep, expectSafe };
@@ -90,7 +90,7 @@ const cycleMsOf = ({ programs }: Intersection): number =>
  * and another stage change.
  */
 const longestWaitMs = (intersection: Intersection): number => {
-  const changes = ownProgram(intersection)?.steps.map(({ changeMs }) => changeMs) ?? [];
+  const changes = ownProgramOf(intersection)?.steps.map(({ changeMs }) => changeMs) ?? [];
   const redAmberMs = Math.max(...intersection.groups.map(({ redAmberS = 0 }) => redAmberS * 1000));
   const greens = intersection.groups.map(({ minGreenS }) => minGreenS * 1000);
   const usualMs = clearanceMs(intersection) + redAmberMs;
@@ -99,7 +99,7 @@ const longestWaitMs = (intersection: Intersection): number => {
 
 const preempt = (group: string, active: boolean) =>
   ({ type: 'lamps.input', input: 'preempt', group, active }) as const;
-const favour = (intersection: string, group: string) =>
+const priorityCall = (intersection: string, group: string) =>
   ({
     type: 'replica.committed',
     index: 1,
@@ -110,12 +110,12 @@ const favour = (intersection: string, group: string) =>
 describe('a program with a timetable', () => {
   test('is followed to the second, even if cluster time is synchronised late', () => {
     for (let seed = 0; seed < SEEDS; seed += 1) {
-      const { random, intersection, offsetMs, path, expectInStep, expectSafe } = started(seed);
+      const { random, intersection, offsetMs, path, expectInStep, expectSafe } = startRun(seed);
       const isLate = random() < 0.5;
-      if (!isLate) path.hear(time(offsetMs));
-      path.hear({ type: 'lamps.ready' });
+      if (!isLate) path.send(time(offsetMs));
+      path.send({ type: 'lamps.ready' });
       path.run(90_000 * random());
-      if (isLate) path.hear(time(offsetMs));
+      if (isLate) path.send(time(offsetMs));
       const cycleMs = cycleMsOf(intersection);
       path.run(2 * cycleMs + 60_000);
       expect(expectInStep(cycleMs)).toBeGreaterThan(10);
@@ -125,23 +125,23 @@ describe('a program with a timetable', () => {
 
   test('serves preemptions promptly and resumes afterwards', () => {
     for (let seed = 100; seed < 100 + SEEDS; seed += 1) {
-      const { random, intersection, offsetMs, path, expectInStep, expectSafe } = started(seed);
-      path.hear(time(offsetMs));
-      path.hear({ type: 'lamps.ready' });
+      const { random, intersection, offsetMs, path, expectInStep, expectSafe } = startRun(seed);
+      path.send(time(offsetMs));
+      path.send({ type: 'lamps.ready' });
       path.run(60_000);
       for (let k = 0; k < 6; k += 1) {
         const { id } = pick(random, intersection.groups);
-        path.hear(preempt(id, true));
+        path.send(preempt(id, true));
         const longestMs = longestWaitMs(intersection);
         for (let ms = 0; path.driver.lamps()[id] !== 'green' && ms < longestMs; ms += 100) {
           path.run(100);
         }
         expect({ seed, k, lamp: path.driver.lamps()[id] }).toMatchObject({ lamp: 'green' });
         path.run(20_000 * random());
-        path.hear(preempt(id, false));
+        path.send(preempt(id, false));
         path.run(40_000 * random());
         if (random() < 0.3)
-          path.hear(favour(intersection.id, pick(random, intersection.groups).id));
+          path.send(priorityCall(intersection.id, pick(random, intersection.groups).id));
       }
       path.run(10 * cycleMsOf(intersection) + 120_000);
       expectSafe();

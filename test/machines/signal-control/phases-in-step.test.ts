@@ -16,7 +16,7 @@ import {
   adopt,
   greensOf,
   LATE_MS,
-  type Playing,
+  type ControllerRunner,
   plan,
   ready,
   time,
@@ -26,7 +26,7 @@ import {
  * Returns the total time by which a plan's splits fall short of the minimum greens, and the total
  * time by which they exceed them.
  */
-const roomOf = (intersection: Intersection, { splits }: Plan['intersections'][number]) => {
+const computeSlack = (intersection: Intersection, { splits }: Plan['intersections'][number]) => {
   const stages = splits.flatMap(
     ({ stage }) => intersection.stages.find(({ id }) => id === stage) ?? [],
   );
@@ -43,9 +43,9 @@ describe('with a plan and cluster time', () => {
   /**
    * Runs until the node is synchronised, and returns the start of stage A's green within the cycle.
    */
-  const phaseOf = (play: Playing, { cycleS }: Plan, offsetMs: number) => {
-    play.pass(15 * 60_000);
-    const last = greensOf(play).findLast(({ stage }) => stage === 'A');
+  const phaseOf = (runner: ControllerRunner, { cycleS }: Plan, offsetMs: number) => {
+    runner.pass(15 * 60_000);
+    const last = greensOf(runner).findLast(({ stage }) => stage === 'A');
     return ((last?.fromMs ?? 0) + offsetMs) % (cycleS * 1000);
   };
 
@@ -58,21 +58,21 @@ describe('with a plan and cluster time', () => {
   ])(
     'the controller synchronises with an offset of %d s and cluster time ahead by %d ms',
     (offsetS, offsetMs) => {
-      const play = ready();
-      play.hear(adopt(plan(25, 30, offsetS)));
-      play.hear(time(offsetMs));
-      expect(phaseOf(play, plan(25, 30), offsetMs)).toBeCloseTo(offsetS * 1000, 3);
-      expect(greensOf(play, play.nowMs - 60_000)).toMatchObject([{ mode: 'coordinated' }, {}]);
+      const runner = ready();
+      runner.send(adopt(plan(25, 30, offsetS)));
+      runner.send(time(offsetMs));
+      expect(phaseOf(runner, plan(25, 30), offsetMs)).toBeCloseTo(offsetS * 1000, 3);
+      expect(greensOf(runner, runner.nowMs - 60_000)).toMatchObject([{ mode: 'coordinated' }, {}]);
     },
   );
 
   test('greens stay within their bounds during the transition', () => {
     for (let offsetS = 0; offsetS < 55; offsetS += 3) {
-      const play = ready();
-      play.hear(adopt(plan(25, 30, offsetS)));
-      play.hear(time(0));
-      play.pass(5 * 60_000);
-      for (const { stage, greenMs } of greensOf(play)) {
+      const runner = ready();
+      runner.send(adopt(plan(25, 30, offsetS)));
+      runner.send(time(0));
+      runner.pass(5 * 60_000);
+      for (const { stage, greenMs } of greensOf(runner)) {
         expect(greenMs).toBeGreaterThanOrEqual(stage === 'A' ? 5200 : 8200);
         // The plan gives A more than its maximum green. B is extended only up to its maximum.
         expect(greenMs).toBeLessThanOrEqual(stage === 'A' ? 20_000 + LATE_MS : 30_000);
@@ -81,26 +81,26 @@ describe('with a plan and cluster time', () => {
   });
 
   test('the controller stays synchronised when cluster time shifts slightly', () => {
-    const play = ready();
-    play.hear(adopt(plan(25, 30)));
+    const runner = ready();
+    runner.send(adopt(plan(25, 30)));
     for (let k = 0; k < 400; k += 1) {
-      play.hear(time(k % 7));
-      play.pass(2000);
+      runner.send(time(k % 7));
+      runner.pass(2000);
       if (k < 200) continue;
-      const { greenMs = 0, stage } = greensOf(play).at(-1) ?? {};
+      const { greenMs = 0, stage } = greensOf(runner).at(-1) ?? {};
       expect(Math.abs(greenMs - (stage === 'A' ? 20_000 : 25_000))).toBeLessThan(20);
     }
   });
 
   test('a stage whose split allows only its minimum green is not extended, and the next stage compensates', () => {
-    const play = ready();
+    const runner = ready();
     const tight = plan(10, 30);
-    play.hear(adopt(tight));
+    runner.send(adopt(tight));
     for (let k = 0; k < 400; k += 1) {
-      play.hear(time(k % 3));
-      play.pass(2000);
+      runner.send(time(k % 3));
+      runner.pass(2000);
     }
-    const settled = greensOf(play, play.nowMs - 300_000);
+    const settled = greensOf(runner, runner.nowMs - 300_000);
     expect(settled.length).toBeGreaterThan(10);
     for (const { stage, greenMs, fromMs } of settled) {
       if (stage === 'A') expect(greenMs).toBe(5200);
@@ -118,37 +118,37 @@ describe('with a plan and cluster time', () => {
       const offsetS = Math.floor(random() * computed.cycleS);
       const [planned] = computed.intersections;
       if (!planned) continue;
-      const { lackMs, roomMs } = roomOf(intersection, planned);
+      const { lackMs, roomMs } = computeSlack(intersection, planned);
       if (roomMs <= lackMs * 3 + 1000) continue;
-      const play = ready(intersection);
-      play.hear(adopt({ ...computed, intersections: [{ ...planned, offsetS }] }));
-      play.hear(time(random() * 1e6));
-      play.pass(computed.cycleS * 1000 * 25);
-      const first = greensOf(play).findLast(({ stage }) => stage === planned.splits[0]?.stage);
-      const offsetMs = play.snapshot.context.offsetMs ?? 0;
+      const runner = ready(intersection);
+      runner.send(adopt({ ...computed, intersections: [{ ...planned, offsetS }] }));
+      runner.send(time(random() * 1e6));
+      runner.pass(computed.cycleS * 1000 * 25);
+      const first = greensOf(runner).findLast(({ stage }) => stage === planned.splits[0]?.stage);
+      const offsetMs = runner.snapshot.context.offsetMs ?? 0;
       const cycleMs = computed.cycleS * 1000;
       const phaseMs = ((first?.fromMs ?? 0) + offsetMs - offsetS * 1000 + cycleMs / 2) % cycleMs;
-      const astrayMs = Math.abs(phaseMs - cycleMs / 2);
-      expect({ seed, isInStep: astrayMs <= lackMs + 1 }).toEqual({ seed, isInStep: true });
+      const errorMs = Math.abs(phaseMs - cycleMs / 2);
+      expect({ seed, isInStep: errorMs <= lackMs + 1 }).toEqual({ seed, isInStep: true });
       tried += 1;
     }
     expect(tried).toBeGreaterThan(30);
   });
 
   test('a new plan takes effect from the next stage decision', () => {
-    const play = ready();
-    play.hear(adopt(plan(25, 30)));
-    play.hear(time(0));
-    play.pass(300_000);
-    play.hear(adopt(plan(15, 45, 7)));
-    expect(phaseOf(play, plan(15, 45), 0)).toBeCloseTo(7000, 3);
+    const runner = ready();
+    runner.send(adopt(plan(25, 30)));
+    runner.send(time(0));
+    runner.pass(300_000);
+    runner.send(adopt(plan(15, 45, 7)));
+    expect(phaseOf(runner, plan(15, 45), 0)).toBeCloseTo(7000, 3);
   });
 
   test('the controller also loads the plan from a snapshot', () => {
-    const play = ready();
+    const runner = ready();
     const state = { voters: [], members: [], plan: plan(25, 30) };
-    play.hear({ type: 'replica.restored', index: 9, term: 1, state });
-    play.pass(20_000);
-    expect(greensOf(play)).toMatchObject([{ mode: 'fixed', greenMs: 20_000 }]);
+    runner.send({ type: 'replica.restored', index: 9, term: 1, state });
+    runner.pass(20_000);
+    expect(greensOf(runner)).toMatchObject([{ mode: 'fixed', greenMs: 20_000 }]);
   });
 });

@@ -12,7 +12,7 @@ import {
   greensOf,
   LATE_MS,
   plan,
-  played,
+  startController,
   ready,
   shared,
   shown,
@@ -20,7 +20,7 @@ import {
   timing,
 } from './two-stage-intersection.ts';
 
-const shows = (said: readonly Emitted[]) => only(said, 'lamps.show');
+const shows = (emitted: readonly Emitted[]) => only(emitted, 'lamps.show');
 
 describe('the controller sends no sequence', () => {
   test.each([
@@ -31,35 +31,35 @@ describe('the controller sends no sequence', () => {
       shared,
       ['lamps.ready'],
     ],
-  ] as const)('%s', (_, intersection, heard) => {
-    const play = played(intersection as Intersection | null);
-    play.hear(shown('red', 'red'));
-    for (const type of heard) play.hear({ type });
-    play.hear(adopt(plan(20, 20)));
-    play.hear(time(0));
-    play.hear({ type: 'lamps.refused', reason: 'unexpected sequence' });
-    play.pass(300_000);
-    expect(shows(play.told.map(({ event }) => event))).toEqual([]);
+  ] as const)('%s', (_, intersection, eventTypes) => {
+    const runner = startController(intersection as Intersection | null);
+    runner.send(shown('red', 'red'));
+    for (const type of eventTypes) runner.send({ type });
+    runner.send(adopt(plan(20, 20)));
+    runner.send(time(0));
+    runner.send({ type: 'lamps.refused', reason: 'unexpected sequence' });
+    runner.pass(300_000);
+    expect(shows(runner.emitted.map(({ event }) => event))).toEqual([]);
   });
 
   test('after the node starts to shut down, regardless of what the driver reports', () => {
-    const play = ready();
-    play.pass(20_000);
-    expect(typesOf(play.hear({ type: 'node.stopping' }))).toEqual(['lamps.leave']);
-    play.hear({ type: 'lamps.refused', reason: 'left' });
-    play.hear({ type: 'lamps.lost', reason: 'gone' });
-    play.hear({ type: 'lamps.ready' });
-    expect(play.pass(300_000)).toEqual([]);
-    expect(play.value).toBe('stopped');
+    const runner = ready();
+    runner.pass(20_000);
+    expect(typesOf(runner.send({ type: 'node.stopping' }))).toEqual(['lamps.leave']);
+    runner.send({ type: 'lamps.refused', reason: 'left' });
+    runner.send({ type: 'lamps.lost', reason: 'gone' });
+    runner.send({ type: 'lamps.ready' });
+    expect(runner.pass(300_000)).toEqual([]);
+    expect(runner.value).toBe('stopped');
   });
 
   test('until the driver reports that the previous sequence has ended', () => {
-    const play = played();
-    play.hear({ type: 'lamps.ready' });
-    expect(shows(play.pass(60_000))).toEqual([]);
-    play.hear(shown('amber', 'red'));
-    expect(shows(play.pass(60_000))).toEqual([]);
-    expect(shows(play.hear(shown('red', 'red')))).toHaveLength(1);
+    const runner = startController();
+    runner.send({ type: 'lamps.ready' });
+    expect(shows(runner.pass(60_000))).toEqual([]);
+    runner.send(shown('amber', 'red'));
+    expect(shows(runner.pass(60_000))).toEqual([]);
+    expect(shows(runner.send(shown('red', 'red')))).toHaveLength(1);
   });
 });
 
@@ -75,20 +75,20 @@ describe('the controller starts', () => {
   test.each(['flashingRed', 'flashingAmber', 'dark'] as const)(
     'when an idle driver shows %s',
     (lamp) => {
-      const play = played();
-      play.hear(shown(lamp, 'flashingRed'));
-      play.hear({ type: 'lamps.ready' });
-      expect(shows(play.pass(timing.retryMs))).toHaveLength(1);
+      const runner = startController();
+      runner.send(shown(lamp, 'flashingRed'));
+      runner.send({ type: 'lamps.ready' });
+      expect(shows(runner.pass(timing.retryMs))).toHaveLength(1);
     },
   );
 });
 
 describe('the controller never commands a colour directly', () => {
   test('it sends only timed sequences that end in red', () => {
-    const play = ready();
-    const said = shows(play.pass(600_000));
-    expect(said.length).toBeGreaterThan(20);
-    for (const { timelines, notAfterMs } of said) {
+    const runner = ready();
+    const emitted = shows(runner.pass(600_000));
+    expect(emitted.length).toBeGreaterThan(20);
+    for (const { timelines, notAfterMs } of emitted) {
       expect(Object.keys(timelines)).toEqual(['a', 'b']);
       for (const steps of Object.values(timelines)) {
         expect(steps.at(-1)?.lamp).toBe('red');
@@ -101,8 +101,8 @@ describe('the controller never commands a colour directly', () => {
   });
 
   test('every sequence respects minimum green, amber and red clearance', () => {
-    const play = ready();
-    for (const { timelines } of shows(play.pass(600_000))) {
+    const runner = ready();
+    for (const { timelines } of shows(runner.pass(600_000))) {
       const a = timelines['a'] ?? [];
       const b = timelines['b'] ?? [];
       for (const [steps, others] of [
@@ -120,27 +120,27 @@ describe('the controller never commands a colour directly', () => {
         }
       }
     }
-    for (const { stage, greenMs } of greensOf(play)) {
+    for (const { stage, greenMs } of greensOf(runner)) {
       expect(greenMs).toBeGreaterThanOrEqual(stage === 'A' ? 5000 : 8000);
     }
   });
 
   test('every sequence is sent `sequenceLeadMs` before the preceding green ends', () => {
-    const play = ready();
-    play.pass(7000);
-    const [green] = greensOf(play);
+    const runner = ready();
+    runner.pass(7000);
+    const [green] = greensOf(runner);
     const endMs = (green?.fromMs ?? 0) + (green?.greenMs ?? 0);
-    play.pass(endMs - play.nowMs);
-    const sentMs = play.told.findLast(({ event }) => event.type === 'lamps.show')?.atMs;
+    runner.pass(endMs - runner.nowMs);
+    const sentMs = runner.emitted.findLast(({ event }) => event.type === 'lamps.show')?.atMs;
     expect(sentMs).toBe(endMs - timing.sequenceLeadMs);
   });
 });
 
 describe('without coordination, the controller', () => {
   test('runs every stage in turn, for at most its maximum green', () => {
-    const play = ready();
-    play.pass(120_000);
-    const greens = greensOf(play);
+    const runner = ready();
+    runner.pass(120_000);
+    const greens = greensOf(runner);
     expect(greens.slice(0, 4).map(({ stage }) => stage)).toEqual(['A', 'B', 'A', 'B']);
     expect(greens.slice(0, 2)).toMatchObject([
       { greenMs: 12_000, mode: 'free' },
@@ -149,10 +149,10 @@ describe('without coordination, the controller', () => {
   });
 
   test('uses only the splits of a plan while cluster time is unknown', () => {
-    const play = ready();
-    play.hear(adopt(plan(25, 30)));
-    play.pass(70_000);
-    expect(greensOf(play)).toMatchObject([
+    const runner = ready();
+    runner.send(adopt(plan(25, 30)));
+    runner.pass(70_000);
+    expect(greensOf(runner)).toMatchObject([
       { stage: 'A', greenMs: 20_000, mode: 'fixed' },
       { stage: 'B', greenMs: 25_000 },
       { stage: 'A', greenMs: 20_000 },
@@ -160,36 +160,36 @@ describe('without coordination, the controller', () => {
   });
 
   test('ignores a plan for other intersections', () => {
-    const play = ready();
+    const runner = ready();
     const { intersections, ...rest } = plan(25, 30);
-    play.hear(adopt({ ...rest, intersections: intersections.map((i) => ({ ...i, id: 'y' })) }));
-    play.pass(20_000);
-    expect(greensOf(play)).toMatchObject([{ mode: 'free', greenMs: 12_000 }]);
+    runner.send(adopt({ ...rest, intersections: intersections.map((i) => ({ ...i, id: 'y' })) }));
+    runner.pass(20_000);
+    expect(greensOf(runner)).toMatchObject([{ mode: 'free', greenMs: 12_000 }]);
   });
 });
 
 describe('if the lamp driver', () => {
   test('rejects a sequence, the node waits until all lamps are red and then restarts from all-red', () => {
-    const play = ready();
-    play.pass(20_000);
-    play.hear(shown('green', 'red'));
-    expect(shows(play.hear({ type: 'lamps.refused', reason: 'too late' }))).toEqual([]);
-    expect(shows(play.pass(60_000))).toEqual([]);
-    play.hear(shown('amber', 'red'));
-    const [again] = shows(play.hear(shown('red', 'red')));
-    expect(again?.timelines['a']?.[0]).toEqual({
+    const runner = ready();
+    runner.pass(20_000);
+    runner.send(shown('green', 'red'));
+    expect(shows(runner.send({ type: 'lamps.refused', reason: 'too late' }))).toEqual([]);
+    expect(shows(runner.pass(60_000))).toEqual([]);
+    runner.send(shown('amber', 'red'));
+    const [restart] = shows(runner.send(shown('red', 'red')));
+    expect(restart?.timelines['a']?.[0]).toEqual({
       lamp: 'red',
-      untilMs: play.nowMs + 5000 + LATE_MS,
+      untilMs: runner.nowMs + 5000 + LATE_MS,
     });
   });
 
   test('disconnects, the node sends nothing until it reconnects and then restarts from all-red', () => {
-    const play = ready();
-    play.pass(20_000);
-    play.hear({ type: 'lamps.lost', reason: 'gone' });
-    expect(play.pass(300_000)).toEqual([]);
-    play.hear(shown('red', 'red'));
-    play.hear({ type: 'lamps.ready' });
-    expect(shows(play.pass(timing.retryMs))).toHaveLength(1);
+    const runner = ready();
+    runner.pass(20_000);
+    runner.send({ type: 'lamps.lost', reason: 'gone' });
+    expect(runner.pass(300_000)).toEqual([]);
+    runner.send(shown('red', 'red'));
+    runner.send({ type: 'lamps.ready' });
+    expect(shows(runner.pass(timing.retryMs))).toHaveLength(1);
   });
 });

@@ -6,47 +6,47 @@
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { only } from '../play.ts';
-import { crossroads, greensOf, type Playing, ready } from './two-stage-intersection.ts';
+import { crossroads, greensOf, type ControllerRunner, ready } from './two-stage-intersection.ts';
 
 export const committed = <C>(command: C) =>
   ({ type: 'replica.committed', index: 9, term: 1, command }) as const;
-export const place = (group: string) => ({ id: `c${group}`, intersection: 'x', group });
+export const callTarget = (group: string) => ({ id: `c${group}`, intersection: 'x', group });
 export const call = (group: string, rest: { afterS?: number; forS?: number } = {}) =>
-  committed({ kind: 'preempt.call' as const, ...place(group), forS: 60, ...rest });
+  committed({ kind: 'preempt.call' as const, ...callTarget(group), forS: 60, ...rest });
 export const clear = (group: string) =>
   committed({ kind: 'preempt.clear' as const, id: `c${group}` });
 export const priority = (group: string) =>
-  committed({ kind: 'priority.call' as const, ...place(group), forS: 60 });
+  committed({ kind: 'priority.call' as const, ...callTarget(group), forS: 60 });
 export const input = (group: string, active: boolean) =>
   ({ type: 'lamps.input', input: 'preempt', group, active }) as const;
 export const button = (group: string) =>
   ({ type: 'lamps.input', input: 'call', group, active: true }) as const;
 
 /** Advances time while a fake lamp driver executes the most recent sequence. */
-export const pass = (play: Playing, ms: number) => {
-  const untilMs = play.nowMs + ms;
-  while (play.nowMs < untilMs) {
-    play.pass(Math.min(50, untilMs - play.nowMs));
+export const pass = (runner: ControllerRunner, ms: number) => {
+  const untilMs = runner.nowMs + ms;
+  while (runner.nowMs < untilMs) {
+    runner.pass(Math.min(50, untilMs - runner.nowMs));
     const show = only(
-      play.told.map(({ event }) => event),
+      runner.emitted.map(({ event }) => event),
       'lamps.show',
     ).at(-1);
     const lamps: Lamps = {};
     for (const [group, steps] of Object.entries(show?.timelines ?? {})) {
-      lamps[group] = steps.find((step) => step.untilMs > play.nowMs)?.lamp ?? 'red';
+      lamps[group] = steps.find((step) => step.untilMs > runner.nowMs)?.lamp ?? 'red';
     }
-    play.hear({ type: 'lamps.shown', lamps });
+    runner.send({ type: 'lamps.shown', lamps });
   }
 };
 
 /** Starts a node and runs it until the green of `stage` has just begun. */
 export const inGreenOf = (stage: string, intersection: Intersection = crossroads) => {
-  const play = ready(intersection);
-  for (let k = 0; k < 2000 && greensOf(play).at(-1)?.stage !== stage; k += 1) pass(play, 100);
-  return { play, fromMs: greensOf(play).at(-1)?.fromMs ?? 0 };
+  const runner = ready(intersection);
+  for (let k = 0; k < 2000 && greensOf(runner).at(-1)?.stage !== stage; k += 1) pass(runner, 100);
+  return { runner, fromMs: greensOf(runner).at(-1)?.fromMs ?? 0 };
 };
-export const lastShow = (play: Playing) =>
+export const lastShow = (runner: ControllerRunner) =>
   only(
-    play.told.map(({ event }) => event),
+    runner.emitted.map(({ event }) => event),
     'lamps.show',
   ).at(-1);

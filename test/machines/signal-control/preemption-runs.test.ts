@@ -8,7 +8,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { clearanceMs, minGreenMs } from '../../../machines/intersection-model/stage-sequence.ts';
-import { LATE_MS } from '../../../machines/signal-control/splits.ts';
+import { TIMER_MARGIN_MS } from '../../../machines/signal-control/splits.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection, pick, type Random } from '../any-intersection.ts';
@@ -26,7 +26,7 @@ const SLACK_MS = 1800;
 /** Upper bound on the wait for a preemption: two stage changes and the longest minimum green. */
 const longestWaitMs = (intersection: Intersection): number => {
   const redAmberMs = Math.max(...intersection.groups.map(({ redAmberS = 0 }) => redAmberS * 1000));
-  const greens = intersection.stages.map((stage) => minGreenMs(intersection, stage) + LATE_MS);
+  const greens = intersection.stages.map((stage) => minGreenMs(intersection, stage) + TIMER_MARGIN_MS);
   return 2 * (clearanceMs(intersection) + redAmberMs) + Math.max(...greens) + SLACK_MS;
 };
 
@@ -47,22 +47,22 @@ const clear = (id: string) =>
 const input = (group: string, active: boolean) =>
   ({ type: 'lamps.input', input: 'preempt', group, active }) as const;
 
-const started = (seed: number) => {
+const startRun = (seed: number) => {
   const random = seeded(seed);
   const intersection = anyIntersection(random);
   const path = lampPath(intersection, random);
-  path.hear({ type: 'lamps.ready' });
+  path.send({ type: 'lamps.ready' });
   path.run(30_000 + 20_000 * random());
   return { random, intersection, path };
 };
 
-type Started = ReturnType<typeof started>;
+type Run = ReturnType<typeof startRun>;
 
 /**
  * Runs until `group` is green and held, and returns the elapsed time in milliseconds. A green that
  * is about to end when the call arrives ends first.
  */
-const untilGreen = ({ path, intersection }: Started, group: string): number => {
+const untilGreen = ({ path, intersection }: Run, group: string): number => {
   const sinceMs = path.clock.now();
   const isHeld = () => JSON.stringify(path.state()) === '{"green":"held"}';
   while (path.driver.lamps()[group] !== 'green' || !isHeld()) {
@@ -73,8 +73,8 @@ const untilGreen = ({ path, intersection }: Started, group: string): number => {
   return path.clock.now() - sinceMs;
 };
 
-const nothingWrong = (seed: number, { path }: Started) => {
-  const { unsafe } = path.judge.verdict();
+const expectSafe = (seed: number, { path }: Run) => {
+  const { unsafe } = path.checker.verdict();
   expect({ seed, unsafe, refusals: path.refusals() }).toEqual({ seed, unsafe: [], refusals: [] });
 };
 
@@ -82,12 +82,12 @@ describe('random preemptions', () => {
   test('get green within two stage changes and a minimum green, and hold it while they are active', () => {
     const waits: number[] = [];
     for (let seed = 0; seed < SEEDS; seed += 1) {
-      const run = started(seed);
+      const run = startRun(seed);
       const { random, intersection, path } = run;
       for (let k = 0; k < CALLS; k += 1) {
         const group = pick(random, intersection.groups).id;
         const isLocal = random() < 0.5;
-        path.hear(isLocal ? input(group, true) : call(intersection, 'c', group));
+        path.send(isLocal ? input(group, true) : call(intersection, 'c', group));
         const waitMs = untilGreen(run, group);
         expect({ seed, k, group, isGreen: waitMs < Number.POSITIVE_INFINITY }).toMatchObject({
           isGreen: true,
@@ -97,10 +97,10 @@ describe('random preemptions', () => {
           path.run(1000 * random());
           expect({ seed, k, lamp: path.driver.lamps()[group] }).toMatchObject({ lamp: 'green' });
         }
-        path.hear(isLocal ? input(group, false) : clear('c'));
+        path.send(isLocal ? input(group, false) : clear('c'));
         path.run(20_000 * random());
       }
-      nothingWrong(seed, run);
+      expectSafe(seed, run);
     }
     expect(waits).toHaveLength(SEEDS * CALLS);
   }, 120_000);
@@ -110,21 +110,21 @@ describe('random preemptions', () => {
     timeout: 120_000,
   }, () => {
     for (let seed = 200; seed < 200 + SEEDS; seed += 1) {
-      const run = started(seed);
+      const run = startRun(seed);
       const { random, intersection, path } = run;
       for (let k = 0; k < CALLS * 5; k += 1) {
-        path.hear(anyWord(random, intersection));
+        path.send(anyCallEvent(random, intersection));
         path.run(6_000 * random() ** 2);
       }
-      nothingWrong(seed, run);
+      expectSafe(seed, run);
       for (const { id } of intersection.groups) {
-        path.hear(clear(id));
-        path.hear(input(id, false));
+        path.send(clear(id));
+        path.send(input(id, false));
       }
-      const mark = path.told().length;
+      const mark = path.emitted().length;
       path.run(240_000);
-      nothingWrong(seed, run);
-      const after = path.told().slice(mark);
+      expectSafe(seed, run);
+      const after = path.emitted().slice(mark);
       const changes = only(
         after.map(({ event }) => event),
         'phases.changed',
@@ -137,16 +137,16 @@ describe('random preemptions', () => {
   });
 });
 
-const anyWord = (random: Random, intersection: Intersection) => {
+const anyCallEvent = (random: Random, intersection: Intersection) => {
   const group = pick(random, intersection.groups).id;
   const kind = random();
   if (kind < 0.35) return call(intersection, group, group);
   if (kind < 0.6) return clear(group);
-  if (kind < 0.7) return favour(intersection, group);
+  if (kind < 0.7) return priorityCall(intersection, group);
   return input(group, random() < 0.4);
 };
 
-const favour = (intersection: Intersection, group: string) =>
+const priorityCall = (intersection: Intersection, group: string) =>
   ({
     type: 'replica.committed',
     index: 1,

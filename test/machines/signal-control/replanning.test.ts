@@ -57,19 +57,19 @@ test('adopting plans at random times violates no minimum green or clearance', ()
     const random = seeded(seed);
     const intersection = anyIntersection(random);
     const path = lampPath(intersection, random);
-    path.hear({ type: 'lamps.ready' });
-    path.hear(time(1e6 * random()));
+    path.send({ type: 'lamps.ready' });
+    path.send(time(1e6 * random()));
     path.run(20_000 * random());
     for (let k = 0; k < CHANGES; k += 1) {
       const plan = anyPlan(random, intersection);
       expect({ seed, k, problems: checkPlan(plan, [intersection]) }).toMatchObject({
         problems: [],
       });
-      path.hear(adopt(plan));
-      if (random() < 0.2) path.hear(time(1e6 * random()));
+      path.send(adopt(plan));
+      if (random() < 0.2) path.send(time(1e6 * random()));
       path.run(40_000 * random() ** 2);
     }
-    const { unsafe } = path.judge.verdict();
+    const { unsafe } = path.checker.verdict();
     expect({ seed, unsafe, refusals: path.refusals() }).toEqual({ seed, unsafe: [], refusals: [] });
     greens += path.greens();
   }

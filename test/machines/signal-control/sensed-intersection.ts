@@ -5,75 +5,75 @@
 import { expect } from 'vitest';
 import { phasesMachine } from '../../../machines/signal-control/phases.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { createJudge } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Control } from '../../../protocol/district/district.ts';
-import { Play } from '../play.ts';
+import { MachineRunner } from '../play.ts';
 import { expecting, junction, type traffic } from './traffic-estimates.ts';
 import { greensOf, timing } from './two-stage-intersection.ts';
 
-type Expecting = ReturnType<typeof traffic>;
+type Estimate = ReturnType<typeof traffic>;
 
 /** Runs a stage controller whose lamps execute the sequences that it sends. */
 export class SensedIntersection {
-  readonly play;
+  readonly runner;
   readonly shown: { t: number; lamps: Lamps }[] = [];
   #timelines: Record<string, { lamp: Lamps[string]; untilMs: number }[]> = {};
   #read = 0;
   /** Callback that runs every 100 ms of virtual time. */
-  eachTenth = (): void => {};
+  onTick = (): void => {};
 
   constructor(control?: Control, described = junction) {
     const intersection = { ...described, ...(control && { control }) };
-    this.play = new Play(phasesMachine, { id: 'n1', timing, intersection }, { nowMs: 100_000 });
-    this.play.hear({ type: 'lamps.shown', lamps: { a: 'red', b: 'red' } });
-    this.play.hear({ type: 'lamps.ready' });
+    this.runner = new MachineRunner(phasesMachine, { id: 'n1', timing, intersection }, { nowMs: 100_000 });
+    this.runner.send({ type: 'lamps.shown', lamps: { a: 'red', b: 'red' } });
+    this.runner.send({ type: 'lamps.ready' });
   }
 
   /**
    * Runs for `seconds`, and sends the traffic estimate from `expected` once per second. Sends no
    * estimate if `expected` returns undefined.
    */
-  drive(seconds: number, expected: (second: number) => Expecting | undefined): this {
+  drive(seconds: number, expected: (second: number) => Estimate | undefined): this {
     for (let k = 0; k < seconds; k += 1) {
       for (let tenth = 0; tenth < 10; tenth += 1) {
-        this.play.pass(100);
-        this.#light();
-        this.eachTenth();
+        this.runner.pass(100);
+        this.#updateLamps();
+        this.onTick();
       }
-      const told = expected(k);
-      if (told) this.play.hear(expecting(told));
-      this.#light();
+      const estimate = expected(k);
+      if (estimate) this.runner.send(expecting(estimate));
+      this.#updateLamps();
     }
     return this;
   }
 
   get stages() {
-    return greensOf(this.play).map(({ stage }) => stage);
+    return greensOf(this.runner).map(({ stage }) => stage);
   }
 
   get modes() {
-    return greensOf(this.play).map(({ mode }) => mode);
+    return greensOf(this.runner).map(({ mode }) => mode);
   }
 
-  #light(): void {
-    for (; this.#read < this.play.told.length; this.#read += 1) {
-      const event = this.play.told[this.#read]?.event;
+  #updateLamps(): void {
+    for (; this.#read < this.runner.emitted.length; this.#read += 1) {
+      const event = this.runner.emitted[this.#read]?.event;
       if (event?.type !== 'lamps.show') continue;
-      expect(event.notAfterMs).toBeGreaterThanOrEqual(this.play.nowMs);
+      expect(event.notAfterMs).toBeGreaterThanOrEqual(this.runner.nowMs);
       this.#timelines = event.timelines;
     }
     const lampOf = (id: string) =>
-      this.#timelines[id]?.find(({ untilMs }) => untilMs > this.play.nowMs)?.lamp ?? 'red';
+      this.#timelines[id]?.find(({ untilMs }) => untilMs > this.runner.nowMs)?.lamp ?? 'red';
     const lamps = { a: lampOf('a'), b: lampOf('b') };
     const last = this.shown.at(-1)?.lamps;
     if (last && last['a'] === lamps.a && last['b'] === lamps.b) return;
-    this.shown.push({ t: this.play.nowMs, lamps });
-    this.play.hear({ type: 'lamps.shown', lamps });
+    this.shown.push({ t: this.runner.nowMs, lamps });
+    this.runner.send({ type: 'lamps.shown', lamps });
   }
 }
 
-export const unsafeOf = ({ shown }: SensedIntersection) => {
-  const judge = createJudge([junction]);
-  for (const { t, lamps } of shown) judge.see({ t, intersection: 'x', lamps });
-  return judge.verdict().unsafe;
+export const findViolations = ({ shown }: SensedIntersection) => {
+  const checker = createSafetyChecker([junction]);
+  for (const { t, lamps } of shown) checker.see({ t, intersection: 'x', lamps });
+  return checker.verdict().unsafe;
 };

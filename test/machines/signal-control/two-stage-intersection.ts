@@ -4,7 +4,7 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { Play } from '../play.ts';
+import { MachineRunner } from '../play.ts';
 
 export const timing = lan();
 /** Margin that the controller adds to the minimum green, because timers can fire late. */
@@ -32,8 +32,8 @@ export const crossroads: Intersection = {
     { id: 'B', green: ['b'] },
   ],
 };
-const { node: _, ...anybodys } = crossroads;
-export const shared: Intersection = { ...anybodys, nodes: { a: 'n1', b: 'n2' } };
+const { node: _, ...unassigned } = crossroads;
+export const shared: Intersection = { ...unassigned, nodes: { a: 'n1', b: 'n2' } };
 
 export const plan = (a: number, b: number, offsetS = 0): Plan => ({
   id: 'p',
@@ -62,22 +62,22 @@ export const time = (offsetMs: number) =>
 export const shown = (a: Lamps[string], b: Lamps[string]) =>
   ({ type: 'lamps.shown', lamps: { a, b } }) as const;
 
-export const played = (intersection: Intersection | null = crossroads) =>
-  new Play(phasesMachine, { id: 'n1', timing, intersection }, { nowMs: 100_000 });
+export const startController = (intersection: Intersection | null = crossroads) =>
+  new MachineRunner(phasesMachine, { id: 'n1', timing, intersection }, { nowMs: 100_000 });
 
-export type Playing = ReturnType<typeof played>;
+export type ControllerRunner = ReturnType<typeof startController>;
 
 /** Starts a node whose lamp driver has just become ready, with all lamps red. */
 export const ready = (intersection?: Intersection) => {
-  const play = played(intersection);
-  play.hear({ type: 'lamps.shown', lamps: {} });
-  play.hear({ type: 'lamps.ready' });
-  return play;
+  const runner = startController(intersection);
+  runner.send({ type: 'lamps.shown', lamps: {} });
+  runner.send({ type: 'lamps.ready' });
+  return runner;
 };
 
 /** Returns the reported greens, each with its stage, mode, and start and duration in ms. */
-export const greensOf = (play: Playing, sinceMs = 0) =>
-  play.told.flatMap(({ atMs, event }) =>
+export const greensOf = (runner: ControllerRunner, sinceMs = 0) =>
+  runner.emitted.flatMap(({ atMs, event }) =>
     event.type === 'phases.changed' && atMs >= sinceMs
       ? [{ stage: event.stage, fromMs: atMs, greenMs: event.greenS * 1000, mode: event.mode }]
       : [],

@@ -6,12 +6,12 @@ import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type {
   LoopReading,
-  PeopleReading,
-  Read,
+  PedestrianReading,
+  SensorFrame,
   Reading,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
-import { only, Play } from '../play.ts';
+import { only, MachineRunner } from '../play.ts';
 import { junction } from '../signal-control/traffic-estimates.ts';
 
 const loop = (rest: Partial<LoopReading> = {}): LoopReading => ({
@@ -48,43 +48,43 @@ const car: Reading = {
 };
 
 class Street {
-  readonly #play = new Play(arrivalsMachine, { id: 'n1', intersection: junction, links: [] });
+  readonly #runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection: junction, links: [] });
 
   constructor() {
-    this.#play.hear({ type: 'lamps.shown', lamps: { a: 'red', b: 'red' } });
+    this.#runner.send({ type: 'lamps.shown', lamps: { a: 'red', b: 'red' } });
   }
 
   order(...forced: readonly (readonly [of: string, on: boolean])[]): void {
     const orders = forced.map(
       ([of, on]): Order => ({ intersection: junction.id, order: 'sensor', of, on, untilMs: 1 }),
     );
-    this.#play.hear({ type: 'orders.changed', orders });
+    this.#runner.send({ type: 'orders.changed', orders });
   }
 
   /**
    * Repeats the readings for `seconds`, and returns the signal groups that have demand afterwards.
    */
-  read(seconds: number, readings: Reading[], more: Partial<Read> = {}): string[] {
+  read(seconds: number, readings: Reading[], more: Partial<SensorFrame> = {}): string[] {
     for (let second = 0; second < seconds; second += 1) {
-      this.#play.pass(1000);
+      this.#runner.pass(1000);
       const sensing = readings[0]?.kind === 'vehicle' ? 'vehicles' : 'loops';
-      this.#play.hear({ type: 'sensors.read', sensing, stepS: 1, readings, ...more });
+      this.#runner.send({ type: 'sensors.read', sensing, stepS: 1, readings, ...more });
     }
-    const said = this.#play.told.map(({ event }) => event);
-    const last = only(said, 'arrivals.expected').at(-1);
+    const emitted = this.#runner.emitted.map(({ event }) => event);
+    const last = only(emitted, 'arrivals.expected').at(-1);
     const called = last?.lanes.flatMap(({ vehicles }) => vehicles.flatMap(({ groups }) => groups));
     return [...new Set(called)].sort();
   }
 
   get faults(): string[] {
-    return this.#play.told.flatMap(({ event }) =>
+    return this.#runner.emitted.flatMap(({ event }) =>
       event.type === 'sensors.failed' ? [event.sensor] : [],
     );
   }
 
   get calls(): string[] {
-    const said = this.#play.told.map(({ event }) => event);
-    return only(said, 'lamps.input').map(({ group }) => group);
+    const emitted = this.#runner.emitted.map(({ event }) => event);
+    return only(emitted, 'lamps.input').map(({ group }) => group);
   }
 }
 
@@ -123,14 +123,14 @@ test('a forced lane is matched by its signal groups if its sensors use different
   const movements = [{ link: 0, from: 'x.W', to: 'x.E' }];
   const groups = junction.groups.map((one) => (one.id === 'a' ? { ...one, movements } : one));
   const intersection = { ...junction, groups };
-  const play = new Play(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  const runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
   const order: Order = { intersection: junction.id, order: 'sensor', of: 'x.W', on: false };
-  play.hear({ type: 'orders.changed', orders: [order] });
-  play.pass(1000);
+  runner.send({ type: 'orders.changed', orders: [order] });
+  runner.pass(1000);
   const other: Reading = { ...car, vehicle: 'w', lane: 'E_0', group: 'b' };
   const readings = [car, other];
-  const said = play.hear({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings });
-  expect(only(said, 'arrivals.expected')[0]?.lanes).toMatchObject([{ lane: 'E_0' }]);
+  const emitted = runner.send({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings });
+  expect(only(emitted, 'arrivals.expected')[0]?.lanes).toMatchObject([{ lane: 'E_0' }]);
 });
 
 test('a forced lane that has never reported calls the signal groups from the district file', () => {
@@ -138,18 +138,18 @@ test('a forced lane that has never reported calls the signal groups from the dis
   const movements = [{ link: 0, from: 'N_1', to: 'S_0' }];
   const groups = junction.groups.map((one) => (one === first ? { ...one, movements } : one));
   const intersection = { ...junction, groups };
-  const play = new Play(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  const runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
   const order: Order = { intersection: junction.id, order: 'sensor', of: 'N_1', on: true };
-  play.hear({ type: 'orders.changed', orders: [order] });
-  play.pass(1000);
-  const said = play.hear({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [] });
-  expect(only(said, 'arrivals.expected')[0]?.lanes).toMatchObject([
+  runner.send({ type: 'orders.changed', orders: [order] });
+  runner.pass(1000);
+  const emitted = runner.send({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [] });
+  expect(only(emitted, 'arrivals.expected')[0]?.lanes).toMatchObject([
     { vehicles: [{ groups: [first?.id] }] },
   ]);
 });
 
 test('a push button calls its crossing when forced on, but not when forced off', () => {
-  const people = (waiting: number): { people: PeopleReading[] } => ({
+  const people = (waiting: number): { people: PedestrianReading[] } => ({
     people: [{ group: 'b', waiting }],
   });
   const street = new Street();

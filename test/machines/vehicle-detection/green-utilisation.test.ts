@@ -1,9 +1,9 @@
 /** Tests how green utilisation is measured at each sensor step. */
 import { describe, expect, test } from 'vitest';
 import {
-  greenUseOf,
-  initialGreenUse,
-  updateGreenUse,
+  greenUtilisationOf,
+  initialGreenUtilisation,
+  updateGreenUtilisation,
 } from '../../../machines/vehicle-detection/green-utilisation.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -12,7 +12,7 @@ import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const movement = (from: string) => ({ link: 0, from, to: 'away' });
 const [a, b] = crossroads.groups.map((group) => ({ ...group }));
-const place: Intersection = {
+const intersection: Intersection = {
   ...crossroads,
   groups: [
     ...(a && b ? [{ ...a, movements: [movement('W_0'), movement('W_1')] }, b] : []),
@@ -28,12 +28,12 @@ const place: Intersection = {
 /**
  * The first vehicle on each lane, with its earliest arrival at the stop line and its waiting time.
  */
-type Firsts = readonly (readonly [lane: string, group: string, etaS: number, waitedS?: number])[];
+type FirstVehicles = readonly (readonly [lane: string, group: string, etaS: number, waitedS?: number])[];
 
-const used = (group: string, steps: readonly (readonly [Lamps, Firsts])[]) => {
+const measureUtilisation = (group: string, steps: readonly (readonly [Lamps, FirstVehicles])[]) => {
   const after = steps.reduce(
     (use, [lamps, firsts]) =>
-      updateGreenUse(place, use, {
+      updateGreenUtilisation(intersection, use, {
         lamps,
         expected: {
           ...({ sensing: 'vehicles', stepS: 1, flows: [], inside: 0 } as const),
@@ -46,23 +46,23 @@ const used = (group: string, steps: readonly (readonly [Lamps, Firsts])[]) => {
           })),
         } satisfies TrafficEstimate,
       }),
-    initialGreenUse(place),
+    initialGreenUtilisation(intersection),
   );
-  return greenUseOf(after, group);
+  return greenUtilisationOf(after, group);
 };
 const green: Lamps = { a: 'green', turn: 'greenPermissive', b: 'red' };
 const red: Lamps = { a: 'red', turn: 'red', b: 'green' };
 
 describe('green utilisation', () => {
   test('is the fraction of total time, including red, with a vehicle at the stop line during green', () => {
-    const queue: Firsts = [['W_0', 'a', 0]];
+    const queue: FirstVehicles = [['W_0', 'a', 0]];
     const steps = [
       [green, queue],
       [green, queue],
       [green, []],
       [red, queue],
     ] as const;
-    expect(used('a', steps)).toBeCloseTo(0.5, 9);
+    expect(measureUtilisation('a', steps)).toBeCloseTo(0.5, 9);
   });
 
   test('is measured on the busiest lane of the signal group', () => {
@@ -76,20 +76,20 @@ describe('green utilisation', () => {
         ],
       ],
     ] as const;
-    expect(used('a', steps)).toBe(1);
+    expect(measureUtilisation('a', steps)).toBe(1);
   });
 
   test('does not increase while all vehicles are far from the stop line', () => {
-    expect(used('a', [[green, [['W_0', 'a', 6]]]])).toBe(0);
+    expect(measureUtilisation('a', [[green, [['W_0', 'a', 6]]]])).toBe(0);
   });
 
   test('is 1 while a queue discharges, regardless of headways', () => {
     const steps = [4, 2.5, 3.5, 2.5].map((etaS) => [green, [['W_0', 'a', etaS, 20]]] as const);
-    expect(used('a', steps)).toBe(1);
+    expect(measureUtilisation('a', steps)).toBe(1);
   });
 
   test('weights a permissive green by one third if the signal group also has a protected green', () => {
-    expect(used('turn', [[green, [['W_2', 'turn', 0]]]])).toBeCloseTo(1 / 3, 9);
-    expect(used('turn', [[{ ...red, turn: 'green' }, [['W_2', 'turn', 0]]]])).toBe(1);
+    expect(measureUtilisation('turn', [[green, [['W_2', 'turn', 0]]]])).toBeCloseTo(1 / 3, 9);
+    expect(measureUtilisation('turn', [[{ ...red, turn: 'green' }, [['W_2', 'turn', 0]]]])).toBe(1);
   });
 });

@@ -30,11 +30,11 @@ const stretch = (
   queue,
   ...rest,
 });
-const loop = (place: LoopReading['place'], rest: Partial<LoopReading> = {}): LoopReading => ({
+const loop = (position: LoopReading['place'], rest: Partial<LoopReading> = {}): LoopReading => ({
   kind: 'loop',
-  loop: place,
-  place,
-  distanceM: place === 'stopLine' ? 2 : 69.5,
+  loop: position,
+  place: position,
+  distanceM: position === 'stopLine' ? 2 : 69.5,
   lanes: ['W_0'],
   groups: ['a'],
   passed: 0,
@@ -43,7 +43,7 @@ const loop = (place: LoopReading['place'], rest: Partial<LoopReading> = {}): Loo
   ...rest,
 });
 
-interface Lit {
+interface SensorStep {
   readonly readings: Reading[];
   readonly lamps: Lamps;
 }
@@ -51,7 +51,7 @@ interface Lit {
 /**
  * Returns the traffic estimate after the given steps, each with its own readings and lamp states.
  */
-const lit = (sensing: Sensing, steps: readonly Lit[]) => {
+const estimateWithLamps = (sensing: Sensing, steps: readonly SensorStep[]) => {
   let estimator = initialEstimatorState(junction);
   let last: ReturnType<typeof expectTraffic>['expected'] | undefined;
   for (const { readings, lamps } of steps) {
@@ -66,32 +66,32 @@ const lit = (sensing: Sensing, steps: readonly Lit[]) => {
 };
 
 /** Returns the traffic estimate after the given readings, with constant lamp states. */
-const told = (sensing: Sensing, steps: readonly Reading[][], lamps: Lamps = { a: 'red' }) =>
-  lit(
+const estimateAfter = (sensing: Sensing, steps: readonly Reading[][], lamps: Lamps = { a: 'red' }) =>
+  estimateWithLamps(
     sensing,
     steps.map((readings) => ({ readings, lamps })),
   );
 const times = (count: number, readings: Reading[]) => Array.from({ length: count }, () => readings);
-const etas = (one: ReturnType<typeof told>) =>
+const etas = (one: ReturnType<typeof estimateAfter>) =>
   one?.lanes[0]?.vehicles.map(({ etaS }) => Math.round(etaS)) ?? [];
 
 describe('with a camera on a lane segment', () => {
   test('an arriving vehicle is assumed to advance until it joins the queue', () => {
-    expect(etas(told('lanes', [[stretch(1, 0)]]))).toEqual([11]);
-    expect(etas(told('lanes', times(4, [stretch(1, 0)])))).toEqual([8]);
-    expect(etas(told('lanes', [...times(2, [stretch(2, 0)]), [stretch(2, 1)]]))).toEqual([0, 9]);
+    expect(etas(estimateAfter('lanes', [[stretch(1, 0)]]))).toEqual([11]);
+    expect(etas(estimateAfter('lanes', times(4, [stretch(1, 0)])))).toEqual([8]);
+    expect(etas(estimateAfter('lanes', [...times(2, [stretch(2, 0)]), [stretch(2, 1)]]))).toEqual([0, 9]);
   });
 
   test('the first vehicle is removed when the count drops by one', () => {
     const steps = [...times(3, [stretch(2, 2)]), [stretch(1, 1)]];
-    const [vehicle] = told('lanes', steps)?.lanes[0]?.vehicles ?? [];
-    expect(etas(told('lanes', steps))).toEqual([0]);
+    const [vehicle] = estimateAfter('lanes', steps)?.lanes[0]?.vehicles ?? [];
+    expect(etas(estimateAfter('lanes', steps))).toEqual([0]);
     expect(vehicle?.waitedS).toBeGreaterThan(1);
   });
 
   test('vehicles on a multi-lane segment are distributed across its lanes', () => {
     const upstream = stretch(4, 0, { nearM: 100, farM: 200, lanes: ['W_0', 'W_1'] });
-    const expected = told('lanes', [[stretch(0, 0), upstream]]);
+    const expected = estimateAfter('lanes', [[stretch(0, 0), upstream]]);
     expect(expected?.lanes.map(({ vehicles }) => vehicles.length)).toEqual([2, 2]);
   });
 });
@@ -101,7 +101,7 @@ describe('a leading vehicle that stays stopped while its lane has green', () => 
 
   test('is assumed to need a different signal group after a few seconds', () => {
     const first = (seconds: number) =>
-      told('lanes', times(seconds, [both]), { a: 'green', b: 'red' })?.lanes[0]?.vehicles[0];
+      estimateAfter('lanes', times(seconds, [both]), { a: 'green', b: 'red' })?.lanes[0]?.vehicles[0];
     expect(first(2)?.groups).toHaveLength(1);
     // No vehicle has left for three seconds, and the first vehicle has been stopped for four.
     expect(first(8)?.groups).toEqual(['b']);
@@ -113,40 +113,40 @@ describe('a leading vehicle that stays stopped while its lane has green', () => 
       lamps: { a: 'green', b: 'red' },
     }));
     const red = times(3, [both]).map((readings) => ({ readings, lamps: { a: 'red', b: 'red' } }));
-    const expected = lit('lanes', [...idle, ...red] as Lit[]);
+    const expected = estimateWithLamps('lanes', [...idle, ...red] as SensorStep[]);
     expect(expected?.lanes[0]?.vehicles[0]?.groups).toEqual(['b']);
   });
 
   test('is assumed to be waiting for a gap if one of the greens is permissive', () => {
-    const expected = told('lanes', times(9, [both]), { a: 'green', b: 'greenPermissive' });
+    const expected = estimateAfter('lanes', times(9, [both]), { a: 'green', b: 'greenPermissive' });
     expect(expected?.lanes[0]?.vehicles[0]?.groups).toEqual(['b']);
     expect(expected?.stuck).toEqual([]);
     expect(expected?.barred).toEqual(['b']);
   });
 
   test('is treated as stuck if its lane has no other signal group', () => {
-    const expected = told('lanes', times(10, [stretch(3, 3)]), { a: 'green', b: 'red' });
+    const expected = estimateAfter('lanes', times(10, [stretch(3, 3)]), { a: 'green', b: 'red' });
     expect(expected?.stuck).toEqual(['a']);
   });
 
   test('is treated as stuck if it is stopped far upstream of the stop line', () => {
     const far = [stretch(0, 0, { farM: 10 }), stretch(4, 2, { nearM: 30, farM: 100 })];
-    expect(told('lanes', times(10, far), { a: 'green', b: 'red' })?.stuck).toEqual(['a']);
+    expect(estimateAfter('lanes', times(10, far), { a: 'green', b: 'red' })?.stuck).toEqual(['a']);
   });
 
   test('is not treated as stuck while the queue is discharging', () => {
     const leaving = [6, 6, 6, 5, 5, 4, 4, 3, 3, 2, 2].map((count) => [stretch(count, count - 1)]);
-    expect(told('lanes', leaving, { a: 'green', b: 'red' })?.stuck).toEqual([]);
+    expect(estimateAfter('lanes', leaving, { a: 'green', b: 'red' })?.stuck).toEqual([]);
   });
 });
 
 describe('a departing vehicle', () => {
   test('is removed only once, even if another vehicle arrives in the same step', () => {
     const steps = [...times(4, [stretch(1, 1)]), [stretch(0, 0)], [stretch(1, 0)]];
-    expect(etas(told('lanes', steps, { a: 'green' }))).toEqual([11]);
+    expect(etas(estimateAfter('lanes', steps, { a: 'green' }))).toEqual([11]);
     const at = (count: number) =>
       etas(
-        told('lanes', [...times(12, [stretch(1, 0)]), ...times(count, [stretch(1, 0)])], {
+        estimateAfter('lanes', [...times(12, [stretch(1, 0)]), ...times(count, [stretch(1, 0)])], {
           a: 'green',
         }),
       );
@@ -157,21 +157,21 @@ describe('a departing vehicle', () => {
 
   test('is not assumed during red, when a lower count indicates a lane change', () => {
     const steps = [...times(12, [stretch(2, 2)]), [stretch(1, 1)], [stretch(2, 1)]];
-    expect(etas(told('lanes', steps))).toEqual([0, 11]);
-    expect(told('lanes', steps)?.lanes[0]?.vehicles[0]?.waitedS).toBeGreaterThan(10);
+    expect(etas(estimateAfter('lanes', steps))).toEqual([0, 11]);
+    expect(estimateAfter('lanes', steps)?.lanes[0]?.vehicles[0]?.waitedS).toBeGreaterThan(10);
   });
 
   test('is not assumed while a vehicle may be between two segments', () => {
     const [near, far] = [{ farM: 10 }, { nearM: 22, farM: 92 }];
     const count = (n: number, k: number) => [stretch(n, 0, near), stretch(k, 0, far)];
     const steps = [count(0, 1), count(0, 1), count(0, 0), count(1, 0)];
-    expect(told('lanes', steps, { a: 'green' })?.inside).toBe(0);
-    expect(etas(told('lanes', steps, { a: 'green' }))).toHaveLength(1);
+    expect(estimateAfter('lanes', steps, { a: 'green' })?.inside).toBe(0);
+    expect(etas(estimateAfter('lanes', steps, { a: 'green' }))).toHaveLength(1);
   });
 
   test('counts as inside the junction for one second, or for five seconds if it may have to yield', () => {
     const gone = (seconds: number, b: Lamp) =>
-      told(
+      estimateAfter(
         'lanes',
         [
           ...times(4, [stretch(1, 1, { groups: ['a', 'b'] })]),
@@ -187,7 +187,7 @@ describe('a departing vehicle', () => {
 
 describe('the turning movements of arriving vehicles', () => {
   /** Returns steps in which one vehicle arrives and departs under each of the given lamp states. */
-  const leaving = (lamps: readonly Lamps[]): Lit[] =>
+  const leaving = (lamps: readonly Lamps[]): SensorStep[] =>
     lamps.flatMap((now) => [
       ...times(3, [stretch(1, 1, { groups: ['a', 'b'] })]).map((readings) => ({
         readings,
@@ -199,8 +199,8 @@ describe('the turning movements of arriving vehicles', () => {
     readings: [stretch(10, 10, { groups: ['a', 'b'] })],
     lamps: { a: 'red', b: 'red' } as Lamps,
   };
-  const turns = (steps: Lit[]) =>
-    lit('lanes', [...steps, queue])?.lanes[0]?.vehicles.map(({ groups }) => groups.join()) ?? [];
+  const turns = (steps: SensorStep[]) =>
+    estimateWithLamps('lanes', [...steps, queue])?.lanes[0]?.vehicles.map(({ groups }) => groups.join()) ?? [];
   const [onlyA, onlyB] = [
     { a: 'green', b: 'red' },
     { a: 'red', b: 'green' },
@@ -219,7 +219,7 @@ describe('the turning movements of arriving vehicles', () => {
 
   test('do not change while a vehicle stays in the queue', () => {
     const first = turns([]);
-    const later = lit('lanes', [queue, queue, queue])?.lanes[0]?.vehicles.map(({ groups }) =>
+    const later = estimateWithLamps('lanes', [queue, queue, queue])?.lanes[0]?.vehicles.map(({ groups }) =>
       groups.join(),
     );
     expect(later).toEqual(first);
@@ -230,34 +230,34 @@ describe('loops', () => {
   test('count vehicles in at the upstream loop and out at the stop line', () => {
     const come = [loop('stopLine'), loop('advance', { passed: 1 })];
     const none = [loop('stopLine'), loop('advance')];
-    expect(etas(told('loops', [come, none]))).toEqual([4]);
+    expect(etas(estimateAfter('loops', [come, none]))).toEqual([4]);
     const gone = [loop('stopLine', { passed: 1, gapS: 0 }), loop('advance')];
-    expect(etas(told('loops', [come, ...times(5, none), gone]))).toEqual([]);
+    expect(etas(estimateAfter('loops', [come, ...times(5, none), gone]))).toEqual([]);
   });
 
   test('detect a vehicle that is stopped at the stop line, regardless of the count', () => {
-    const stands = [loop('stopLine', { occupancy: 1, gapS: 0 }), loop('advance')];
-    expect(etas(told('loops', [stands]))).toEqual([0]);
+    const occupied = [loop('stopLine', { occupancy: 1, gapS: 0 }), loop('advance')];
+    expect(etas(estimateAfter('loops', [occupied]))).toEqual([0]);
   });
 
   test('drop a vehicle that was counted in but never reached the stop line', () => {
     const come = [loop('stopLine'), loop('advance', { passed: 1 })];
     const none = [loop('stopLine'), loop('advance')];
-    expect(etas(told('loops', [come, ...times(12, none)]))).toEqual([]);
+    expect(etas(estimateAfter('loops', [come, ...times(12, none)]))).toEqual([]);
   });
 
   test('mark a group overdue 90 s after a counted vehicle goes missing, because it may be waiting between loops', () => {
     const quiet = [loop('stopLine'), loop('advance')];
     const came = [loop('stopLine'), loop('advance', { passed: 1 })];
-    expect(told('loops', times(120, quiet))?.overdue).toEqual([]);
-    expect(told('loops', [came, ...times(89, quiet)])?.overdue).toEqual([]);
-    expect(told('loops', [came, ...times(90, quiet)])?.overdue).toEqual(['a']);
+    expect(estimateAfter('loops', times(120, quiet))?.overdue).toEqual([]);
+    expect(estimateAfter('loops', [came, ...times(89, quiet)])?.overdue).toEqual([]);
+    expect(estimateAfter('loops', [came, ...times(90, quiet)])?.overdue).toEqual(['a']);
     const served = [
       ...[came, ...times(30, quiet)].map((readings) => ({ readings, lamps: { a: 'red' as Lamp } })),
       { readings: quiet, lamps: { a: 'green' as Lamp } },
       ...times(120, quiet).map((readings) => ({ readings, lamps: { a: 'red' as Lamp } })),
     ];
-    expect(lit('loops', served)?.overdue).toEqual([]);
+    expect(estimateWithLamps('loops', served)?.overdue).toEqual([]);
   });
 
   test('detect a queue that reaches the upstream loop', () => {
@@ -266,15 +266,15 @@ describe('loops', () => {
       loop('advance', { occupancy: 1, gapS: 0 }),
     ];
     // The loop must be occupied for three seconds, because a vehicle may stop on it briefly.
-    expect(etas(told('loops', times(2, full)))).toHaveLength(1);
-    expect(etas(told('loops', times(3, full)))).toHaveLength(9);
+    expect(etas(estimateAfter('loops', times(2, full)))).toHaveLength(1);
+    expect(etas(estimateAfter('loops', times(3, full)))).toHaveLength(9);
   });
 
   test('drop all counted vehicles together if none reaches the stop line', () => {
     const come = [loop('stopLine'), loop('advance', { passed: 3 })];
     const none = [loop('stopLine'), loop('advance')];
-    expect(etas(told('loops', [come, ...times(9, none)]))).toHaveLength(3);
-    expect(etas(told('loops', [come, ...times(10, none)]))).toEqual([]);
+    expect(etas(estimateAfter('loops', [come, ...times(9, none)]))).toHaveLength(3);
+    expect(etas(estimateAfter('loops', [come, ...times(10, none)]))).toEqual([]);
   });
 
   describe('an upstream loop that covers several lanes', () => {
@@ -283,24 +283,24 @@ describe('loops', () => {
       loop('stopLine', { loop: 'l1', lanes: ['W_1'], ...second }),
     ];
     const upstream = (passed: number) => loop('advance', { lanes: ['W_0', 'W_1'], passed });
-    const counts = (expected: ReturnType<typeof told>) =>
+    const counts = (expected: ReturnType<typeof estimateAfter>) =>
       Object.fromEntries(
         expected?.lanes.map(({ lane, vehicles }) => [lane, vehicles.length]) ?? [],
       );
 
     test('distributes arrivals in proportion to earlier departures', () => {
       const busy = times(60, [...lines({ passed: 1, gapS: 0 }, {}), upstream(1)]);
-      const expected = told('loops', [...busy, [...lines({}, {}), upstream(10)]], { a: 'green' });
+      const expected = estimateAfter('loops', [...busy, [...lines({}, {}), upstream(10)]], { a: 'green' });
       expect(expected?.lanes.find(({ lane }) => lane === 'W_0')?.vehicles.length).toBeGreaterThan(
         8,
       );
     });
 
     test('reassigns vehicles that did not arrive on one lane to the lane that has a queue', () => {
-      const stands = { occupancy: 1, gapS: 0 };
-      const come = [...lines({}, stands), upstream(4)];
-      const later = times(12, [...lines({}, stands), upstream(0)]);
-      expect(counts(told('loops', [come, ...later]))).toEqual({ W_1: 5 });
+      const occupied = { occupancy: 1, gapS: 0 };
+      const come = [...lines({}, occupied), upstream(4)];
+      const later = times(12, [...lines({}, occupied), upstream(0)]);
+      expect(counts(estimateAfter('loops', [come, ...later]))).toEqual({ W_1: 5 });
     });
   });
 });

@@ -21,13 +21,13 @@ interface Counted {
   readonly came?: readonly [number, number];
   readonly left?: readonly [number, number];
   /** For each lane, true if a vehicle is stopped at the stop line. */
-  readonly stand?: readonly [boolean, boolean];
+  readonly stopped?: readonly [boolean, boolean];
 }
 
-const readings = ({ came = [0, 0], left = [0, 0], stand = [false, false] }: Counted) =>
+const readings = ({ came = [0, 0], left = [0, 0], stopped = [false, false] }: Counted) =>
   ['W_0', 'W_1'].flatMap((id, k): LoopReading[] => {
     const rest = { kind: 'loop' as const, lanes: [id], groups: ['a'] };
-    const isStanding = stand[k] === true;
+    const isStopped = stopped[k] === true;
     return [
       {
         ...rest,
@@ -35,8 +35,8 @@ const readings = ({ came = [0, 0], left = [0, 0], stand = [false, false] }: Coun
         place: 'stopLine',
         distanceM: 2,
         passed: left[k] ?? 0,
-        occupancy: isStanding ? 1 : 0,
-        gapS: isStanding || left[k] ? 0 : 100,
+        occupancy: isStopped ? 1 : 0,
+        gapS: isStopped || left[k] ? 0 : 100,
       },
       {
         ...rest,
@@ -96,13 +96,13 @@ describe('a vehicle that was expected on another lane', () => {
   });
 
   test('is moved to the lane with a queue if it does not reach its own stop line', () => {
-    const wait = Array.from({ length: 12 }, (): Counted => ({ stand: [false, true] }));
+    const wait = Array.from({ length: 12 }, (): Counted => ({ stopped: [false, true] }));
     expect(vehiclesAfter(sideBySide, [come, ...wait], 'red')).toEqual([0, 4]);
     expect(vehiclesAfter(apart, [come, ...wait], 'red')).toEqual([0, 1]);
   });
 });
 
 test('a lane never holds more vehicles than fit between its loops, regardless of the count', () => {
-  const steps = Array.from({ length: 60 }, (): Counted => ({ came: [1, 0], stand: [true, true] }));
+  const steps = Array.from({ length: 60 }, (): Counted => ({ came: [1, 0], stopped: [true, true] }));
   expect(vehiclesAfter(sideBySide, steps, 'red')[0]).toBe(10);
 });

@@ -13,7 +13,7 @@ import {
   type Platoon,
 } from '../../../machines/vehicle-detection/platoon-forecast.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
-import type { Read } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 
@@ -25,7 +25,7 @@ const links: readonly Link[] = [
 ];
 const here: Intersection = { ...junction, id: 'x' };
 const street = { intersection: here, links };
-const loops: Read = {
+const loops: SensorFrame = {
   sensing: 'loops',
   stepS: 1,
   readings: [
@@ -44,23 +44,23 @@ const loops: Read = {
 };
 
 describe('the forecast for a neighbour', () => {
-  const told = (expected: TrafficEstimate, a: 'green' | 'amber' | 'red') =>
+  const departures = (expected: TrafficEstimate, a: 'green' | 'amber' | 'red') =>
     forecastDepartures(street, { expected, lamps: { a, b: 'red' } });
 
   test('lists the vehicles that have green in order, with their departure times', () => {
-    expect(told(traffic([0, 0, 5], []), 'green')).toEqual([{ to: 'y', departS: [0, 2, 5] }]);
+    expect(departures(traffic([0, 0, 5], []), 'green')).toEqual([{ to: 'y', departS: [0, 2, 5] }]);
   });
 
   test('is empty during amber and red, and omits signal groups that lead elsewhere', () => {
-    expect(told(traffic([0, 0, 5], []), 'amber')).toEqual([]);
-    expect(told(traffic([0, 0, 5], []), 'red')).toEqual([]);
-    expect(told(traffic([], [0, 0]), 'green')).toEqual([]);
+    expect(departures(traffic([0, 0, 5], []), 'amber')).toEqual([]);
+    expect(departures(traffic([0, 0, 5], []), 'red')).toEqual([]);
+    expect(departures(traffic([], [0, 0]), 'green')).toEqual([]);
   });
 
   test('covers only the period for which the green is certain to last', () => {
-    expect(told(traffic([0, 9.9, 10.1], []), 'green')).toEqual([{ to: 'y', departS: [0, 9.9] }]);
+    expect(departures(traffic([0, 9.9, 10.1], []), 'green')).toEqual([{ to: 'y', departS: [0, 9.9] }]);
     const queue = Array.from({ length: 20 }, () => 0);
-    expect(told(traffic(queue, []), 'green')[0]?.departS).toEqual([0, 2, 4, 6, 8, 10]);
+    expect(departures(traffic(queue, []), 'green')[0]?.departS).toEqual([0, 2, 4, 6, 8, 10]);
   });
 
   test('omits vehicles behind a vehicle that waits for a different signal group', () => {
@@ -70,7 +70,7 @@ describe('the forecast for a neighbour', () => {
         vehicles: ['a', 'b', 'a'].map((group) => ({ groups: [group], etaS: 0, waitedS: 0 })),
       },
     ];
-    expect(told({ ...traffic([], []), lanes }, 'green')).toEqual([{ to: 'y', departS: [0] }]);
+    expect(departures({ ...traffic([], []), lanes }, 'green')).toEqual([{ to: 'y', departS: [0] }]);
   });
 });
 
@@ -80,37 +80,37 @@ const forecast = (...departS: number[]): Forecast => ({
   streets: [{ to: 'x', departS }],
   full: [],
 });
-const hear = (platoons: readonly Platoon[], said: Forecast, at: number) =>
-  applyForecast(platoons, street, { forecast: said, at });
+const receive = (platoons: readonly Platoon[], message: Forecast, at: number) =>
+  applyForecast(platoons, street, { forecast: message, at });
 
 describe("a neighbour's forecast", () => {
   test('is replaced by the next forecast, except for vehicles that have already departed', () => {
-    const first = hear([], forecast(0, 2, 4), 1000);
+    const first = receive([], forecast(0, 2, 4), 1000);
     expect(first[0]?.departMs).toEqual([1000, 3000, 5000]);
-    expect(hear(first, forecast(3), 4000)[0]?.departMs).toEqual([1000, 3000, 7000]);
+    expect(receive(first, forecast(3), 4000)[0]?.departMs).toEqual([1000, 3000, 7000]);
   });
 
   test('is withdrawn by an empty forecast', () => {
-    const first = hear([], forecast(0, 2, 4), 1000);
-    expect(hear(first, { ...forecast(), streets: [] }, 2000)[0]?.departMs).toEqual([1000]);
+    const first = receive([], forecast(0, 2, 4), 1000);
+    expect(receive(first, { ...forecast(), streets: [] }, 2000)[0]?.departMs).toEqual([1000]);
   });
 
   test('is ignored if it is for other intersections', () => {
     const other = { ...forecast(), streets: [{ to: 'z', departS: [1] }] };
-    expect(hear([], other, 1000)).toEqual([]);
+    expect(receive([], other, 1000)).toEqual([]);
   });
 
   test('is ignored if there is no link from its sender, regardless of the number of senders', () => {
-    const liars = Array.from({ length: 1000 }, (_, k) => ({
+    const unlinked = Array.from({ length: 1000 }, (_, k) => ({
       ...forecast(1),
       intersection: `liar ${k}`,
     }));
-    const heeded = liars.reduce((all, lie) => hear(all, lie, 0), [] as Platoon[]);
-    expect(heeded).toEqual([]);
+    const accepted = unlinked.reduce((all, message) => receive(all, message, 0), [] as Platoon[]);
+    expect(accepted).toEqual([]);
   });
 
   test('is stored separately for each neighbour, and expires', () => {
-    const two = hear(hear([], forecast(0), 0), { ...forecast(1), intersection: 'w' }, 0);
+    const two = receive(receive([], forecast(0), 0), { ...forecast(1), intersection: 'w' }, 0);
     expect(two.map(({ from }) => from)).toEqual(['y', 'w']);
     const later = advancePlatoons(two, { at: 200_000, stepS: 1 });
     expect(later.map(({ departMs }) => departMs)).toEqual([[], []]);
@@ -122,19 +122,19 @@ describe('a vehicle announced by a neighbour', () => {
    * Simulates ten minutes with one announced departure every ten seconds. `flows` gives the
    * measured arrivals per second for each signal group.
    */
-  const known = (flows: TrafficEstimate['flows']) => {
+  const withHistory = (flows: TrafficEstimate['flows']) => {
     let platoons: readonly Platoon[] = [];
     let at = 0;
     for (let k = 0; k < 600; k += 1) {
       at += 1000;
-      if (k % 10 === 0) platoons = hear(platoons, forecast(0), at);
+      if (k % 10 === 0) platoons = receive(platoons, forecast(0), at);
       platoons = advancePlatoons(platoons, { at, stepS: 1 });
     }
     const expected = { flows };
     return {
-      at: (later: number, said = forecast(0)) => {
-        const heard = hear(platoons, said, at);
-        return expectedFromNeighbours(heard, street, {
+      at: (later: number, message = forecast(0)) => {
+        const updated = receive(platoons, message, at);
+        return expectedFromNeighbours(updated, street, {
           expected,
           read: loops,
           at: at + later * 1000,
@@ -144,7 +144,7 @@ describe('a vehicle announced by a neighbour', () => {
     };
   };
   const vehicles = (lanes: TrafficEstimate['lanes']) => lanes.flatMap((one) => one.vehicles);
-  const all = known([{ group: 'a', perS: 0.1 }]);
+  const all = withHistory([{ group: 'a', perS: 0.1 }]);
 
   test('is expected from shortly before it enters sensor range until it does', () => {
     // The trip between stop lines takes 42.1 s, of which the last 5.3 s are within sensor range.
@@ -165,19 +165,19 @@ describe('a vehicle announced by a neighbour', () => {
   });
 
   test('is not expected on a street with no measured arrivals', () => {
-    expect(known([{ group: 'a', perS: 0 }]).at(0)).toEqual([]);
-    expect(known([{ group: 'c', perS: 1 }]).at(0)).toEqual([]);
+    expect(withHistory([{ group: 'a', perS: 0 }]).at(0)).toEqual([]);
+    expect(withHistory([{ group: 'c', perS: 1 }]).at(0)).toEqual([]);
   });
 
   test('is weighted by the fraction of announced vehicles that recently arrived', () => {
     const many = forecast(...Array.from({ length: 40 }, (_, k) => k / 10));
-    const part = (perS: number) => vehicles(known([{ group: 'a', perS }]).at(32, many)).length;
+    const part = (perS: number) => vehicles(withHistory([{ group: 'a', perS }]).at(32, many)).length;
     expect(part(0.1)).toBeGreaterThanOrEqual(40);
     expect(part(0.05) / part(0.1)).toBeCloseTo(0.5, 1);
   });
 
   test('is not expected until two minutes of history are available', () => {
-    const fresh = hear([], forecast(0, 1, 2), 0);
+    const fresh = receive([], forecast(0, 1, 2), 0);
     const expected = { flows: [{ group: 'a', perS: 1 }] };
     expect(expectedFromNeighbours(fresh, street, { expected, read: loops, at: 30_000 })).toEqual(
       [],

@@ -3,14 +3,14 @@
  * estimate and the stage controller running together.
  */
 import { describe, expect, test } from 'vitest';
-import { actuate } from '../../../machines/signal-control/actuation.ts';
+import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { FactAs } from '../../../protocol/cluster/event.ts';
+import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Control, Group, Intersection, Stage } from '../../../protocol/district/district.ts';
-import { Play } from '../play.ts';
-import { SensedIntersection, unsafeOf } from '../signal-control/sensed-intersection.ts';
+import { MachineRunner } from '../play.ts';
+import { SensedIntersection, findViolations } from '../signal-control/sensed-intersection.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 import { greensOf } from '../signal-control/two-stage-intersection.ts';
 
@@ -33,45 +33,45 @@ const vehicleAt = (group: string, lamps: Lamps): VehicleReading => ({
 });
 
 /** Returns the signal groups that have a vehicle, given the current second and lamp states. */
-type Coming = (second: number, lamps: Lamps) => readonly string[];
+type Demand = (second: number, lamps: Lamps) => readonly string[];
 
 /**
  * Runs a closed loop: sensor readings depend on the lamps, and the lamps depend on the readings.
  */
-const driven = (
+const runClosedLoop = (
   seconds: number,
   {
     control = 'actuated',
     recall = {},
     coming = () => [],
-  }: { control?: Control; recall?: Parameters<typeof recalling>[0]; coming?: Coming },
+  }: { control?: Control; recall?: Parameters<typeof recalling>[0]; coming?: Demand },
 ): SensedIntersection => {
   const intersection = recalling(recall);
-  const kerb = new SensedIntersection(control, intersection);
-  const arrivals = new Play(arrivalsMachine, { id: 'n1', intersection, links: [] });
-  return kerb.drive(seconds, (second) => {
-    const lamps = kerb.shown.at(-1)?.lamps ?? {};
+  const site = new SensedIntersection(control, intersection);
+  const arrivals = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  return site.drive(seconds, (second) => {
+    const lamps = site.shown.at(-1)?.lamps ?? {};
     const readings = coming(second, lamps).map((group) => vehicleAt(group, lamps));
     arrivals.pass(1000);
-    arrivals.hear({ type: 'lamps.shown', lamps });
-    arrivals.hear({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings });
-    const said = arrivals.told.map(({ event }) => event);
-    const { at: _, ...expected } = said.findLast(
+    arrivals.send({ type: 'lamps.shown', lamps });
+    arrivals.send({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings });
+    const emitted = arrivals.emitted.map(({ event }) => event);
+    const { at: _, ...expected } = emitted.findLast(
       (event) => event.type === 'arrivals.expected',
-    ) as FactAs<'arrivals.expected'>;
+    ) as FactOf<'arrivals.expected'>;
     return expected;
   });
 };
 
 /** Returns the time between consecutive green starts, in seconds. The last green is omitted. */
-const lengthsOf = ({ play }: SensedIntersection): number[] => {
-  const starts = [...new Set(greensOf(play).map(({ fromMs }) => fromMs))];
+const lengthsOf = ({ runner }: SensedIntersection): number[] => {
+  const starts = [...new Set(greensOf(runner).map(({ fromMs }) => fromMs))];
   return starts.slice(1).map((fromMs, k) => (fromMs - (starts[k] ?? 0)) / 1000);
 };
 
 /** Keeps one vehicle waiting at `group` whenever that signal group is not green. */
 const once =
-  (group: string, fromS = 0): Coming =>
+  (group: string, fromS = 0): Demand =>
   (second, lamps) =>
     second >= fromS && lamps[group] !== 'green' ? [group] : [];
 
@@ -79,8 +79,8 @@ const onRecall = (recall: Group['recall']): Partial<Group> => (recall ? { recall
 
 describe('without recall', () => {
   test('the controller rests in the stage that last had traffic', () => {
-    const kerb = driven(60, { coming: (s, lamps) => (s < 20 ? once('b')(s, lamps) : []) });
-    expect(kerb.stages).toEqual(['A', 'B']);
+    const site = runClosedLoop(60, { coming: (s, lamps) => (s < 20 ? once('b')(s, lamps) : []) });
+    expect(site.stages).toEqual(['A', 'B']);
   });
 });
 
@@ -88,44 +88,44 @@ describe('a signal group on minimum recall', () => {
   const minimum = onRecall('minimum');
 
   test('regains green without any vehicle, and the controller rests there', () => {
-    const coming: Coming = (s, lamps) => (s < 20 ? once('b')(s, lamps) : []);
-    const kerb = driven(60, { recall: { a: minimum }, coming });
-    expect(kerb.stages).toEqual(['A', 'B', 'A']);
-    expect(unsafeOf(kerb)).toEqual([]);
+    const coming: Demand = (s, lamps) => (s < 20 ? once('b')(s, lamps) : []);
+    const site = runClosedLoop(60, { recall: { a: minimum }, coming });
+    expect(site.stages).toEqual(['A', 'B', 'A']);
+    expect(findViolations(site)).toEqual([]);
   });
 
   test('is served once per cycle, for its minimum green if no vehicle arrives', () => {
-    const kerb = driven(90, { recall: { a: minimum, b: minimum } });
-    expect(kerb.stages.length).toBeGreaterThan(8);
+    const site = runClosedLoop(90, { recall: { a: minimum, b: minimum } });
+    expect(site.stages.length).toBeGreaterThan(8);
     // Five seconds of green, three seconds of amber and one sensor step.
-    for (const seconds of lengthsOf(kerb)) {
+    for (const seconds of lengthsOf(site)) {
       expect(seconds).toBeGreaterThanOrEqual(8);
       expect(seconds).toBeLessThan(10);
     }
-    expect(unsafeOf(kerb)).toEqual([]);
+    expect(findViolations(site)).toEqual([]);
   });
 
   test('extends its green for arriving vehicles like any other signal group', () => {
-    const coming: Coming = () => ['a'];
-    const [first = 0] = lengthsOf(driven(90, { recall: { a: minimum, b: minimum }, coming }));
+    const coming: Demand = () => ['a'];
+    const [first = 0] = lengthsOf(runClosedLoop(90, { recall: { a: minimum, b: minimum }, coming }));
     expect(first).toBeGreaterThan(45);
   });
 
   test('is also served by the adaptive planner, regardless of other traffic', () => {
-    const coming: Coming = () => ['a'];
-    const kerb = driven(300, { control: 'adaptive', recall: { b: minimum }, coming });
-    expect(kerb.modes).toContain('adaptive');
-    expect(kerb.stages.filter((stage) => stage === 'B').length).toBeGreaterThanOrEqual(2);
-    expect(driven(300, { control: 'adaptive', coming }).stages).toEqual(['A']);
-    expect(unsafeOf(kerb)).toEqual([]);
+    const coming: Demand = () => ['a'];
+    const site = runClosedLoop(300, { control: 'adaptive', recall: { b: minimum }, coming });
+    expect(site.modes).toContain('adaptive');
+    expect(site.stages.filter((stage) => stage === 'B').length).toBeGreaterThanOrEqual(2);
+    expect(runClosedLoop(300, { control: 'adaptive', coming }).stages).toEqual(['A']);
+    expect(findViolations(site)).toEqual([]);
   });
 
   test('can be a pedestrian crossing, which is then served in every cycle without a call', () => {
     const walk = { kind: 'pedestrian' as const };
     // Vehicles keep arriving for `a`, with gaps in which its green can end.
-    const coming: Coming = (second) => (second % 20 < 10 ? ['a'] : []);
+    const coming: Demand = (second) => (second % 20 < 10 ? ['a'] : []);
     const walks = (recall: Partial<Group>) => {
-      const { stages } = driven(80, { recall: { b: { ...walk, ...recall } }, coming });
+      const { stages } = runClosedLoop(80, { recall: { b: { ...walk, ...recall } }, coming });
       return stages.filter((stage) => stage === 'B').length;
     };
     expect(walks(minimum)).toBeGreaterThanOrEqual(3);
@@ -134,7 +134,7 @@ describe('a signal group on minimum recall', () => {
 
   test('has no effect under fixed-time control', () => {
     const timesOf = (recall: Partial<Group>) =>
-      lengthsOf(driven(120, { control: 'fixed', recall: { a: recall } }));
+      lengthsOf(runClosedLoop(120, { control: 'fixed', recall: { a: recall } }));
     expect(timesOf(minimum)).toEqual(timesOf({}));
   });
 });
@@ -143,28 +143,28 @@ describe('a signal group on maximum recall', () => {
   const recall = { a: onRecall('maximum') };
 
   test('holds its green to the maximum while other groups call, even without traffic', () => {
-    const kerb = driven(80, { recall, coming: once('b') });
-    const [first = 0] = lengthsOf(kerb);
+    const site = runClosedLoop(80, { recall, coming: once('b') });
+    const [first = 0] = lengthsOf(site);
     // Fifty seconds of green and three seconds of amber.
     expect(first).toBeCloseTo(53, -1);
-    expect(unsafeOf(kerb)).toEqual([]);
-    const [gapped = 0] = lengthsOf(driven(80, { coming: once('b') }));
+    expect(findViolations(site)).toEqual([]);
+    const [gapped = 0] = lengthsOf(runClosedLoop(80, { coming: once('b') }));
     expect(gapped).toBeLessThan(10);
   });
 
   test('is also called during every red', () => {
-    expect(driven(80, { recall, coming: once('b') }).stages.slice(0, 3)).toEqual(['A', 'B', 'A']);
+    expect(runClosedLoop(80, { recall, coming: once('b') }).stages.slice(0, 3)).toEqual(['A', 'B', 'A']);
   });
 
   test('rests in green beyond its maximum while no other group calls', () => {
-    expect(driven(120, { recall }).stages).toEqual(['A']);
+    expect(runClosedLoop(120, { recall }).stages).toEqual(['A']);
   });
 
   test('ends its green exactly at the maximum under actuated control, and never gaps out', () => {
     const [stage, other] = junction.stages as [Stage, Stage];
     const view = { intersection: recalling(recall), stage, expected: traffic([], [0]), walks: [] };
-    expect(actuate(view, 49_900)).toBe(null);
-    expect(actuate(view, 50_000)).toBe(other);
-    expect(actuate({ ...view, intersection: junction }, 5_000)).toBe(other);
+    expect(chooseActuatedStage(view, 49_900)).toBe(null);
+    expect(chooseActuatedStage(view, 50_000)).toBe(other);
+    expect(chooseActuatedStage({ ...view, intersection: junction }, 5_000)).toBe(other);
   });
 });

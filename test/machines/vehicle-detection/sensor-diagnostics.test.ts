@@ -3,7 +3,7 @@
  * groups are put on recall.
  */
 import { describe, expect, test } from 'vitest';
-import { actuate } from '../../../machines/signal-control/actuation.ts';
+import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type {
@@ -12,47 +12,47 @@ import type {
   Reading,
   Sensing,
 } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { FactAs } from '../../../protocol/cluster/event.ts';
-import { Play } from '../play.ts';
+import type { FactOf } from '../../../protocol/cluster/event.ts';
+import { MachineRunner } from '../play.ts';
 import { junction } from '../signal-control/traffic-estimates.ts';
 
 const MINUTE = 60;
 
-type Expected = FactAs<'arrivals.expected'>;
+type Expected = FactOf<'arrivals.expected'>;
 
 /** Test harness for an intersection with one kind of sensor. All lamps are red by default. */
 class Street {
-  readonly #play = new Play(arrivalsMachine, { id: 'n1', intersection: junction, links: [] });
+  readonly #runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection: junction, links: [] });
   readonly #sensing: Sensing;
 
   constructor(sensing: Sensing, lamps: { a: 'red' | 'green'; b: 'red' | 'green' } = allRed) {
     this.#sensing = sensing;
-    this.#play.hear({ type: 'lamps.shown', lamps });
+    this.#runner.send({ type: 'lamps.shown', lamps });
   }
 
   /** Sends readings at every step for the given number of seconds. */
-  say(seconds: number, readings: (second: number) => Reading[], stepS = 1): void {
+  report(seconds: number, readings: (second: number) => Reading[], stepS = 1): void {
     for (let second = 0; second < seconds; second += stepS) {
-      this.#play.pass(stepS * 1000);
-      const words = { sensing: this.#sensing, stepS, readings: readings(second) };
-      this.#play.hear({ type: 'sensors.read', ...words });
+      this.#runner.pass(stepS * 1000);
+      const frame = { sensing: this.#sensing, stepS, readings: readings(second) };
+      this.#runner.send({ type: 'sensors.read', ...frame });
     }
   }
 
   silence(seconds: number): void {
-    this.#play.pass(seconds * 1000);
+    this.#runner.pass(seconds * 1000);
   }
 
-  get told() {
-    return this.#play.told.flatMap(({ event }) => {
+  get diagnostics() {
+    return this.#runner.emitted.flatMap(({ event }) => {
       if (event.type === 'sensors.failed') return [[event.fault, event.sensor, event.groups]];
       return event.type === 'sensors.restored' ? [['restored', event.sensor]] : [];
     });
   }
 
   get lanes(): Expected['lanes'] {
-    const facts = this.#play.told.map(({ event }) => event);
-    const last = facts.findLast((event) => event.type === 'arrivals.expected') as Expected;
+    const events = this.#runner.emitted.map(({ event }) => event);
+    const last = events.findLast((event) => event.type === 'arrivals.expected') as Expected;
     return last.lanes;
   }
 }
@@ -103,56 +103,56 @@ describe('an inactive sensor', () => {
   test('fails after five times its longest gap, and its signal groups are put on recall', () => {
     const street = new Street('loops');
     // The gaps last 79 s, so the sensor fails after 395 s without activity.
-    street.say(30 * MINUTE, every(80, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
-    street.say(350, () => silentLoop);
-    expect(street.told).toEqual([]);
+    street.report(30 * MINUTE, every(80, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
+    street.report(350, () => silentLoop);
+    expect(street.diagnostics).toEqual([]);
     expect(street.lanes).toEqual([]);
-    street.say(10, () => silentLoop);
-    expect(street.told).toEqual([['noActivity', 'w', ['a']]]);
+    street.report(10, () => silentLoop);
+    expect(street.diagnostics).toEqual([['noActivity', 'w', ['a']]]);
     expect(street.lanes).toEqual(recall(expect.any(Number)));
   });
 
   test('does not fail in less than five minutes', () => {
     const street = new Street('loops');
-    street.say(10 * MINUTE, every(2, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
-    street.say(295, () => silentLoop);
-    expect(street.told).toEqual([]);
-    street.say(10, () => silentLoop);
-    expect(street.told).toEqual([['noActivity', 'w', ['a']]]);
+    street.report(10 * MINUTE, every(2, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
+    street.report(295, () => silentLoop);
+    expect(street.diagnostics).toEqual([]);
+    street.report(10, () => silentLoop);
+    expect(street.diagnostics).toEqual([['noActivity', 'w', ['a']]]);
   });
 
   test('is restored by its next detection', () => {
     const street = new Street('loops');
-    street.say(10 * MINUTE, every(10, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
-    street.say(10 * MINUTE, () => silentLoop);
-    street.say(1, () => [loop({ occupancy: 1, gapS: 0 })]);
-    expect(street.told.at(-1)).toEqual(['restored', 'w']);
+    street.report(10 * MINUTE, every(10, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
+    street.report(10 * MINUTE, () => silentLoop);
+    street.report(1, () => [loop({ occupancy: 1, gapS: 0 })]);
+    expect(street.diagnostics.at(-1)).toEqual(['restored', 'w']);
     expect(street.lanes.map(({ lane }) => lane)).toEqual(['W_0']);
   });
 
   test('does not fail if it has rarely detected a vehicle', () => {
     const street = new Street('loops');
-    street.say(60 * MINUTE, () => silentLoop, 10);
-    street.say(1, () => [loop({ passed: 1, occupancy: 0.2 })]);
-    street.say(60 * MINUTE, () => silentLoop, 10);
-    expect(street.told).toEqual([]);
+    street.report(60 * MINUTE, () => silentLoop, 10);
+    street.report(1, () => [loop({ passed: 1, occupancy: 0.2 })]);
+    street.report(60 * MINUTE, () => silentLoop, 10);
+    expect(street.diagnostics).toEqual([]);
   });
 
   test('is identified by its lane under per-vehicle sensing, and other lanes are unaffected', () => {
     const street = new Street('vehicles');
     const other = car('S_0', 'b');
-    street.say(10 * MINUTE, every(5, car('W_0', 'a'), [other]));
-    street.say(10 * MINUTE, every(5, other));
-    expect(street.told).toEqual([['noActivity', 'W_0', ['a']]]);
-    street.say(1, () => [other]);
+    street.report(10 * MINUTE, every(5, car('W_0', 'a'), [other]));
+    street.report(10 * MINUTE, every(5, other));
+    expect(street.diagnostics).toEqual([['noActivity', 'W_0', ['a']]]);
+    street.report(1, () => [other]);
     expect(street.lanes.map(({ lane }) => lane)).toEqual(['S_0', 'recall a']);
   });
 
   test('places no call while its signal group is green', () => {
     const street = new Street('loops', { a: 'green', b: 'red' });
-    street.say(10 * MINUTE, every(10, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
-    street.say(10 * MINUTE, () => silentLoop);
-    expect(street.told).toHaveLength(1);
+    street.report(10 * MINUTE, every(10, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
+    street.report(10 * MINUTE, () => silentLoop);
+    expect(street.diagnostics).toHaveLength(1);
     expect(street.lanes).toEqual([]);
   });
 });
@@ -162,27 +162,27 @@ describe('a continuously occupied sensor', () => {
 
   test('fails after five minutes that include at least one minute of green', () => {
     const street = new Street('loops', { a: 'green', b: 'red' });
-    street.say(299, covered);
-    expect(street.told).toEqual([]);
-    street.say(1, covered);
-    expect(street.told).toEqual([['maxPresence', 'w', ['a']]]);
+    street.report(299, covered);
+    expect(street.diagnostics).toEqual([]);
+    street.report(1, covered);
+    expect(street.diagnostics).toEqual([['maxPresence', 'w', ['a']]]);
   });
 
   test('does not fail while its signal group stays red', () => {
     const street = new Street('loops');
-    street.say(30 * MINUTE, covered, 5);
-    expect(street.told).toEqual([]);
+    street.report(30 * MINUTE, covered, 5);
+    expect(street.diagnostics).toEqual([]);
   });
 
   test('is restored after it has been unoccupied for ten seconds', () => {
     const street = new Street('loops', { a: 'green', b: 'red' });
-    street.say(301, covered);
-    street.say(9, () => silentLoop);
-    street.say(5, covered);
-    street.say(9, () => silentLoop);
-    expect(street.told).toHaveLength(1);
-    street.say(1, () => silentLoop);
-    expect(street.told.at(-1)).toEqual(['restored', 'w']);
+    street.report(301, covered);
+    street.report(9, () => silentLoop);
+    street.report(5, covered);
+    street.report(9, () => silentLoop);
+    expect(street.diagnostics).toHaveLength(1);
+    street.report(1, () => silentLoop);
+    expect(street.diagnostics.at(-1)).toEqual(['restored', 'w']);
   });
 });
 
@@ -194,52 +194,52 @@ describe('a sensor with implausible readings', () => {
     ['an impossible speed', 'vehicles', car('W_0', 'a', 200)],
   ])('fails after three such readings in a short time: %s', (_, sensing, reading) => {
     const street = new Street(sensing);
-    street.say(2, () => [reading]);
-    expect(street.told).toEqual([]);
-    street.say(2, () => [reading]);
-    expect(street.told).toMatchObject([['erraticCounts', expect.any(String), ['a']]]);
+    street.report(2, () => [reading]);
+    expect(street.diagnostics).toEqual([]);
+    street.report(2, () => [reading]);
+    expect(street.diagnostics).toMatchObject([['erraticCounts', expect.any(String), ['a']]]);
     expect(street.lanes).toEqual(recall(4));
   });
 
   test('is restored after several minutes of plausible readings', () => {
     const street = new Street('loops');
-    street.say(5, () => [loop({ passed: 9 })]);
-    street.say(3 * MINUTE, () => silentLoop);
-    expect(street.told).toHaveLength(1);
-    street.say(2 * MINUTE, () => silentLoop);
-    expect(street.told.at(-1)).toEqual(['restored', 'w']);
+    street.report(5, () => [loop({ passed: 9 })]);
+    street.report(3 * MINUTE, () => silentLoop);
+    expect(street.diagnostics).toHaveLength(1);
+    street.report(2 * MINUTE, () => silentLoop);
+    expect(street.diagnostics.at(-1)).toEqual(['restored', 'w']);
   });
 
   test('does not fail if such readings are rare', () => {
     const street = new Street('loops');
-    street.say(30 * MINUTE, every(2 * MINUTE, loop({ passed: 9 }), silentLoop));
-    expect(street.told).toEqual([]);
+    street.report(30 * MINUTE, every(2 * MINUTE, loop({ passed: 9 }), silentLoop));
+    expect(street.diagnostics).toEqual([]);
   });
 });
 
 test('a lane whose advance loop has failed still uses its stop line loop', () => {
   const street = new Street('loops');
   const advance = loop({ loop: 'far', place: 'advance', distanceM: 70, passed: 9 });
-  street.say(5, () => [loop({ occupancy: 1, gapS: 0 }), advance]);
-  expect(street.told).toEqual([['erraticCounts', 'far', ['a']]]);
+  street.report(5, () => [loop({ occupancy: 1, gapS: 0 }), advance]);
+  expect(street.diagnostics).toEqual([['erraticCounts', 'far', ['a']]]);
   expect(street.lanes.map(({ lane, vehicles }) => [lane, vehicles.length])).toEqual([['W_0', 1]]);
 });
 
 test('a segment that feeds two lanes is still used for the lane whose own sensor works', () => {
   const street = new Street('lanes');
   const both = stretch({ nearM: 139, farM: 200, lanes: ['W_0', 'W_1'], vehicles: 4 });
-  const sound = stretch({ lanes: ['W_1'], groups: ['b'] });
-  street.say(5, () => [stretch({ vehicles: 2, queue: 5 }), sound, both]);
-  expect(street.told).toEqual([['erraticCounts', 'W_0 0', ['a']]]);
+  const healthy = stretch({ lanes: ['W_1'], groups: ['b'] });
+  street.report(5, () => [stretch({ vehicles: 2, queue: 5 }), healthy, both]);
+  expect(street.diagnostics).toEqual([['erraticCounts', 'W_0 0', ['a']]]);
   expect(street.lanes.map(({ lane }) => lane)).toEqual(['W_1', 'recall a']);
 });
 
 test('a failed sensor remains failed after an outage of all sensors', () => {
   const street = new Street('loops');
-  street.say(5, () => [loop({ passed: 9 })]);
+  street.report(5, () => [loop({ passed: 9 })]);
   street.silence(MINUTE);
-  street.say(1, () => silentLoop);
-  expect(street.told).toHaveLength(1);
+  street.report(1, () => silentLoop);
+  expect(street.diagnostics).toHaveLength(1);
   expect(street.lanes).toEqual(recall(expect.any(Number)));
 });
 
@@ -259,5 +259,5 @@ test('a signal group on recall gets green under both adaptive and actuated contr
   };
   const view = { intersection: junction, stage, expected, walks: [] };
   expect(planNextStage(view)?.id).toBe(other.id);
-  expect(actuate(view, 5_000)?.id).toBe(other.id);
+  expect(chooseActuatedStage(view, 5_000)?.id).toBe(other.id);
 });

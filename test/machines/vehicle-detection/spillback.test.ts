@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import {
   applyFullStreets,
-  blockedGroups,
+  findBlockedGroups,
   findFullStreets,
-  groupsIntoFullInside,
+  findInternallyBlockedGroups,
 } from '../../../machines/vehicle-detection/spillback.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
@@ -54,23 +54,23 @@ describe('a street', () => {
 });
 
 describe('a signal group', () => {
-  const told = (from: string, at = 0) => applyFullStreets([], street, { from, full: ['x'], at });
+  const reportedFull = (from: string, at = 0) => applyFullStreets([], street, { from, full: ['x'], at });
 
   test('is blocked while all streets that it leads to are full', () => {
-    expect(blockedGroups(told('y'), street, 1000)).toEqual(['a']);
-    const both = applyFullStreets(told('y'), street, { from: 'z', full: ['x'], at: 0 });
-    expect(blockedGroups(both, street, 1000)).toEqual(['a', 'b']);
+    expect(findBlockedGroups(reportedFull('y'), street, 1000)).toEqual(['a']);
+    const both = applyFullStreets(reportedFull('y'), street, { from: 'z', full: ['x'], at: 0 });
+    expect(findBlockedGroups(both, street, 1000)).toEqual(['a', 'b']);
   });
 
   test('is unblocked when the report is withdrawn or not repeated for five seconds', () => {
-    const over = applyFullStreets(told('y'), street, { from: 'y', full: [], at: 2000 });
-    expect(blockedGroups(over, street, 2000)).toEqual([]);
-    expect(blockedGroups(told('y'), street, 4999)).toEqual(['a']);
-    expect(blockedGroups(told('y'), street, 5000)).toEqual([]);
+    const over = applyFullStreets(reportedFull('y'), street, { from: 'y', full: [], at: 2000 });
+    expect(findBlockedGroups(over, street, 2000)).toEqual([]);
+    expect(findBlockedGroups(reportedFull('y'), street, 4999)).toEqual(['a']);
+    expect(findBlockedGroups(reportedFull('y'), street, 5000)).toEqual([]);
   });
 
   test('is not blocked by reports from unlinked intersections or about other streets', () => {
-    expect(told('liar')).toEqual([]);
+    expect(reportedFull('liar')).toEqual([]);
     expect(applyFullStreets([], street, { from: 'y', full: ['elsewhere'], at: 0 })).toEqual([]);
   });
 });
@@ -93,7 +93,7 @@ describe('a short street between two junctions of one intersection', () => {
   };
   const red = { a: 'red', b: 'red', c: 'red' } as const;
   const blocked = (count: number, waitedS: number, lamps = {}) =>
-    groupsIntoFullInside(wide, { lanes: [lane('middle_0', count, waitedS)] }, { ...red, ...lamps });
+    findInternallyBlockedGroups(wide, { lanes: [lane('middle_0', count, waitedS)] }, { ...red, ...lamps });
 
   test('blocks the signal groups that lead only into it while it is full and its exit is red', () => {
     expect(blocked(4, 9)).toEqual(['a']);

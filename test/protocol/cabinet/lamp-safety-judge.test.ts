@@ -1,7 +1,7 @@
 /** Tests that the safety checker reports every kind of violation and has no false positives. */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import { createJudge } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 
 const group = (id: string): Group => ({
@@ -31,22 +31,22 @@ const junction: Intersection = {
 /** One observation: `[second, main, turn, side]`. */
 type Line = readonly [number, Lamp, Lamp, Lamp];
 
-const judged = (lines: readonly Line[]) => {
-  const judge = createJudge([junction]);
+const findViolations = (lines: readonly Line[]) => {
+  const checker = createSafetyChecker([junction]);
   for (const [second, main, turn, side] of lines) {
-    judge.see({ t: second * 1000, intersection: 'j', lamps: { main, turn, side } });
+    checker.see({ t: second * 1000, intersection: 'j', lamps: { main, turn, side } });
   }
-  return judge.verdict().unsafe.map(({ t, message }) => `${t / 1000}: ${message}`);
+  return checker.verdict().unsafe.map(({ t, message }) => `${t / 1000}: ${message}`);
 };
 
-const dark: Line = [0, 'red', 'red', 'red'];
+const allRed: Line = [0, 'red', 'red', 'red'];
 
 describe('the safety checker accepts', () => {
   test.each<[string, readonly Line[]]>([
     [
       'a full cycle',
       [
-        dark,
+        allRed,
         [5, 'green', 'greenPermissive', 'red'],
         [15, 'amber', 'amber', 'red'],
         [18, 'red', 'red', 'red'],
@@ -59,7 +59,7 @@ describe('the safety checker accepts', () => {
     [
       'a turn that becomes protected after oncoming traffic has cleared',
       [
-        dark,
+        allRed,
         [5, 'green', 'greenPermissive', 'red'],
         [15, 'amber', 'greenPermissive', 'red'],
         [18, 'red', 'greenPermissive', 'red'],
@@ -71,7 +71,7 @@ describe('the safety checker accepts', () => {
     [
       'a protected turn that shows amber and red before oncoming traffic starts',
       [
-        dark,
+        allRed,
         [5, 'red', 'green', 'red'],
         [15, 'red', 'amber', 'red'],
         [18, 'red', 'red', 'red'],
@@ -81,7 +81,7 @@ describe('the safety checker accepts', () => {
     [
       'a turn that became permissive long enough before oncoming traffic starts',
       [
-        dark,
+        allRed,
         [5, 'red', 'green', 'red'],
         [10, 'red', 'greenPermissive', 'red'],
         [15, 'green', 'greenPermissive', 'red'],
@@ -89,7 +89,7 @@ describe('the safety checker accepts', () => {
     ],
     [
       'red-amber for two groups that start together',
-      [dark, [5, 'redAmber', 'redAmber', 'red'], [6, 'green', 'greenPermissive', 'red']],
+      [allRed, [5, 'redAmber', 'redAmber', 'red'], [6, 'green', 'greenPermissive', 'red']],
     ],
     [
       'a journal that starts during an amber',
@@ -101,12 +101,12 @@ describe('the safety checker accepts', () => {
     ],
     [
       'flashing amber on one street only',
-      [dark, [5, 'flashingAmber', 'flashingRed', 'dark'], [60, 'red', 'red', 'red']],
+      [allRed, [5, 'flashingAmber', 'flashingRed', 'dark'], [60, 'red', 'red', 'red']],
     ],
     [
       'slightly inaccurate timestamps',
       [
-        dark,
+        allRed,
         [5, 'green', 'red', 'red'],
         [9.8, 'amber', 'red', 'red'],
         [12.76, 'red', 'red', 'red'],
@@ -114,7 +114,7 @@ describe('the safety checker accepts', () => {
       ],
     ],
   ])('%s', (_, lines) => {
-    expect(judged(lines)).toEqual([]);
+    expect(findViolations(lines)).toEqual([]);
   });
 });
 
@@ -122,13 +122,13 @@ describe('the safety checker reports', () => {
   test.each<[string, readonly Line[], string]>([
     [
       'conflicting greens',
-      [dark, [5, 'green', 'red', 'green']],
+      [allRed, [5, 'green', 'red', 'green']],
       '5: main shows green while side shows green',
     ],
     [
       'a green during a conflicting amber',
       [
-        dark,
+        allRed,
         [5, 'green', 'red', 'red'],
         [15, 'amber', 'red', 'red'],
         [16, 'amber', 'red', 'green'],
@@ -137,13 +137,13 @@ describe('the safety checker reports', () => {
     ],
     [
       'a protected turn against oncoming traffic',
-      [dark, [5, 'green', 'greenPermissive', 'red'], [7, 'green', 'green', 'red']],
+      [allRed, [5, 'green', 'greenPermissive', 'red'], [7, 'green', 'green', 'red']],
       '7: turn shows green while main shows green',
     ],
     [
       'oncoming traffic that starts during the amber of a protected turn',
       [
-        dark,
+        allRed,
         [5, 'red', 'green', 'red'],
         [10, 'red', 'amber', 'red'],
         [11, 'green', 'amber', 'red'],
@@ -152,14 +152,14 @@ describe('the safety checker reports', () => {
     ],
     [
       'a protected turn that becomes permissive as oncoming traffic starts',
-      [dark, [5, 'red', 'green', 'red'], [15, 'green', 'greenPermissive', 'red']],
+      [allRed, [5, 'red', 'green', 'red'], [15, 'green', 'greenPermissive', 'red']],
       '15: main shows green 0 ms after the green of turn became permissive without amber, ' +
         'less than the required 5 s',
     ],
     [
       'a protected turn that becomes permissive shortly before oncoming traffic starts',
       [
-        dark,
+        allRed,
         [5, 'red', 'green', 'red'],
         [15, 'red', 'greenPermissive', 'red'],
         [17, 'green', 'greenPermissive', 'red'],
@@ -169,43 +169,43 @@ describe('the safety checker reports', () => {
     ],
     [
       'a permissive green against a group that it does not yield to',
-      [dark, [5, 'red', 'greenPermissive', 'green']],
+      [allRed, [5, 'red', 'greenPermissive', 'green']],
       '5: side shows green while turn shows greenPermissive',
     ],
     [
       'flashing amber on conflicting groups',
-      [dark, [5, 'flashingAmber', 'red', 'flashingAmber']],
+      [allRed, [5, 'flashingAmber', 'red', 'flashingAmber']],
       '5: main shows flashingAmber while side shows flashingAmber',
     ],
     [
       'a change from green to red',
-      [dark, [5, 'green', 'red', 'red'], [15, 'red', 'red', 'red']],
+      [allRed, [5, 'green', 'red', 'red'], [15, 'red', 'red', 'red']],
       '15: main: changed from green to red without amber',
     ],
     [
       'a change from green to flashing',
-      [dark, [5, 'green', 'red', 'red'], [15, 'flashingRed', 'red', 'red']],
+      [allRed, [5, 'green', 'red', 'red'], [15, 'flashingRed', 'red', 'red']],
       '15: main: changed from green to flashingRed without amber',
     ],
     [
       'a short amber',
-      [dark, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [17.9, 'red', 'red', 'red']],
+      [allRed, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [17.9, 'red', 'red', 'red']],
       '17.9: main: amber lasted 2900 ms, less than the minimum of 3 s',
     ],
     [
       'a change from amber to green',
-      [dark, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [19, 'green', 'red', 'red']],
+      [allRed, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [19, 'green', 'red', 'red']],
       '19: main: changed from amber to green without red',
     ],
     [
       'a green that is shorter than its minimum',
-      [dark, [5, 'green', 'red', 'red'], [9, 'amber', 'red', 'red']],
+      [allRed, [5, 'green', 'red', 'red'], [9, 'amber', 'red', 'red']],
       '9: main: green lasted 4000 ms, less than the minimum of 5 s',
     ],
     [
       'a short red clearance',
       [
-        dark,
+        allRed,
         [5, 'green', 'red', 'red'],
         [15, 'amber', 'red', 'red'],
         [18, 'red', 'red', 'red'],
@@ -215,18 +215,18 @@ describe('the safety checker reports', () => {
     ],
     [
       'a change from flashing to green',
-      [dark, [5, 'flashingAmber', 'red', 'red'], [15, 'green', 'red', 'red']],
+      [allRed, [5, 'flashingAmber', 'red', 'red'], [15, 'green', 'red', 'red']],
       '15: main: changed from flashingAmber to green without steady red',
     ],
   ])('%s', (_, lines, message) => {
-    expect(judged(lines)).toEqual([message]);
+    expect(findViolations(lines)).toEqual([message]);
   });
 
   test('unknown groups, unknown intersections and groups without a lamp state', () => {
-    const judge = createJudge([junction]);
-    judge.see({ t: 0, intersection: 'j', lamps: { main: 'red', turn: 'red', other: 'green' } });
-    judge.see({ t: 1, intersection: 'k', lamps: {} });
-    expect(judge.verdict()).toEqual({
+    const checker = createSafetyChecker([junction]);
+    checker.see({ t: 0, intersection: 'j', lamps: { main: 'red', turn: 'red', other: 'green' } });
+    checker.see({ t: 1, intersection: 'k', lamps: {} });
+    expect(checker.verdict()).toEqual({
       lines: 2,
       unlisted: 0,
       unsafe: [
@@ -242,18 +242,18 @@ describe('durations', () => {
   /**
    * Checks observations of the form `[t, nowMs, lamp state of main]` and returns the violations.
    */
-  const seen = (lines: readonly (readonly [number, number | undefined, Lamp])[]) => {
-    const judge = createJudge([junction]);
+  const checkDurations = (lines: readonly (readonly [number, number | undefined, Lamp])[]) => {
+    const checker = createSafetyChecker([junction]);
     for (const [t, nowMs, main] of lines) {
       const lamps = { main, turn: 'red', side: 'red' } as const;
-      judge.see({ t, intersection: 'j', lamps, ...(nowMs !== undefined && { nowMs }) });
+      checker.see({ t, intersection: 'j', lamps, ...(nowMs !== undefined && { nowMs }) });
     }
-    return judge.verdict().unsafe.map(({ message }) => message);
+    return checker.verdict().unsafe.map(({ message }) => message);
   };
 
   test('are not affected by corrections of the wall clock', () => {
     expect(
-      seen([
+      checkDurations([
         [0, 1_000, 'red'],
         [5_000, 6_000, 'green'],
         [10_000, 11_000, 'amber'],
@@ -264,7 +264,7 @@ describe('durations', () => {
 
   test('that are too short on the monotonic clock are reported, regardless of the wall clock', () => {
     expect(
-      seen([
+      checkDurations([
         [0, 1_000, 'red'],
         [5_000, 6_000, 'green'],
         [10_000, 11_000, 'amber'],
@@ -283,8 +283,8 @@ describe('durations', () => {
         [10_000, before === undefined ? undefined : before + 10_000, 'amber'],
         [10_000 + amberMs, after, 'red'],
       ] as const;
-    expect(seen(lines(3_000))).toEqual([]);
-    expect(seen(lines(2_500))).toEqual([
+    expect(checkDurations(lines(3_000))).toEqual([]);
+    expect(checkDurations(lines(2_500))).toEqual([
       'main: amber lasted 2500 ms, less than the minimum of 3 s',
     ]);
   });

@@ -3,7 +3,7 @@
  * survives an encoding round trip.
  */
 import { describe, expect, test } from 'vitest';
-import { decode, encode, isOpen, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
+import { decode, encode, hasOpenScope, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
 import { type Message, type MessageType, messages } from '../../../protocol/cluster/event.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
 import { seeded } from '../../transport/seeded-random.ts';
@@ -26,7 +26,7 @@ const anyMessage = (random: Random, type: MessageType): Message =>
   ({ ...(example(random, messages[type].payload) as object), type }) as Message;
 
 /** Decodes `bytes` and asserts that the result is a short rejection or a serialisable message. */
-const answerTo = (bytes: Uint8Array): string => {
+const checkDecode = (bytes: Uint8Array): string => {
   const decoded = decode(bytes);
   if ('refused' in decoded) {
     expect(decoded.refused.length).toBeGreaterThan(0);
@@ -58,7 +58,7 @@ describe('decoding never throws', () => {
     const random = seeded(7);
     for (let round = 0; round < 5000; round += 1) {
       const length = Math.floor(random() * 200);
-      answerTo(Uint8Array.from({ length }, () => Math.floor(random() * 256)));
+      checkDecode(Uint8Array.from({ length }, () => Math.floor(random() * 256)));
     }
   });
 
@@ -68,7 +68,7 @@ describe('decoding never throws', () => {
       const random = seeded(round);
       const type = types[round % types.length] as MessageType;
       const { type: _, ...payload } = anyMessage(random, type);
-      const answer = answerTo(
+      const answer = checkDecode(
         utf8.encode(JSON.stringify(mutated(random, { ...envelope, type, payload }))),
       );
       if (answer === type) passed += 1;
@@ -84,7 +84,7 @@ describe('decoding never throws', () => {
       const bytes = encode(anyMessage(random, types[round % types.length] as MessageType), sender);
       const copy = Uint8Array.from(bytes);
       copy[Math.floor(random() * copy.length)] = Math.floor(random() * 256);
-      answerTo(copy.subarray(0, random() < 0.2 ? Math.floor(random() * copy.length) : undefined));
+      checkDecode(copy.subarray(0, random() < 0.2 ? Math.floor(random() * copy.length) : undefined));
     }
   });
 
@@ -97,7 +97,7 @@ describe('decoding never throws', () => {
       JSON.stringify({ ...envelope, payload: { for: 'x'.repeat(1e5) } }),
     ],
   ])('for a message %s', (_, text) => {
-    answerTo(utf8.encode(text));
+    checkDecode(utf8.encode(text));
   });
 });
 
@@ -188,7 +188,7 @@ test('a payload cannot override header fields', () => {
 });
 
 test('only messages that do not require a shared cluster are accepted from other clusters', () => {
-  expect(types.filter(isOpen)).toEqual([
+  expect(types.filter(hasOpenScope)).toEqual([
     'wire.challenge',
     'wire.proof',
     'membership.announce',

@@ -1,9 +1,9 @@
 /** Tests how a process chooses its incarnation number, even if its wall clock is wrong. */
 import { expect, test } from 'vitest';
 import {
-  INCARNATION_DRAW,
+  INCARNATION_JITTER,
   INCARNATION_STEP_MAX,
-  isLater,
+  isNewerSequence,
   nextIncarnation,
 } from '../../../protocol/cluster/incarnation.ts';
 
@@ -25,17 +25,17 @@ test.each([
     { wallMs: 8e15 },
     INCARNATION_STEP_MAX,
   ],
-])('%s', (_, origin, life) => {
-  expect(nextIncarnation({ ...origin, draw: 0 })).toBe(life);
+])('%s', (_, origin, expected) => {
+  expect(nextIncarnation({ ...origin, draw: 0 })).toBe(expected);
 });
 
 test('two processes that receive the same report rarely choose the same number', () => {
-  const lives = [0, 0.25, 0.5, 0.999_999].map((draw) =>
+  const incarnations = [0, 0.25, 0.5, 0.999_999].map((draw) =>
     nextIncarnation({ wallMs: 7, known: 9, draw }),
   );
-  expect(new Set(lives).size).toBe(4);
-  expect(Math.min(...lives)).toBe(10);
-  expect(Math.max(...lives)).toBeLessThan(10 + INCARNATION_DRAW);
+  expect(new Set(incarnations).size).toBe(4);
+  expect(Math.min(...incarnations)).toBe(10);
+  expect(Math.max(...incarnations)).toBeLessThan(10 + INCARNATION_JITTER);
 });
 
 test('the number of a host that has lost its store is accepted, however wrong the clocks are', () => {
@@ -46,7 +46,7 @@ test('the number of a host that has lost its store is accepted, however wrong th
 });
 
 test('exhausting all numbers takes more than a thousand maximum steps', () => {
-  expect(Number.MAX_SAFE_INTEGER / (INCARNATION_STEP_MAX + INCARNATION_DRAW)).toBeGreaterThan(
+  expect(Number.MAX_SAFE_INTEGER / (INCARNATION_STEP_MAX + INCARNATION_JITTER)).toBeGreaterThan(
     1_000,
   );
 });
@@ -57,5 +57,5 @@ test.each([
   [{ incarnation: 1, counter: 2 }, { incarnation: 1, counter: 1 }, true],
   [{ incarnation: 1, counter: 1 }, { incarnation: 1, counter: 1 }, false],
 ])('%j is newer than %j: %s', (a, b, expected) => {
-  expect(isLater(a, b)).toBe(expected);
+  expect(isNewerSequence(a, b)).toBe(expected);
 });

@@ -4,15 +4,15 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
-  changeProblems,
-  changesBetween,
-  RIGHT_KEYS,
-  takesEffect,
+  checkTimingChange,
+  listTimingChanges,
+  RIGHT_OF_WAY_KEYS,
+  describeEffectiveTime,
 } from '../../../protocol/cluster/timing-change.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
 
 const problemsOf = (to: Partial<Timing>, from: Partial<Timing> = {}) =>
-  changeProblems({ ...lan(), ...from }, { ...lan(), ...to }).map(
+  checkTimingChange({ ...lan(), ...from }, { ...lan(), ...to }).map(
     ({ path, message }) => `${path.join('.')}: ${message}`,
   );
 
@@ -28,7 +28,7 @@ describe('a configuration change', () => {
     expect(problemsOf(to)).toEqual([]);
   });
 
-  test.each(RIGHT_KEYS)('may not raise %s, and the error gives the remedy', (key) => {
+  test.each(RIGHT_OF_WAY_KEYS)('may not raise %s, and the error gives the remedy', (key) => {
     const [problem, ...others] = problemsOf({ [key]: lan()[key] + 1 });
     expect(others).toEqual([]);
     expect(problem).toMatch(
@@ -42,15 +42,15 @@ describe('a configuration change', () => {
 
   test('may not make the heartbeat interval too long for either the old or the new timeout', () => {
     const slow = { beatMs: 600, heartbeatTimeoutMs: 6000, leaderSilenceMs: 2500 };
-    const said = [
+    const patterns = [
       /^timing.beatMs: 3 times the longer heartbeat interval \(600 ms\) .* shorter leaderSilenceMs \(1200 ms\)/,
     ];
-    expect(problemsOf(slow)).toEqual(said.map((one) => expect.stringMatching(one)));
-    expect(problemsOf({}, slow)).toEqual(said.map((one) => expect.stringMatching(one)));
+    expect(problemsOf(slow)).toEqual(patterns.map((one) => expect.stringMatching(one)));
+    expect(problemsOf({}, slow)).toEqual(patterns.map((one) => expect.stringMatching(one)));
     // Raising the timeout first and the heartbeat interval second is accepted.
-    const patient = { heartbeatTimeoutMs: 6000, leaderSilenceMs: 2500 };
-    expect(problemsOf(patient)).toEqual([]);
-    expect(problemsOf(slow, patient)).toEqual([]);
+    const longerTimeouts = { heartbeatTimeoutMs: 6000, leaderSilenceMs: 2500 };
+    expect(problemsOf(longerTimeouts)).toEqual([]);
+    expect(problemsOf(slow, longerTimeouts)).toEqual([]);
   });
 
   test('must result in a valid configuration, and all problems are reported together', () => {
@@ -62,9 +62,9 @@ describe('a configuration change', () => {
 
   test('is described key by key, including when each key takes effect', () => {
     const to = { ...lan(), retryMs: 500, beatMs: 300 };
-    expect(changesBetween(lan(), to)).toEqual(['beatMs 320 → 300', 'retryMs 600 → 500']);
-    expect(takesEffect('beatMs')).toMatch(/next starts the timer/);
-    expect(takesEffect('leaseMs')).toMatch(/longest lease ever configured/);
-    for (const key of RIGHT_KEYS) expect(takesEffect(key)).toMatch(/timescale of the next leader/);
+    expect(listTimingChanges(lan(), to)).toEqual(['beatMs 320 → 300', 'retryMs 600 → 500']);
+    expect(describeEffectiveTime('beatMs')).toMatch(/next starts the timer/);
+    expect(describeEffectiveTime('leaseMs')).toMatch(/longest lease ever configured/);
+    for (const key of RIGHT_OF_WAY_KEYS) expect(describeEffectiveTime(key)).toMatch(/timescale of the next leader/);
   });
 });

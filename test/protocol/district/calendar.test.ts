@@ -1,7 +1,7 @@
 /** Tests which plans are due on which days, and which plan hours conflict. */
 import { describe, expect, test } from 'vitest';
-import { daysOf } from '../../../actors/bus/clock.ts';
-import { clash, dueBy, type Hours } from '../../../protocol/district/calendar.ts';
+import { getDayNames } from '../../../actors/bus/clock.ts';
+import { hoursConflict, computePrecedence, type Hours } from '../../../protocol/district/calendar.ts';
 
 const HOLIDAYS = ['12-25', '2026-04-03'];
 const hours = (from: string, to: string, ...days: string[]): Hours => ({
@@ -66,15 +66,15 @@ describe('a plan', () => {
       undefined,
     ],
   ] as const)('%s', (_, plan, date, minute, exactness) => {
-    const precedence = dueBy(plan, minute, daysOf(date, HOLIDAYS));
+    const precedence = computePrecedence(plan, minute, getDayNames(date, HOLIDAYS));
     expect(precedence === undefined ? undefined : Math.floor(precedence / 2)).toBe(exactness);
   });
 });
 
 test('in the night between two holidays, the hours that started last take precedence', () => {
-  const days = daysOf('2026-12-26', ['12-25', '12-26']);
+  const days = getDayNames('2026-12-26', ['12-25', '12-26']);
   const [night, early] = [hours('22:00', '02:00', 'holiday'), hours('01:00', '03:00', 'holiday')];
-  expect(dueBy(early, 90, days)).toBeGreaterThan(dueBy(night, 90, days) ?? Infinity);
+  expect(computePrecedence(early, 90, days)).toBeGreaterThan(computePrecedence(night, 90, days) ?? Infinity);
 });
 
 describe('the hours of two plans conflict', () => {
@@ -119,6 +119,6 @@ describe('the hours of two plans conflict', () => {
       hours('07:00', '09:00', '2026-12-24'),
     ],
   ] as const)('%s: %s', (expected, _, one, other) => {
-    expect(clash(one, other)).toBe(expected);
+    expect(hoursConflict(one, other)).toBe(expected);
   });
 });

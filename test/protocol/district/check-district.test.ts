@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { pathText } from '../../../protocol/assert.ts';
+import { formatProblemPath } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { conflictsOf, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import {
@@ -12,7 +12,7 @@ import {
   districtSchema,
   type Intersection,
 } from '../../../protocol/district/district.ts';
-import { litBy } from '../../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { example, mutated } from '../fuzz-values.ts';
@@ -50,7 +50,7 @@ const file = (rest: Partial<Intersection> = {}): DistrictFile => ({
 const problemsOf = (value: unknown): string[] => {
   const checked = checkDistrict(value);
   return 'problems' in checked
-    ? checked.problems.map(({ path, message }) => `${pathText(path)}: ${message}`)
+    ? checked.problems.map(({ path, message }) => `${formatProblemPath(path)}: ${message}`)
     : [];
 };
 
@@ -332,7 +332,7 @@ test('a stage lasts at least the longest minimum green plus the longest amber an
     { ...group('left'), amberS: 1, redClearanceS: 6.5, minGreenS: 99, maxGreenS: 99 },
   ];
   const stage = { id: 'A', green: ['a'], permissive: ['b'] };
-  expect(litBy(stage)).toEqual(['a', 'b']);
+  expect(greenGroupsOf(stage)).toEqual(['a', 'b']);
   expect(stageSecondsMin({ ...crossroads, groups }, stage)).toBe(16);
 });
 

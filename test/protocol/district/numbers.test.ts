@@ -3,7 +3,7 @@
  * affect the description that nodes use.
  */
 import { describe, expect, test } from 'vitest';
-import { pathText } from '../../../protocol/assert.ts';
+import { formatProblemPath } from '../../../protocol/assert.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
@@ -123,38 +123,38 @@ describe('validation reports the path of', () => {
   const problemsOf = (change: Change) => {
     const checked = checkDistrict(changed(change));
     return 'problems' in checked
-      ? checked.problems.map(({ path, message }) => `${pathText(path)}: ${message}`)
+      ? checked.problems.map(({ path, message }) => `${formatProblemPath(path)}: ${message}`)
       : [];
   };
-  const end = 'choose another number or omit it';
+  const remedy = 'choose another number or omit it';
   test.each<[string, Change, string]>([
     [
       'a duplicate intersection number',
       ({ intersections }) => {
         for (const one of intersections) one.number = 7;
       },
-      `intersections[1].number: 7 is already used by x1; ${end}`,
+      `intersections[1].number: 7 is already used by x1; ${remedy}`,
     ],
     [
       'a duplicate signal group number',
       ({ intersections: [x1] }) => {
         for (const group of x1?.groups ?? []) group.number = 7;
       },
-      `intersections[0].groups[1].number: 7 is already used by NS; ${end}`,
+      `intersections[0].groups[1].number: 7 is already used by NS; ${remedy}`,
     ],
     [
       'a channel that two loops share',
       ({ intersections: [x1] }) => {
         Object.assign(x1?.lanes?.[0] ?? {}, { number: 7, advanceNumber: 7 });
       },
-      `intersections[0].lanes[0].advanceNumber: 7 is already used by north_0; ${end}`,
+      `intersections[0].lanes[0].advanceNumber: 7 is already used by north_0; ${remedy}`,
     ],
     [
       'a duplicate plan number',
       ({ plans = [] }) => {
         for (const plan of plans) plan.number = 7;
       },
-      `plans[1].number: 7 is already used by day; ${end}`,
+      `plans[1].number: 7 is already used by day; ${remedy}`,
     ],
     [
       'a number outside the range of field protocols',

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Group, Timetable } from '../../../protocol/district/district.ts';
-import { runsOf, timetableProblems } from '../../../protocol/district/timetable.ts';
+import { computeGreenRuns, checkTimetable } from '../../../protocol/district/timetable.ts';
 
 const group = (id: string, rest: Partial<Group> = {}): Group => ({
   id,
@@ -26,7 +26,7 @@ const crossing = (rest: Partial<Group> = {}) => ({
   yields: [['left', 'through']] as [string, string][],
 });
 const problems = (greens: Timetable['greens'], rest: Partial<Group> = {}) =>
-  timetableProblems(crossing(rest), { cycleS: 60, greens }).map(({ message }) => message);
+  checkTimetable(crossing(rest), { cycleS: 60, greens }).map(({ message }) => message);
 
 const through = [{ fromS: 0, untilS: 20 }];
 const side = [{ fromS: 35, untilS: 55 }];
@@ -90,7 +90,7 @@ describe('timetable validation', () => {
 
   test('allows a green that wraps around the end of the cycle or never ends', () => {
     const runs = (greens: Timetable['greens'][string]) =>
-      runsOf({ cycleS: 60, greens: { a: greens } }, group('a'));
+      computeGreenRuns({ cycleS: 60, greens: { a: greens } }, group('a'));
     expect(
       runs([
         { fromS: 0, untilS: 10 },

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { makeKeys } from '../../../runtime/keys/key-creation.ts';
+import { createKeys } from '../../../runtime/keys/key-creation.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { crossing } from '../../cabinet/crossing.ts';
 
@@ -48,7 +48,7 @@ describe.each(SAVED)('a file saved %s', (_, save) => {
 
   test('yields the same keys', () => {
     const file = join(mkdtempSync(join(folder, 'keys-')), 'town.key');
-    makeKeys(file, true);
+    createKeys(file, true);
     const keys = readKeyFile(file);
     writeFileSync(file, save(readFileSync(file, 'utf8')));
     expect(readKeyFile(file)).toEqual(keys);

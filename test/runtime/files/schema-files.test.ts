@@ -2,13 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { schemaFiles } from '../../../runtime/files/schema-files.ts';
+import { buildSchemaFiles } from '../../../runtime/files/schema-files.ts';
 
 const published = (name: string) =>
   readFileSync(new URL(`../../../protocol/schema/${name}`, import.meta.url), 'utf8');
 const shipped = new URL('../../../districts/arterial.json', import.meta.url);
 
-test.each([...schemaFiles()])('protocol/schema/%s is up to date (npm run schema)', (name, text) => {
+test.each([...buildSchemaFiles()])('protocol/schema/%s is up to date (npm run schema)', (name, text) => {
   expect(published(name)).toBe(text);
 });
 

@@ -15,10 +15,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { makeKeys } from '../../../runtime/keys/key-creation.ts';
-import { type KeyFile, keySetOf, readKeyFile } from '../../../runtime/keys/key-file.ts';
-import { repair, rotate } from '../../../runtime/keys/key-rotation.ts';
-import { assertOperator, followKeyFile, keyringOf } from '../../../runtime/keys/keyring.ts';
+import { createKeys } from '../../../runtime/keys/key-creation.ts';
+import { type KeyFile, toKeySet, readKeyFile } from '../../../runtime/keys/key-file.ts';
+import { repairKeys, rotateKeys } from '../../../runtime/keys/key-rotation.ts';
+import { assertOperator, watchKeyFile, loadKeyring } from '../../../runtime/keys/keyring.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';
 
@@ -30,10 +30,10 @@ const newFile = () => {
   return join(folder, `k${made}.key`);
 };
 const pair = () => {
-  const [node = '', operator = ''] = makeKeys(newFile(), true).files;
+  const [node = '', operator = ''] = createKeys(newFile(), true).files;
   return { node, operator };
 };
-const ringOf = (file: string) => new Keyring('town', keySetOf(readKeyFile(file)));
+const ringOf = (file: string) => new Keyring('town', toKeySet(readKeyFile(file)));
 const message = bytesOf('{"a":1}');
 const contentOf = (file: string) => JSON.parse(readFileSync(file, 'utf8')) as KeyFile;
 const put = (content: unknown): string => {
@@ -58,13 +58,13 @@ describe('greenwave key', () => {
   test('never overwrites an existing file', () => {
     const { node } = pair();
     const before = readFileSync(node);
-    expect(() => makeKeys(node, true)).toThrow('already exists');
-    expect(() => makeKeys(node, false)).toThrow('already exists');
+    expect(() => createKeys(node, true)).toThrow('already exists');
+    expect(() => createKeys(node, false)).toThrow('already exists');
     expect(readFileSync(node)).toEqual(before);
   });
 
   test('never creates the same key twice', () => {
-    const keys = Array.from({ length: 20 }, () => makeKeys(newFile(), false).key);
+    const keys = Array.from({ length: 20 }, () => createKeys(newFile(), false).key);
     expect(new Set(keys).size).toBe(20);
   });
 });
@@ -74,30 +74,30 @@ describe('a key rotation', () => {
     const { node, operator } = pair();
     const rings = [ringOf(node)];
     for (const step of [1, 2, 3]) {
-      expect(rotate([node, operator]).step).toBe(step);
+      expect(rotateKeys([node, operator]).step).toBe(step);
       rings.push(ringOf(node));
     }
-    for (const [place, ring] of rings.slice(1).entries()) {
-      const before = rings[place] as Keyring;
+    for (const [index, ring] of rings.slice(1).entries()) {
+      const before = rings[index] as Keyring;
       expect(ring.open(before.seal(message, 'node'))).toEqual({ by: 'node' });
       expect(before.open(ring.seal(message, 'node'))).toEqual({ by: 'node' });
     }
     const [first, , , last] = rings as [Keyring, Keyring, Keyring, Keyring];
     expect(last.open(first.seal(message, 'node'))).toEqual({ fault: 'unknown key' });
     expect(ringOf(operator).isOperator).toBe(true);
-    expect(rotate([node, operator]).step).toBe(1);
+    expect(rotateKeys([node, operator]).step).toBe(1);
   });
 
   test('changes either all files or none', () => {
     const [one, other] = [pair(), pair()];
-    expect(() => rotate([one.node, other.node])).toThrow('contain different keys');
+    expect(() => rotateKeys([one.node, other.node])).toThrow('contain different keys');
     const before = contentOf(one.operator);
-    rotate([one.node, one.operator]);
+    rotateKeys([one.node, one.operator]);
     writeFileSync(one.operator, JSON.stringify(before));
-    expect(() => rotate([one.node, one.operator])).toThrow(
+    expect(() => rotateKeys([one.node, one.operator])).toThrow(
       `greenwave key repair ${one.node} ${one.operator}`,
     );
-    expect(() => rotate([one.operator, one.node])).toThrow(
+    expect(() => rotateKeys([one.operator, one.node])).toThrow(
       `greenwave key repair ${one.node} ${one.operator}`,
     );
     expect(contentOf(one.operator)).toEqual(before);
@@ -107,14 +107,14 @@ describe('a key rotation', () => {
     const { node, operator } = pair();
     const before = readFileSync(node);
     mkdirSync(`${operator}.new`);
-    expect(() => rotate([node, operator])).toThrow(`${operator} cannot be written`);
+    expect(() => rotateKeys([node, operator])).toThrow(`${operator} cannot be written`);
     expect(readFileSync(node)).toEqual(before);
   });
 
   test.skipIf(process.getuid?.() !== 0)('preserves file ownership when run by root', () => {
     const { node, operator } = pair();
     chownSync(node, 4711, 4712);
-    rotate([node, operator]);
+    rotateKeys([node, operator]);
     expect(statSync(node)).toMatchObject({ uid: 4711, gid: 4712 });
     expect(statSync(node).mode & 0o777).toBe(0o600);
     expect(statSync(operator).uid).toBe(0);
@@ -123,54 +123,54 @@ describe('a key rotation', () => {
   test('that missed the operator key file can be repaired, and the operator key remains valid', () => {
     const { node, operator } = pair();
     const former = contentOf(operator);
-    for (const _ of [1, 2, 3]) rotate([node, operator]);
+    for (const _ of [1, 2, 3]) rotateKeys([node, operator]);
     writeFileSync(operator, JSON.stringify(former));
     expect(ringOf(node).open(ringOf(operator).seal(message, 'operator'))).toEqual({
       fault: 'unknown key',
     });
-    repair(node, [operator]);
+    repairKeys(node, [operator]);
     expect(ringOf(node).open(ringOf(operator).seal(message, 'operator'))).toEqual({
       by: 'operator',
     });
     const other = pair();
-    expect(() => repair(node, [other.operator])).toThrow('belongs to another district');
+    expect(() => repairKeys(node, [other.operator])).toThrow('belongs to another district');
   });
 
   test('is rejected without the operator key file, because operators would be locked out', () => {
     const { node, operator } = pair();
     const before = contentOf(node);
-    expect(() => rotate([node])).toThrow(`greenwave key rotate ${node} ${operator}`);
+    expect(() => rotateKeys([node])).toThrow(`greenwave key rotate ${node} ${operator}`);
     expect(contentOf(node)).toEqual(before);
   });
 
   test('needs only one file if there is no separate operator key', () => {
     const node = newFile();
-    makeKeys(node, false);
-    expect(rotate([node]).step).toBe(1);
+    createKeys(node, false);
+    expect(rotateKeys([node]).step).toBe(1);
   });
 
   test('is picked up by running processes, which keep their keys if the file is rejected', async () => {
     const { node, operator } = pair();
     const ring = ringOf(node);
-    const told: string[] = [];
-    let heard = () => {};
-    const stop = followKeyFile(ring, node, (text) => {
-      told.push(text);
-      heard();
+    const reported: string[] = [];
+    let onReport = () => {};
+    const stop = watchKeyFile(ring, node, (text) => {
+      reported.push(text);
+      onReport();
     });
     const next = (): Promise<void> =>
       new Promise((resolve) => {
-        heard = resolve;
+        onReport = resolve;
       });
-    rotate([node, operator]);
+    rotateKeys([node, operator]);
     await next();
-    expect(told[0]).toMatch(
+    expect(reported[0]).toMatch(
       /reloaded the keys from .*: [0-9a-f]{8} \(seal\), [0-9a-f]{8} \(accept\)/,
     );
     const sealed = ring.seal(message, 'node');
     chmodSync(node, 0o644);
     await next();
-    expect(told[1]).toMatch(/keeping the current keys: .* is accessible to other users/);
+    expect(reported[1]).toMatch(/keeping the current keys: .* is accessible to other users/);
     expect(ring.open(sealed)).toEqual({ by: 'node' });
     stop();
   });
@@ -235,16 +235,16 @@ describe('a key file is rejected', () => {
     ['an unknown property', () => ({ ...whole(), zork: 'secret-word' }), /zork|additional/],
   ] as const)('if it contains %s, and the error reveals no secret', (_, content, reason) => {
     const file = put(content());
-    let told = '';
+    let reported = '';
     try {
       readKeyFile(file);
     } catch (error) {
-      told = (error as Error).message;
+      reported = (error as Error).message;
     }
-    expect(told).toMatch(reason);
-    expect(told).not.toContain('secret-word');
+    expect(reported).toMatch(reason);
+    expect(reported).not.toContain('secret-word');
     for (const { secret } of (content() as Partial<KeyFile>).district ?? []) {
-      expect(told).not.toContain(secret);
+      expect(reported).not.toContain(secret);
     }
   });
 
@@ -257,12 +257,12 @@ describe('a key file is rejected', () => {
 
 describe('a command', () => {
   test('requires a key on a non-loopback interface, and explains how to create one', () => {
-    expect(() => keyringOf('town', '10.0.0.7', {})).toThrow(/greenwave key FILE.*--insecure/);
-    expect(keyringOf('town', '10.0.0.7', { insecure: true })).toBeUndefined();
-    expect(keyringOf('town', '127.3.0.7', {})).toBeUndefined();
+    expect(() => loadKeyring('town', '10.0.0.7', {})).toThrow(/greenwave key FILE.*--insecure/);
+    expect(loadKeyring('town', '10.0.0.7', { insecure: true })).toBeUndefined();
+    expect(loadKeyring('town', '127.3.0.7', {})).toBeUndefined();
     const { node } = pair();
-    expect(keyringOf('town', '10.0.0.7', { keyFile: node })).toBeInstanceOf(Keyring);
-    expect(() => keyringOf('town', '10.0.0.7', { keyFile: node, insecure: true })).toThrow(
+    expect(loadKeyring('town', '10.0.0.7', { keyFile: node })).toBeInstanceOf(Keyring);
+    expect(() => loadKeyring('town', '10.0.0.7', { keyFile: node, insecure: true })).toThrow(
       'are mutually exclusive',
     );
   });
@@ -273,7 +273,7 @@ describe('a command', () => {
       'requires the operator key',
     );
     expect(() => assertOperator(ringOf(operator), { keyFile: operator })).not.toThrow();
-    const [alone = ''] = makeKeys(newFile(), false).files;
+    const [alone = ''] = createKeys(newFile(), false).files;
     expect(() => assertOperator(ringOf(alone), { keyFile: alone })).not.toThrow();
     expect(() => assertOperator(undefined, {})).not.toThrow();
   });

@@ -3,11 +3,11 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeKeys, makeLimitedKey } from '../../../runtime/keys/key-creation.ts';
-import { type KeyFile, keySetOf, readKeyFile } from '../../../runtime/keys/key-file.ts';
-import { rotate } from '../../../runtime/keys/key-rotation.ts';
+import { createKeys, createLimitedKey } from '../../../runtime/keys/key-creation.ts';
+import { type KeyFile, toKeySet, readKeyFile } from '../../../runtime/keys/key-file.ts';
+import { rotateKeys } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';
-import { assertOperatorOf, noteOperators } from '../../../runtime/store/operator-key-pin.ts';
+import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';
 
@@ -16,12 +16,12 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 let made = 0;
 const files = (intersections = ['a3']) => {
   made += 1;
-  const [node = '', operator = ''] = makeKeys(join(folder, `k${made}.key`), true).files;
+  const [node = '', operator = ''] = createKeys(join(folder, `k${made}.key`), true).files;
   const limited = join(folder, `k${made}.limited.key`);
-  makeLimitedKey(operator, limited, { commands: ['plan'], intersections });
+  createLimitedKey(operator, limited, { commands: ['plan'], intersections });
   return { node, operator, limited };
 };
-const ringOf = (file: string) => new Keyring('town', keySetOf(readKeyFile(file)));
+const ringOf = (file: string) => new Keyring('town', toKeySet(readKeyFile(file)));
 const contentOf = (file: string) => JSON.parse(readFileSync(file, 'utf8')) as KeyFile;
 const message = bytesOf('{"a":{}}');
 const limits = { commands: ['plan'], intersections: ['a3'] };
@@ -38,16 +38,16 @@ test('every message signed with a limited key carries the key’s limits', () =>
 
 test('a limited key is rejected without its grant, with another key’s grant, or with a grant from another district', () => {
   const { node, operator, limited } = files();
-  const set = keySetOf(readKeyFile(limited));
+  const set = toKeySet(readKeyFile(limited));
   const { grant: _, ...bare } = set;
   const opened = (keys: typeof set) =>
     ringOf(node).open(new Keyring('town', keys).seal(message, 'operator'));
   expect(opened(bare)).toEqual({ fault: 'forged' });
   const second = `${limited}.2`;
-  makeLimitedKey(operator, second, { commands: ['order'], intersections: [] });
-  const { grant = '' } = keySetOf(readKeyFile(second));
+  createLimitedKey(operator, second, { commands: ['order'], intersections: [] });
+  const { grant = '' } = toKeySet(readKeyFile(second));
   expect(opened({ ...set, grant })).toEqual({ fault: 'forged' });
-  const { grant: foreign = '' } = keySetOf(readKeyFile(files().limited));
+  const { grant: foreign = '' } = toKeySet(readKeyFile(files().limited));
   expect(opened({ ...set, grant: foreign })).toEqual({ fault: 'forged' });
   for (const text of ['', '.', 'x', `${grant}x`, grant.slice(1)]) {
     expect(opened({ ...set, grant: text })).toEqual({ fault: 'forged' });
@@ -66,30 +66,30 @@ test('a limited key file is rejected if its grant was replaced', () => {
 
 test('a limited key cannot create other limited keys, clear latches or recover stores', () => {
   const { operator, limited } = files();
-  const again = () =>
-    makeLimitedKey(limited, `${limited}.2`, { commands: ['order'], intersections: [] });
-  expect(again).toThrow('can only be created from the unrestricted operator key');
+  const deriveKey = () =>
+    createLimitedKey(limited, `${limited}.2`, { commands: ['order'], intersections: [] });
+  expect(deriveKey).toThrow('can only be created from the unrestricted operator key');
   const ring = ringOf(limited);
   expect(() => assertOperator(ring, { keyFile: limited })).not.toThrow();
   expect(() => assertUnlimited(ring, { keyFile: limited })).toThrow('is limited to plan');
   expect(() => assertUnlimited(ringOf(operator), { keyFile: operator })).not.toThrow();
-  expect(ringOf(operator).hasSigned('x', ring.signed('x'))).toBe(false);
-  noteOperators(folder, ring, () => {});
-  expect(() => assertOperatorOf(folder, ring, {})).toThrow('the given key is a limited key');
-  expect(() => assertOperatorOf(folder, ringOf(operator), {})).not.toThrow();
+  expect(ringOf(operator).hasSigned('x', ring.signText('x'))).toBe(false);
+  pinOperatorKey(folder, ring, () => {});
+  expect(() => assertCanRecover(folder, ring, {})).toThrow('the given key is a limited key');
+  expect(() => assertCanRecover(folder, ringOf(operator), {})).not.toThrow();
 });
 
 test('a limited key file can be rotated, but does not replace the operator key file in a rotation', () => {
   const { node, operator, limited } = files();
-  expect(() => rotate([node, limited])).toThrow(operator);
-  for (const _ of [1, 2, 3]) rotate([node, operator, limited]);
+  expect(() => rotateKeys([node, limited])).toThrow(operator);
+  for (const _ of [1, 2, 3]) rotateKeys([node, operator, limited]);
   const sealed = ringOf(limited).seal(message, 'operator');
   expect(ringOf(node).open(sealed)).toEqual({ by: 'operator', limits });
 });
 
 test('a limited key is rejected after its file was omitted from a rotation', () => {
   const { node, operator, limited } = files();
-  for (const _ of [1, 2, 3]) rotate([node, operator]);
+  for (const _ of [1, 2, 3]) rotateKeys([node, operator]);
   const sealed = ringOf(limited).seal(message, 'operator');
   expect(ringOf(node).open(sealed)).toEqual({ fault: 'unknown key' });
 });

@@ -10,14 +10,14 @@ import { clearLatch } from '../../../runtime/operator/clear-latch.ts';
 import { quickDistrictFile, temporaryFolder } from '../../cabinet/quick-district.ts';
 
 /** Starts a fake lamp driver that passes each connection to a callback. */
-const impostor = async (take: (socket: Socket) => void) => {
+const startFakeDriver = async (onConnection: (socket: Socket) => void) => {
   const folder = temporaryFolder();
   const path = join(folder, 's');
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket);
     socket.on('error', () => {});
-    take(socket);
+    onConnection(socket);
   });
   await new Promise<void>((resolve) => server.listen(path, resolve));
   onTestFinished(() => {
@@ -50,8 +50,8 @@ test.each([
   ],
 ] as const)(
   'if the driver %s, the latch is not cleared and the reason is returned',
-  async (_, take, refused) => {
-    const { path, file } = await impostor(take);
+  async (_, onConnection, refused) => {
+    const { path, file } = await startFakeDriver(onConnection);
     expect(await clearLatch(readDistrict(file), 'crossing', { socket: path })).toEqual({
       ...failed,
       refused,

@@ -1,19 +1,19 @@
 /** Tests that an observer's journal shows the running nodes, the leader and the committed log. */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { alarmRows, alarmText } from '../../../protocol/alarm-rows.ts';
+import { mergeAlarms, formatAlarm } from '../../../protocol/alarm-rows.ts';
 import { type JournalLine, journalSchema } from '../../../protocol/journal/journal.ts';
 import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import { leaderOf, roleOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
-import { Town } from '../../actors/town.ts';
+import { TestDistrict } from '../../actors/town.ts';
 
 const schema = Compile(journalSchema);
 
 /** Starts three nodes, and an observer that builds its journal from network messages alone. */
-const watched = async () => {
-  const cluster = new Town(3);
+const startObservedDistrict = async () => {
+  const cluster = new TestDistrict(3);
   const lines: JournalLine[] = [];
   const opened = [];
   for (const id of ['n1', 'n2', 'n3']) opened.push(await cluster.open(id));
@@ -26,22 +26,22 @@ const watched = async () => {
     write: (line) => lines.push(line),
   });
   watcher.node.watch((event) => journal.record(event));
-  await cluster.walk(12_000);
+  await cluster.advance(12_000);
   watcher.node.survey(60_000);
-  await cluster.walk(12_000);
+  await cluster.advance(12_000);
   journal.writeSuspicions();
   return { cluster, opened, lines, journal, watcher };
 };
 
 const historyOf = (lines: readonly JournalLine[]) => {
-  const { name, intersections, links } = town(3);
+  const { name, intersections, links } = createDistrict(3);
   const history = new History({ name, streets: { intersections, links } });
   history.append(lines);
   return history;
 };
 
 test('the journal contains the role, term, commit, incarnation, φ and stage of every node', async () => {
-  const { lines } = await watched();
+  const { lines } = await startObservedDistrict();
   for (const line of lines) {
     expect({ line, problems: schema.Check(line) ? [] : schema.Errors(line) }).toEqual({
       line,
@@ -61,18 +61,18 @@ test('the journal contains the role, term, commit, incarnation, φ and stage of 
 });
 
 test('unchanged state is not written again', async () => {
-  const { lines, journal } = await watched();
+  const { lines, journal } = await startObservedDistrict();
   const count = lines.length;
   journal.writeSuspicions();
   expect(lines.length).toBe(count);
 });
 
 test('a killed leader is reported as down, and another node becomes the leader', async () => {
-  const { cluster, opened, lines } = await watched();
+  const { cluster, opened, lines } = await startObservedDistrict();
   const former = leaderOf(historyOf(lines).at(Number.POSITIVE_INFINITY))?.node ?? '';
   opened.find(({ node }) => node.id === former)?.node.kill();
   cluster.network.crash(former);
-  await cluster.walk(8_000);
+  await cluster.advance(8_000);
   const picture = historyOf(lines).at(Number.POSITIVE_INFINITY);
   expect(roleOf(picture.nodes.get(former)!)).toBe('down');
   expect(leaderOf(picture)).toBeDefined();
@@ -80,7 +80,7 @@ test('a killed leader is reported as down, and another node becomes the leader',
 });
 
 test('a delayed message does not revive a node that has left', async () => {
-  const { cluster, lines, journal } = await watched();
+  const { cluster, lines, journal } = await startObservedDistrict();
   const at = cluster.clock.now();
   journal.record({
     type: 'membership.left',
@@ -104,21 +104,21 @@ test('a delayed message does not revive a node that has left', async () => {
 });
 
 test('an alarm is shown until the node reports that it has been cleared', async () => {
-  const { cluster, opened, lines, watcher } = await watched();
+  const { cluster, opened, lines, watcher } = await startObservedDistrict();
   const [first] = opened;
-  const ask = async () => {
+  const requestAlarms = async () => {
     watcher.node.survey(60_000, { alarms: true });
-    await cluster.walk(1_000);
+    await cluster.advance(1_000);
   };
   const shown = () =>
-    alarmRows(historyOf(lines).at(Number.POSITIVE_INFINITY).alarms).map(alarmText);
+    mergeAlarms(historyOf(lines).at(Number.POSITIVE_INFINITY).alarms).map(formatAlarm);
   first?.node.alarms.raise('storeFailed', 'the disk is full');
-  await ask();
-  await ask();
+  await requestAlarms();
+  await requestAlarms();
   expect(shown()).toEqual(['n1 cannot use its store']);
   first?.node.alarms.end('storeFailed');
-  await ask();
+  await requestAlarms();
   expect(shown()).toEqual([]);
-  const told = lines.filter(({ kind }) => kind === 'alarm');
-  expect(told).toMatchObject([{ standing: 'raised' }, { standing: 'ended' }]);
+  const alarmLines = lines.filter(({ kind }) => kind === 'alarm');
+  expect(alarmLines).toMatchObject([{ standing: 'raised' }, { standing: 'ended' }]);
 });

@@ -6,21 +6,21 @@ import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import {
-  commandsFor,
+  buildOrderCommands,
   doLampsFollow,
-  isFollowed,
+  isApplied,
 } from '../../../runtime/operator/order-commands.ts';
 import { crossroads } from '../../machines/signal-control/two-stage-intersection.ts';
 
-const standing: Order[] = [
+const activeOrders: Order[] = [
   { intersection: 'x', order: 'stage', of: 's1' },
   { intersection: 'x', order: 'fixed' },
   { intersection: 'x', order: 'sensor', of: 'e1', on: true, untilMs: 5 },
   { intersection: 'y', order: 'flash' },
 ];
-const state = { voters: [], members: [], orders: standing };
-const commands = (wish: Parameters<typeof commandsFor>[1]['wish'], untilMs?: number) =>
-  commandsFor(state, { place: 'x', wish, untilMs });
+const state = { voters: [], members: [], orders: activeOrders };
+const commands = (request: Parameters<typeof buildOrderCommands>[1]['spec'], untilMs?: number) =>
+  buildOrderCommands(state, { intersectionId: 'x', spec: request, untilMs });
 
 describe('the `normal` order', () => {
   test('ends the control mode overrides and keeps forced values', () => {
@@ -29,8 +29,8 @@ describe('the `normal` order', () => {
       { kind: 'order.end', intersection: 'x', order: 'stage' },
       { kind: 'order.end', intersection: 'x', order: 'fixed' },
     ]);
-    expect(ends.every((end) => isFollowed(end, standing.slice(2)))).toBe(true);
-    expect(ends.every((end) => isFollowed(end, standing.slice(1)))).toBe(false);
+    expect(ends.every((end) => isApplied(end, activeOrders.slice(2)))).toBe(true);
+    expect(ends.every((end) => isApplied(end, activeOrders.slice(1)))).toBe(false);
   });
 
   test('for a sensor ends only the override of that sensor, if there is one', () => {
@@ -44,8 +44,8 @@ test('an order counts as applied when the node reports it with the same end time
   const [flash] = commands({ order: 'flash' }, 7);
   expect(flash).toEqual({ kind: 'order.give', intersection: 'x', order: 'flash', untilMs: 7 });
   if (!flash) return;
-  expect(isFollowed(flash, [{ intersection: 'x', order: 'flash', untilMs: 6 }])).toBe(false);
-  expect(isFollowed(flash, [{ untilMs: 7, order: 'flash', intersection: 'x' }])).toBe(true);
+  expect(isApplied(flash, [{ intersection: 'x', order: 'flash', untilMs: 6 }])).toBe(false);
+  expect(isApplied(flash, [{ untilMs: 7, order: 'flash', intersection: 'x' }])).toBe(true);
 });
 
 describe('whether the lamps follow an order', () => {

@@ -1,14 +1,14 @@
 /** Tests the parsing and formatting of timetable rows such as `mon-fri 07:00 rush`. */
 import { expect, test } from 'vitest';
-import { rowsOf, timetableOf } from '../../../runtime/operator/timetable-rows.ts';
+import { formatTimetableRows, parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
 
 const plans = ['rush', 'night'].map((id) => ({ id, cycleS: 60, intersections: [] }));
 
 test('days with the same rows share a day table, regardless of the row order', () => {
   const rows = ['fri-mon 22:00 night', 'mon-fri 07:00 rush', 'MON,tue,wed-fri  09:30 -'];
-  const timetable = timetableOf(rows, { plans });
+  const timetable = parseTimetable(rows, { plans });
   expect(timetable.week).toEqual([1, 2, 2, 2, 1, 3, 3]);
-  expect(rowsOf(timetable)).toEqual([
+  expect(formatTimetableRows(timetable)).toEqual([
     ['mon,fri', '07:00', 'rush'],
     ['mon,fri', '09:30', '-'],
     ['mon,fri', '22:00', 'night'],
@@ -16,7 +16,7 @@ test('days with the same rows share a day table, regardless of the row order', (
     ['tue,wed,thu', '09:30', '-'],
     ['sat,sun', '22:00', 'night'],
   ]);
-  expect(rowsOf(timetableOf(['daily 00:00 rush'], { plans }))).toEqual([
+  expect(formatTimetableRows(parseTimetable(['daily 00:00 rush'], { plans }))).toEqual([
     ['daily', '00:00', 'rush'],
   ]);
 });
@@ -29,11 +29,11 @@ test.each([
   ['mon-x 07:00 rush', 'is not a valid list of days'],
   ['mon 07:00 day', 'unknown plan day; the district file has rush, night'],
 ])('%s is rejected with the reason', (row, reason) => {
-  expect(() => timetableOf([row], { plans })).toThrow(reason);
+  expect(() => parseTimetable([row], { plans })).toThrow(reason);
 });
 
 test('two plans cannot start at the same time', () => {
-  expect(() => timetableOf(['daily 07:00 rush', 'sun 07:00 night'], { plans })).toThrow(
+  expect(() => parseTimetable(['daily 07:00 rush', 'sun 07:00 night'], { plans })).toThrow(
     'two plans start on sun at 07:00',
   );
 });

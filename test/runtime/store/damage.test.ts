@@ -74,14 +74,14 @@ const storeAfter = async (directory: string, runs: number) => {
   return { files, id: store.id, recovered: whole.recovered };
 };
 
-const damagesOf = (bytes: Buffer) =>
-  [...bytes.keys()].flatMap((place) => {
-    if (bytes[place] === PADDING && bytes[place - 1] === PADDING) return [];
+const generateCorruptions = (bytes: Buffer) =>
+  [...bytes.keys()].flatMap((offset) => {
+    if (bytes[offset] === PADDING && bytes[offset - 1] === PADDING) return [];
     const flipped = Buffer.from(bytes);
-    flipped[place] = (bytes[place] ?? 0) ^ (1 << (place % 8));
+    flipped[offset] = (bytes[offset] ?? 0) ^ (1 << (offset % 8));
     return [
-      { what: `a flipped bit at ${place}`, damaged: flipped },
-      { what: `truncated at ${place}`, damaged: bytes.subarray(0, place) },
+      { what: `a flipped bit at ${offset}`, damaged: flipped },
+      { what: `truncated at ${offset}`, damaged: bytes.subarray(0, offset) },
     ];
   });
 
@@ -94,7 +94,7 @@ const UNREAD = ['LOCK', 'LOG', 'LOG.old'];
  * Table files are skipped because some corrupt tables make LevelDB abort the process.
  * `level-store.test.ts` covers recovery from such a crash.
  */
-const isLeftOut = (name: string) => UNREAD.includes(name) || name.endsWith('.ldb');
+const isSkipped = (name: string) => UNREAD.includes(name) || name.endsWith('.ldb');
 
 test.each([1, 2])(
   'a corrupt store never loses data silently after %d runs',
@@ -103,8 +103,8 @@ test.each([1, 2])(
     const { files, id, recovered } = await storeAfter(directory, runs);
     const wrong: string[] = [];
     for (const [name, bytes] of files) {
-      if (isLeftOut(name)) continue;
-      for (const { what, damaged } of damagesOf(bytes)) {
+      if (isSkipped(name)) continue;
+      for (const { what, damaged } of generateCorruptions(bytes)) {
         restore(directory, new Map([...files, [name, damaged]]));
         const { store, reports } = await open(directory);
         await store.close();

@@ -15,20 +15,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Batch, nothingStored, type Store } from '../../../actors/storage.ts';
+import { type Batch, emptyStoredState, type Store } from '../../../actors/storage.ts';
 import { LOG_END, logKey } from '../../../machines/consensus/log.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { readRecord, recordText } from '../../../runtime/store/checksummed-record.ts';
+import { decodeRecord, encodeRecord } from '../../../runtime/store/checksummed-record.ts';
 import { openLevelStore } from '../../../runtime/store/level-store.ts';
 
 let folder: string;
-let told: string[];
+let reports: string[];
 const directory = () => join(folder, 'store');
-const open = () => openLevelStore(directory(), (message) => told.push(message));
+const open = () => openLevelStore(directory(), (message) => reports.push(message));
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-store-'));
-  told = [];
+  reports = [];
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -37,7 +37,7 @@ const put = (...records: readonly (readonly [string, unknown])[]): Batch => ({
   puts: records.map(([key, value]) => ({ key, value })),
   removes: [],
 });
-const written = (store: Store, batch: Batch) =>
+const write = (store: Store, batch: Batch) =>
   new Promise<void>((resolve) => store.write(batch, resolve));
 
 /** Modifies the database directly, bypassing the store. */
@@ -50,11 +50,11 @@ const tamper = async (change: (db: ClassicLevel<string, string>) => Promise<unkn
 test('the vote, cluster, snapshot and log are recovered after a restart, with a higher incarnation', async () => {
   const first = await open();
   expect(first.recovered.log.entries).toEqual([]);
-  await written(
+  await write(
     first,
     put(['vote', { term: 3, votedFor: 'n2' }], ['group', { group: 'g', voters: [] }]),
   );
-  await written(first, put([logKey(1), entry(1)], [logKey(2), entry(3)]));
+  await write(first, put([logKey(1), entry(1)], [logKey(2), entry(3)]));
   await first.close();
   const second = await open();
   expect(second.id).toBe(first.id);
@@ -68,62 +68,62 @@ test('the vote, cluster, snapshot and log are recovered after a restart, with a 
     log: { base: null, first: 1, entries: [entry(1), entry(3)] },
   });
   await second.close();
-  expect(told).toEqual([]);
+  expect(reports).toEqual([]);
 });
 
 test('data that a later write in the same batch replaces is removed completely', async () => {
   const store = await open();
-  const one = written(
+  const one = write(
     store,
     put([logKey(1), entry(1)], [logKey(2), entry(1)], [logKey(3), entry(1)]),
   );
-  const two = written(store, {
+  const two = write(store, {
     removes: [{ from: logKey(2), until: LOG_END }],
     puts: [{ key: logKey(2), value: entry(2) }],
   });
   await Promise.all([one, two]);
   await store.close();
-  const again = await open();
-  expect(again.recovered.log.entries).toEqual([entry(1), entry(2)]);
-  await again.close();
+  const reopened = await open();
+  expect(reopened.recovered.log.entries).toEqual([entry(1), entry(2)]);
+  await reopened.close();
 });
 
 /** Returns the path of LevelDB's write-ahead log. */
 const logFile = () =>
   join(directory(), readdirSync(directory()).find((name) => name.endsWith('.log')) ?? '');
 const confirmedFile = () => join(directory(), 'CONFIRMED');
-const flipBit = (file: string, place: number) => {
+const flipBit = (file: string, offset: number) => {
   const bytes = readFileSync(file);
-  bytes[place] = (bytes[place] ?? 0) ^ 1;
+  bytes[offset] = (bytes[offset] ?? 0) ^ 1;
   writeFileSync(file, bytes);
 };
 
 test('an interrupted last write is dropped, and all earlier acknowledged writes are retained', async () => {
   const store = await open();
-  await written(store, put(['vote', { term: 1, votedFor: 'n1' }]));
+  await write(store, put(['vote', { term: 1, votedFor: 'n1' }]));
   const confirmed = readFileSync(confirmedFile());
-  await written(store, put([logKey(1), entry(1)]));
+  await write(store, put([logKey(1), entry(1)]));
   await store.close();
   truncateSync(logFile(), readFileSync(logFile()).length - 5);
   writeFileSync(confirmedFile(), confirmed);
-  const again = await open();
-  expect(again.id).toBe(store.id);
-  expect(again.recovered.vote).toEqual({ term: 1, votedFor: 'n1' });
-  expect(again.recovered.log.entries).toEqual([]);
-  expect(told).toEqual([]);
-  await again.close();
+  const reopened = await open();
+  expect(reopened.id).toBe(store.id);
+  expect(reopened.recovered.vote).toEqual({ term: 1, votedFor: 'n1' });
+  expect(reopened.recovered.log.entries).toEqual([]);
+  expect(reports).toEqual([]);
+  await reopened.close();
 });
 
 test('a write that reached the disk is retained, even if a crash preceded its confirmation', async () => {
   const store = await open();
   const confirmed = readFileSync(confirmedFile());
-  await written(store, put(['vote', { term: 1, votedFor: 'n1' }]));
+  await write(store, put(['vote', { term: 1, votedFor: 'n1' }]));
   await store.close();
   writeFileSync(confirmedFile(), confirmed);
-  const again = await open();
-  expect([again.id, again.recovered.vote]).toEqual([store.id, { term: 1, votedFor: 'n1' }]);
-  expect(told).toEqual([]);
-  await again.close();
+  const reopened = await open();
+  expect([reopened.id, reopened.recovered.vote]).toEqual([store.id, { term: 1, votedFor: 'n1' }]);
+  expect(reports).toEqual([]);
+  await reopened.close();
 });
 
 test.each([
@@ -144,17 +144,17 @@ test.each([
   },
 ])('a store that lost $what is corrupt', async ({ damage, reason }) => {
   const store = await open();
-  await written(store, put(['vote', { term: 3, votedFor: 'n2' }]));
+  await write(store, put(['vote', { term: 3, votedFor: 'n2' }]));
   // LevelDB writes its log in 32 KiB blocks and skips the rest of a corrupt block.
-  for (let k = 0; k < 10; k++) await written(store, put(['settled', 'x'.repeat(5000)]));
-  await written(store, put([logKey(1), entry(1)]));
+  for (let k = 0; k < 10; k++) await write(store, put(['settled', 'x'.repeat(5000)]));
+  await write(store, put([logKey(1), entry(1)]));
   await store.close();
   damage();
-  const anew = await open();
-  expect(anew.id).not.toBe(store.id);
-  expect(anew.recovered).toEqual(nothingStored);
-  expect(told).toEqual([expect.stringMatching(reason)]);
-  await anew.close();
+  const replacement = await open();
+  expect(replacement.id).not.toBe(store.id);
+  expect(replacement.recovered).toEqual(emptyStoredState);
+  expect(reports).toEqual([expect.stringMatching(reason)]);
+  await replacement.close();
 });
 
 test('a store is treated as corrupt after LevelDB has crashed twice while opening it, but not after one crash', async () => {
@@ -162,30 +162,30 @@ test('a store is treated as corrupt after LevelDB has crashed twice while openin
   await store.close();
   const crash = () => appendFileSync(join(directory(), 'OPENING'), '.');
   crash();
-  const again = await open();
-  await again.close();
-  expect(again.id).toBe(store.id);
+  const reopened = await open();
+  await reopened.close();
+  expect(reopened.id).toBe(store.id);
   crash();
   crash();
-  const anew = await open();
-  await anew.close();
-  expect(anew.id).not.toBe(store.id);
-  expect(told).toEqual([
+  const replacement = await open();
+  await replacement.close();
+  expect(replacement.id).not.toBe(store.id);
+  expect(reports).toEqual([
     expect.stringMatching(/LevelDB crashed repeatedly while opening the store/),
   ]);
 });
 
 test('one corrupt copy of the last confirmed write number is tolerated', async () => {
   const store = await open();
-  await written(store, put(['vote', { term: 3, votedFor: 'n2' }]));
+  await write(store, put(['vote', { term: 3, votedFor: 'n2' }]));
   await store.close();
-  for (const place of [0, 4096]) {
-    flipBit(confirmedFile(), place);
-    const again = await open();
-    expect([again.id, again.recovered.vote.term]).toEqual([store.id, 3]);
-    await again.close();
+  for (const offset of [0, 4096]) {
+    flipBit(confirmedFile(), offset);
+    const reopened = await open();
+    expect([reopened.id, reopened.recovered.vote.term]).toEqual([store.id, 3]);
+    await reopened.close();
   }
-  expect(told).toEqual([]);
+  expect(reports).toEqual([]);
 });
 
 test.each([
@@ -202,48 +202,48 @@ test.each([
   {
     what: 'a record that is newer than the last write',
     change: (db: ClassicLevel<string, string>) =>
-      db.put('vote', recordText({ write: 99, value: {} })),
+      db.put('vote', encodeRecord({ write: 99, value: {} })),
     reason: /the head record does not match the last write \(99\)/,
   },
 ])(
   '$what makes the store corrupt: the store is moved aside, and the node becomes a new voter',
   async ({ change, reason }) => {
     const store = await open();
-    await written(store, put([logKey(1), entry(1)], [logKey(2), entry(1)]));
+    await write(store, put([logKey(1), entry(1)], [logKey(2), entry(1)]));
     await store.close();
     await tamper(change);
-    const anew = await open();
-    expect(anew.id).not.toBe(store.id);
-    expect(anew.recovered.log.entries).toEqual([]);
-    expect(told).toHaveLength(1);
-    expect(told[0]).toMatch(reason);
+    const replacement = await open();
+    expect(replacement.id).not.toBe(store.id);
+    expect(replacement.recovered.log.entries).toEqual([]);
+    expect(reports).toHaveLength(1);
+    expect(reports[0]).toMatch(reason);
     expect(readdirSync(folder).some((name) => name.startsWith('store.corrupt-'))).toBe(true);
-    await anew.close();
+    await replacement.close();
   },
 );
 
 test('a reset atomically gives the store a new id and leaves only the new cluster in it', async () => {
   const store = await open();
-  await written(store, put([logKey(1), entry(1)], ['vote', { term: 3, votedFor: 'n2' }]));
+  await write(store, put([logKey(1), entry(1)], ['vote', { term: 3, votedFor: 'n2' }]));
   const group = { group: '1.5.n1.00000000', voters: [] };
   await new Promise<void>((resolve) =>
     store.reset(() => [{ key: 'group', value: group }], resolve),
   );
   await store.close();
-  const anew = await open();
-  expect(anew.id).not.toBe(store.id);
-  expect(anew.incarnation).toBeGreaterThan(store.incarnation);
-  expect(anew.recovered).toEqual({ ...nothingStored, group });
-  expect(told).toEqual([]);
-  await anew.close();
+  const replacement = await open();
+  expect(replacement.id).not.toBe(store.id);
+  expect(replacement.incarnation).toBeGreaterThan(store.incarnation);
+  expect(replacement.recovered).toEqual({ ...emptyStoredState, group });
+  expect(reports).toEqual([]);
+  await replacement.close();
 });
 
 test('an unusable directory is reported, and the node continues without a store', async () => {
   const file = join(folder, 'file');
   writeFileSync(file, '');
-  const store = await openLevelStore(join(file, 'store'), (message) => told.push(message));
-  expect(told[0]).toMatch(/cannot be used as a store.*runs its lamps but persists nothing/);
-  await written(store, put(['vote', { term: 1, votedFor: null }]));
+  const store = await openLevelStore(join(file, 'store'), (message) => reports.push(message));
+  expect(reports[0]).toMatch(/cannot be used as a store.*runs its lamps but persists nothing/);
+  await write(store, put(['vote', { term: 1, votedFor: null }]));
   await store.close();
 });
 
@@ -255,11 +255,11 @@ test('a store that another process is using is rejected', async () => {
 });
 
 test('a record is rejected if any of its characters was changed', () => {
-  const text = recordText({ write: 7, value: { a: 'b c' } });
-  expect(readRecord(text)).toEqual({ write: 7, value: { a: 'b c' } });
-  for (let place = 0; place < text.length; place++) {
+  const text = encodeRecord({ write: 7, value: { a: 'b c' } });
+  expect(decodeRecord(text)).toEqual({ write: 7, value: { a: 'b c' } });
+  for (let offset = 0; offset < text.length; offset++) {
     const flipped =
-      text.slice(0, place) + (text[place] === 'x' ? 'y' : 'x') + text.slice(place + 1);
-    expect(readRecord(flipped)).toBeUndefined();
+      text.slice(0, offset) + (text[offset] === 'x' ? 'y' : 'x') + text.slice(offset + 1);
+    expect(decodeRecord(flipped)).toBeUndefined();
   }
 });

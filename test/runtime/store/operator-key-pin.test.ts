@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { keySetOf, newDistrictKey, newOperatorKey } from '../../../runtime/keys/key-file.ts';
-import { assertOperatorOf, noteOperators } from '../../../runtime/store/operator-key-pin.ts';
+import { toKeySet, newDistrictKey, newOperatorKey } from '../../../runtime/keys/key-file.ts';
+import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 
 let data: string;
@@ -15,42 +15,42 @@ afterEach(() => rmSync(data, { recursive: true }));
 
 const district = [newDistrictKey('seal')];
 const ring = (operator?: { public: string; private?: string }) =>
-  new Keyring('town', keySetOf({ district, ...(operator && { operator }) }));
+  new Keyring('town', toKeySet({ district, ...(operator && { operator }) }));
 const operator = newOperatorKey();
-const ofNodes = ring({ public: operator.public });
-const ofOperators = ring(operator);
-const note = (keyring?: Keyring) => noteOperators(data, keyring, expect.fail);
+const nodeKeyring = ring({ public: operator.public });
+const operatorKeyring = ring(operator);
+const pin = (keyring?: Keyring) => pinOperatorKey(data, keyring, expect.fail);
 
 test('if the district has an operator key, a store can be recovered only with that key', () => {
-  note(ofNodes);
+  pin(nodeKeyring);
   expect(statSync(join(data, 'OPERATORS')).mode & 0o777).toBe(0o600);
-  expect(() => assertOperatorOf(data, ofOperators, {})).not.toThrow();
-  expect(() => assertOperatorOf(data, undefined, {})).toThrow(
+  expect(() => assertCanRecover(data, operatorKeyring, {})).not.toThrow();
+  expect(() => assertCanRecover(data, undefined, {})).toThrow(
     /requires the district's operator key: pass it/,
   );
-  expect(() => assertOperatorOf(data, ofNodes, {})).toThrow(/the given key is a node key: pass it/);
-  expect(() => assertOperatorOf(data, ring(newOperatorKey()), {})).toThrow(
+  expect(() => assertCanRecover(data, nodeKeyring, {})).toThrow(/the given key is a node key: pass it/);
+  expect(() => assertCanRecover(data, ring(newOperatorKey()), {})).toThrow(
     /the given key is a different operator key/,
   );
-  expect(() => assertOperatorOf(data, undefined, { insecure: true })).not.toThrow();
+  expect(() => assertCanRecover(data, undefined, { insecure: true })).not.toThrow();
 });
 
 test('recovery requires no key if the node last ran without an operator key', () => {
-  expect(() => assertOperatorOf(data, undefined, {})).not.toThrow();
-  note(ring());
-  expect(() => assertOperatorOf(data, undefined, {})).not.toThrow();
-  note(ofNodes);
-  note(undefined);
-  expect(() => assertOperatorOf(data, undefined, {})).not.toThrow();
+  expect(() => assertCanRecover(data, undefined, {})).not.toThrow();
+  pin(ring());
+  expect(() => assertCanRecover(data, undefined, {})).not.toThrow();
+  pin(nodeKeyring);
+  pin(undefined);
+  expect(() => assertCanRecover(data, undefined, {})).not.toThrow();
 });
 
 test('an unreadable pin file prevents recovery', () => {
   mkdirSync(join(data, 'OPERATORS'));
-  expect(() => assertOperatorOf(data, ofOperators, {})).toThrow(/OPERATORS cannot be read/);
+  expect(() => assertCanRecover(data, operatorKeyring, {})).toThrow(/OPERATORS cannot be read/);
 });
 
 test('an unwritable directory is reported and is not fatal', () => {
-  const told: string[] = [];
-  noteOperators(join(data, 'none'), ofNodes, (message) => told.push(message));
-  expect(told).toEqual([expect.stringMatching(/OPERATORS cannot be written: no such directory/)]);
+  const reports: string[] = [];
+  pinOperatorKey(join(data, 'none'), nodeKeyring, (message) => reports.push(message));
+  expect(reports).toEqual([expect.stringMatching(/OPERATORS cannot be written: no such directory/)]);
 });

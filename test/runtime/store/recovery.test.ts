@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { nothingStored, type Store } from '../../../actors/storage.ts';
+import { emptyStoredState, type Store } from '../../../actors/storage.ts';
 import { logKey } from '../../../machines/consensus/log.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { openLevelStore } from '../../../runtime/store/level-store.ts';
-import { recovered } from '../../../runtime/store/new-group.ts';
-import { recover } from '../../../runtime/store/recovery.ts';
+import { buildRecoveredStore } from '../../../runtime/store/new-group.ts';
+import { recoverStore } from '../../../runtime/store/recovery.ts';
 import { voter } from '../../machines/consensus/log-words.ts';
 
 let folder: string;
@@ -44,7 +44,7 @@ const fill = async () => {
   return store.id;
 };
 
-const held = {
+const summary = {
   group: '1.3.a.0a1b2c3d',
   generation: 1,
   lastTerm: 4,
@@ -57,17 +57,17 @@ const held = {
 
 test('without --yes, recovery summarises the store and changes nothing', async () => {
   const id = await fill();
-  expect(await recover('b', { data: data() })).toEqual({ ...held, store: id });
+  expect(await recoverStore('b', { data: data() })).toEqual({ ...summary, store: id });
   const after = await open();
   expect(after.id).toBe(id);
-  expect(after.recovered.group).toEqual({ group: held.group, voters });
+  expect(after.recovered.group).toEqual({ group: summary.group, voters });
   expect(after.recovered.log.entries).toHaveLength(2);
   await after.close();
 });
 
 test('with --yes, the node keeps its state and becomes the only voter of a next-generation cluster', async () => {
   const id = await fill();
-  const { recovered } = await recover('b', { data: data(), yes: true });
+  const { recovered } = await recoverStore('b', { data: data(), yes: true });
   expect(recovered?.group).toMatch(/^2\.1\.b\.[0-9a-f]{8}$/);
   expect(recovered?.store).not.toBe(id);
   const after = await open();
@@ -90,8 +90,8 @@ test('with --yes, the node keeps its state and becomes the only voter of a next-
 
 test('a second recovery creates another generation', async () => {
   await fill();
-  await recover('b', { data: data(), yes: true });
-  const { generation, recovered } = await recover('b', { data: data(), yes: true });
+  await recoverStore('b', { data: data(), yes: true });
+  const { generation, recovered } = await recoverStore('b', { data: data(), yes: true });
   expect(generation).toBe(2);
   expect(recovered?.group).toMatch(/^3\.1\.b\./);
 });
@@ -99,23 +99,23 @@ test('a second recovery creates another generation', async () => {
 test('a store with an unfinished bootstrap ballot can be recovered, but an empty store cannot', async () => {
   const store = await open();
   await store.close();
-  await expect(recover('b', { data: data() })).rejects.toThrow(/belongs to no cluster.*start b/);
-  const again = await open();
+  await expect(recoverStore('b', { data: data() })).rejects.toThrow(/belongs to no cluster.*start b/);
+  const reopened = await open();
   const ballot = { round: 1, node: 'a', store: 'sa' };
   const accepted = { ballot, genesis: '1.3.a.0a1b2c3d', voters, quorum: 2 };
-  await put(again, { genesis: { promised: ballot, accepted } });
-  await again.close();
-  const { recovered } = await recover('b', { data: data(), yes: true });
+  await put(reopened, { genesis: { promised: ballot, accepted } });
+  await reopened.close();
+  const { recovered } = await recoverStore('b', { data: data(), yes: true });
   expect(recovered?.group).toMatch(/^2\.1\.b\./);
 });
 
 test('a store that is in use and a directory without a store are rejected with the reason', async () => {
   const store = await open();
-  const refused = recover('b', { data: data() });
+  const refused = recoverStore('b', { data: data() });
   await expect(refused).rejects.toThrow(OperatorError);
   await expect(refused).rejects.toThrow(/another process is using it/);
   await store.close();
-  await expect(recover('b', { data: join(folder, 'none') })).rejects.toThrow(
+  await expect(recoverStore('b', { data: join(folder, 'none') })).rejects.toThrow(
     /does not contain a store/,
   );
 });
@@ -125,11 +125,11 @@ test('the new cluster keeps the active cluster configuration, unless it is to us
   const contract = { version: 2, timing, former: [], longest: timing };
   const state = { voters: [...voters], members: [], contract };
   const log = { base: { index: 3, term: 1, state }, first: 4, entries: [] };
-  const stored = { ...nothingStored, group: { group: held.group, voters }, log };
+  const stored = { ...emptyStoredState, group: { group: summary.group, voters }, log };
   const self = { node: 'b', store: 'anew' };
   const under = (key: string, isByFile?: boolean) =>
-    recovered(stored, self, isByFile).puts.find((put) => put.key === key)?.value;
-  const { group } = recovered(stored, self);
+    buildRecoveredStore(stored, self, isByFile).puts.find((put) => put.key === key)?.value;
+  const { group } = buildRecoveredStore(stored, self);
   expect(under('contract')).toEqual({ group, contract });
   expect(under('base')).toMatchObject({ state: { contract } });
   expect(under('contract', true)).toBeUndefined();

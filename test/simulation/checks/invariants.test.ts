@@ -10,12 +10,12 @@ import type { Command, Entry, State } from '../../../protocol/cluster/log-comman
 import { lan } from '../../../protocol/district/timing.ts';
 import type { ObservedNode } from '../../../simulation/checks/group-record.ts';
 import { Invariants, invariants } from '../../../simulation/checks/invariants.ts';
-import { createCity } from '../../../simulation/district/city.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import {
   CONVERGENCE_MS_MAX,
   progressOf,
-  whyNotConverged,
+  findConvergenceProblem,
 } from '../../../simulation/scenarios/convergence.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 
@@ -45,7 +45,7 @@ const replicaWith = (entries: readonly Entry[], more: Partial<Replica> = {}): Re
   ...more,
 });
 
-interface Pretence {
+interface StubState {
   readonly replica?: Replica;
   readonly vote?: { term: number; votedFor: string };
   readonly lastIndex?: number;
@@ -55,7 +55,7 @@ interface Pretence {
 /** Creates a stub node with the given state. */
 const node = (
   id: string,
-  { replica, vote, lastIndex = 0, incarnation = 1 }: Pretence = {},
+  { replica, vote, lastIndex = 0, incarnation = 1 }: StubState = {},
 ): ObservedNode => ({
   id,
   store: `store of ${id}`,
@@ -66,10 +66,10 @@ const node = (
 });
 
 /** Returns the invariants that are violated when nodes of one cluster emit these events. */
-const watch = (said: readonly (readonly [ObservedNode, Emitted])[]) => {
-  const watched = new Invariants(town(2).intersections, () => 1_000);
-  for (const [who] of said) watched.heard(who, { type: 'genesis.formed', group: 'g' });
-  for (const [who, event] of said) watched.heard(who, event);
+const findViolations = (emitted: readonly (readonly [ObservedNode, Emitted])[]) => {
+  const watched = new Invariants(createDistrict(2).intersections, () => 1_000);
+  for (const [who] of emitted) watched.heard(who, { type: 'genesis.formed', group: 'g' });
+  for (const [who, event] of emitted) watched.heard(who, event);
   return watched.violations.map(({ invariant }) => invariant);
 };
 
@@ -93,13 +93,13 @@ const appended: Emitted = { type: 'replica.appended', index: 0, term: 0, matched
 
 test('one leader a term: detects two leaders in the same term', () => {
   expect(
-    watch([
+    findViolations([
       [node('n1'), elected('n1', 3)],
       [node('n2'), elected('n2', 4)],
     ]),
   ).toEqual([]);
   expect(
-    watch([
+    findViolations([
       [node('n1'), elected('n1', 3)],
       [node('n2'), elected('n2', 3)],
     ]),
@@ -109,7 +109,7 @@ test('one leader a term: detects two leaders in the same term', () => {
 test('one leader a term: detects a node that leads the same term again after a restart', () => {
   const [one, other] = [node('n1'), node('n1', { incarnation: 2 })];
   expect(
-    watch([
+    findViolations([
       [one, elected('n1', 3)],
       [other, elected('n1', 3)],
     ]),
@@ -119,13 +119,13 @@ test('one leader a term: detects a node that leads the same term again after a r
 test('one vote a term: detects a second vote', () => {
   const voter = (votedFor: string) => node('n1', { vote: { term: 3, votedFor } });
   expect(
-    watch([
+    findViolations([
       [voter('n2'), voteFor('n2', 3)],
       [voter('n2'), voteFor('n2', 3)],
     ]),
   ).toEqual([]);
   expect(
-    watch([
+    findViolations([
       [voter('n2'), voteFor('n2', 3)],
       [voter('n3'), voteFor('n3', 3)],
     ]),
@@ -133,9 +133,9 @@ test('one vote a term: detects a second vote', () => {
 });
 
 test('one vote a term: detects a vote that is not persisted', () => {
-  expect(watch([[node('n1'), voteFor('n2', 3)]])).toEqual(['one vote a term']);
+  expect(findViolations([[node('n1'), voteFor('n2', 3)]])).toEqual(['one vote a term']);
   const older = node('n1', { vote: { term: 2, votedFor: 'n2' } });
-  expect(watch([[older, voteFor('n2', 3)]])).toEqual(['one vote a term']);
+  expect(findViolations([[older, voteFor('n2', 3)]])).toEqual(['one vote a term']);
 });
 
 test('acknowledged is durable: detects an acknowledgement beyond the persisted log', () => {
@@ -144,25 +144,25 @@ test('acknowledged is durable: detects an acknowledgement beyond the persisted l
     to: 'n2',
     message: { type: 'replica.ack', term: 1, store: 's', index },
   });
-  expect(watch([[node('n1', { lastIndex: 5 }), ack(5)]])).toEqual([]);
-  expect(watch([[node('n1', { lastIndex: 5 }), ack(6)]])).toEqual(['acknowledged is durable']);
+  expect(findViolations([[node('n1', { lastIndex: 5 }), ack(5)]])).toEqual([]);
+  expect(findViolations([[node('n1', { lastIndex: 5 }), ack(6)]])).toEqual(['acknowledged is durable']);
 });
 
 test('committed is final: detects a different entry at a committed index', () => {
   expect(
-    watch([
+    findViolations([
       [node('n1'), committed(4, 2)],
       [node('n2'), committed(4, 2)],
     ]),
   ).toEqual([]);
   expect(
-    watch([
+    findViolations([
       [node('n1'), committed(4, 2)],
       [node('n2'), committed(4, 3)],
     ]),
   ).toEqual(['committed is final']);
   expect(
-    watch([
+    findViolations([
       [node('n1'), committed(4, 2)],
       [node('n2'), committed(4, 2, 'n2')],
     ]),
@@ -174,9 +174,9 @@ test('leaders are complete: detects a leader that lacks a committed entry', () =
   const lacking = node('n2', { replica: replicaWith([entry(1)]) });
   const other = node('n2', { replica: replicaWith([entry(1), entry(2)]) });
   const before = [[node('n1'), committed(2, 1)]] as const;
-  expect(watch([...before, [whole, elected('n2', 3)]])).toEqual([]);
-  expect(watch([...before, [lacking, elected('n2', 3)]])).toEqual(['leaders are complete']);
-  expect(watch([...before, [other, elected('n2', 3)]])).toEqual(['leaders are complete']);
+  expect(findViolations([...before, [whole, elected('n2', 3)]])).toEqual([]);
+  expect(findViolations([...before, [lacking, elected('n2', 3)]])).toEqual(['leaders are complete']);
+  expect(findViolations([...before, [other, elected('n2', 3)]])).toEqual(['leaders are complete']);
 });
 
 test('logs match: detects entries with the same index and term but different commands or predecessors', () => {
@@ -184,21 +184,21 @@ test('logs match: detects entries with the same index and term but different com
     node(id, { replica: replicaWith(entries) });
   const same = [entry(1), entry(2)];
   expect(
-    watch([
+    findViolations([
       [holds('n1', same), appended],
       [holds('n2', [...same]), appended],
     ]),
   ).toEqual([]);
   const command = [entry(1), entry(2, 'n9')];
   expect(
-    watch([
+    findViolations([
       [holds('n1', same), appended],
       [holds('n2', command), appended],
     ]),
   ).toEqual(['logs match']);
   const before = [entry(2), entry(2)];
   expect(
-    watch([
+    findViolations([
       [holds('n1', same), appended],
       [holds('n2', before), appended],
     ]),
@@ -211,13 +211,13 @@ test('states agree: detects different states at the same commit index', () => {
   const voters = [{ node: 'n1', store: 's' }];
   const [one, other] = [initialState(voters), initialState([])];
   expect(
-    watch([
+    findViolations([
       [holds('n1', one), appended],
       [holds('n2', initialState(voters)), appended],
     ]),
   ).toEqual([]);
   expect(
-    watch([
+    findViolations([
       [holds('n1', one), appended],
       [holds('n2', other), appended],
     ]),
@@ -242,7 +242,7 @@ test('leased reads never go back: detects a read that is older than an earlier r
   };
   const [n1, n2] = [node('n1'), node('n2')];
   expect(
-    watch([
+    findViolations([
       [n1, read(4)],
       [n2, refused],
       [n2, read(4)],
@@ -250,7 +250,7 @@ test('leased reads never go back: detects a read that is older than an earlier r
     ]),
   ).toEqual([]);
   expect(
-    watch([
+    findViolations([
       [n1, read(5)],
       [n2, read(4)],
     ]),
@@ -258,7 +258,7 @@ test('leased reads never go back: detects a read that is older than an earlier r
 });
 
 test('lamps are safe: detects conflicting greens', () => {
-  const watched = new Invariants(town(2).intersections, () => 1_000);
+  const watched = new Invariants(createDistrict(2).intersections, () => 1_000);
   const show = (t: number, NS: 'red' | 'green', EW: 'red' | 'green') =>
     watched.lamps({ t, intersection: 'x2', lamps: { NS, EW } }, 'n2');
   show(0, 'red', 'red');
@@ -269,7 +269,7 @@ test('lamps are safe: detects conflicting greens', () => {
 });
 
 test('nodes do not fail: detects an exception in a node and stops the simulation', async () => {
-  const city = createCity({ seed: 1, district: 1 });
+  const city = createSimulation({ seed: 1, district: 1 });
   const { disk } = city.place('n1');
   const open = disk.open.bind(disk);
   disk.open = (...hands) => ({
@@ -286,7 +286,7 @@ test('nodes do not fail: detects an exception in a node and stops the simulation
 });
 
 test('it settles: a partitioned district is reported as not converged, with the reason', async () => {
-  const city = createCity({ seed: 2, district: 4 });
+  const city = createSimulation({ seed: 2, district: 4 });
   city.start();
   proposePlans(city, 1_000);
   await city.run(10_000);
@@ -296,25 +296,25 @@ test('it settles: a partitioned district is reported as not converged, with the 
   ]);
   const since = progressOf(city);
   await city.run(10_000 + CONVERGENCE_MS_MAX);
-  expect(whyNotConverged(city, since)).toMatch(/has no leader|membership view|has committed/);
+  expect(findConvergenceProblem(city, since)).toMatch(/has no leader|membership view|has committed/);
   city.heal();
   await city.run(10_000 + 2 * CONVERGENCE_MS_MAX);
-  expect(whyNotConverged(city, since)).toBeUndefined();
+  expect(findConvergenceProblem(city, since)).toBeUndefined();
   expect(city.violations).toEqual([]);
 });
 
 test('it settles: progress is measured in the surviving cluster, whatever index another cluster had reached', async () => {
-  const city = createCity({ seed: 2, district: 3 });
+  const city = createSimulation({ seed: 2, district: 3 });
   city.start();
   proposePlans(city, 1_000);
   await city.run(10_000);
   const [[group = '', index = 0] = []] = progressOf(city);
-  expect(whyNotConverged(city, new Map([['1.3.gone', index + 1_000]]))).toBeUndefined();
-  expect(whyNotConverged(city, new Map([[group, index + 1_000]]))).toContain('has committed');
+  expect(findConvergenceProblem(city, new Map([['1.3.gone', index + 1_000]]))).toBeUndefined();
+  expect(findConvergenceProblem(city, new Map([[group, index + 1_000]]))).toContain('has committed');
 });
 
 test('a disk that loses confirmed writes violates an invariant in a running simulation', async () => {
-  const city = createCity({ seed: 3, district: 3 });
+  const city = createSimulation({ seed: 3, district: 3 });
   city.start();
   proposePlans(city, 500);
   await city.run(8_000);

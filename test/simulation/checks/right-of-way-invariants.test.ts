@@ -8,14 +8,14 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { ObservedNode } from '../../../simulation/checks/group-record.ts';
 import { Invariants } from '../../../simulation/checks/invariants.ts';
-import { sharedTown } from '../../../simulation/district/shared-town.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
 
 const DARK_MS = 4_250;
 
 /** Sets up the invariants with a manual clock and two nodes: the timekeeper n1n, and n1e. */
-const watching = () => {
+const setUp = () => {
   let nowMs = 0;
-  const watched = new Invariants(sharedTown([4]).intersections, () => nowMs);
+  const watched = new Invariants(createSharedDistrict([4]).intersections, () => nowMs);
   const node = (id: string): ObservedNode => ({
     id,
     store: id,
@@ -25,18 +25,18 @@ const watching = () => {
     disk: { read: () => undefined, lastIndex: () => 0 },
   });
   const nodes = [node('n1n'), node('n1e')];
-  const say = (id: string, event: Emitted) => {
+  const emit = (id: string, event: Emitted) => {
     const who = nodes.find((one) => one.id === id);
     if (who) watched.heard(who, event);
   };
   for (const { id } of nodes) {
-    say(id, { type: 'genesis.formed', group: 'g' });
-    say(id, { type: 'holder.changed', mode: 'following' });
+    emit(id, { type: 'genesis.formed', group: 'g' });
+    emit(id, { type: 'holder.changed', mode: 'following' });
   }
-  say('n1n', { type: 'timekeeper.kept', term: 1, offsetMs: 1_000, related: [] });
+  emit('n1n', { type: 'timekeeper.kept', term: 1, offsetMs: 1_000, related: [] });
   for (const { id } of nodes) {
     const known = { offsetMs: 1_000, boundMs: 1, isOwn: false };
-    say(id, { type: 'timekeeper.synced', term: 1, ...known });
+    emit(id, { type: 'timekeeper.synced', term: 1, ...known });
   }
   let index = 0;
   /**
@@ -55,7 +55,7 @@ const watching = () => {
       last,
       grants: [right],
     };
-    for (const { id } of nodes) say(id, { type: 'replica.committed', index, term: 1, command });
+    for (const { id } of nodes) emit(id, { type: 'replica.committed', index, term: 1, command });
   };
   const show = (atMs: number, lamps: Partial<Record<string, Lamp>>) => {
     nowMs = atMs;
@@ -63,11 +63,11 @@ const watching = () => {
     watched.streets.lamps('x1', { ...red, ...lamps } as Record<string, Lamp>, 'n1e');
   };
   const found = () => watched.violations.map(({ invariant }) => invariant);
-  return { watched, grant, show, say, found };
+  return { watched, grant, show, emit, found };
 };
 
 test('consecutive greens within their rights of way violate no invariant', () => {
-  const { watched, grant, show, found } = watching();
+  const { watched, grant, show, found } = setUp();
   grant('N', 1_000, 20_000);
   grant('E', 20_400, 40_000);
   show(1_000, { N: 'green' });
@@ -80,7 +80,7 @@ test('consecutive greens within their rights of way violate no invariant', () =>
 });
 
 test('never two greens: detects conflicting lamps at two cabinets immediately', () => {
-  const { grant, show, found } = watching();
+  const { grant, show, found } = setUp();
   grant('N', 1_000, 20_000);
   grant('E', 1_000, 20_000);
   show(1_000, { N: 'green' });
@@ -89,7 +89,7 @@ test('never two greens: detects conflicting lamps at two cabinets immediately', 
 });
 
 test('never two greens: detects a green that starts during the clearance of a conflicting group, with no tolerance', () => {
-  const { grant, show, found } = watching();
+  const { grant, show, found } = setUp();
   grant('N', 1_000, 20_000);
   grant('E', 19_000, 40_000);
   show(1_000, { N: 'green' });
@@ -104,19 +104,19 @@ test('greens have a right: detects a green before, after or without a right of w
     [700, 15_000],
     [2_000, 16_500],
   ] as const) {
-    const { grant, show, found } = watching();
+    const { grant, show, found } = setUp();
     grant('N', 1_000, 20_000);
     show(fromMs, { N: 'green' });
     show(endMs, { N: 'amber' });
     expect(found()).toContain('greens have a right');
   }
-  const { show, found } = watching();
+  const { show, found } = setUp();
   show(1_000, { W: 'green' });
   expect(found()).toEqual(['greens have a right']);
 });
 
 test('greens are kept: detects a green that ends earlier than granted', () => {
-  const { grant, show, found } = watching();
+  const { grant, show, found } = setUp();
   grant('E', 1_000, 40_000);
   show(1_000, { E: 'green' });
   show(20_000, { E: 'amber' });
@@ -127,10 +127,10 @@ test.each([
   ['has lost clock synchronisation', { type: 'timekeeper.voided', reason: 'it jumped' }],
   ['must register again', { type: 'holder.changed', mode: 'entering' }],
 ] as const)('greens are kept: a holder that %s may end its green early', (_, event) => {
-  const { grant, show, say, found } = watching();
+  const { grant, show, emit, found } = setUp();
   grant('E', 1_000, 40_000);
   show(1_000, { E: 'green' });
-  say('n1e', event);
+  emit('n1e', event);
   show(20_000, { E: 'amber' });
   expect(found()).toEqual([]);
 });

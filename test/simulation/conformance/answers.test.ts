@@ -1,19 +1,19 @@
 /** Tests that the response comparison accepts exactly the variations that the protocol permits. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { Heard, Message, Send } from '../../../protocol/cluster/event.ts';
+import type { InboundMessage, Message, Send } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { faultOf } from '../../../simulation/conformance/answers.ts';
+import { describeMismatch } from '../../../simulation/conformance/answers.ts';
 import type { FakePeer } from '../../../simulation/conformance/fake-peer.ts';
 import type { ReceivedMessage } from '../../../simulation/conformance/recorder.ts';
 import { ReferenceNode } from '../../../simulation/conformance/reference-node.ts';
 import { type Requirement, requirements } from '../../../simulation/conformance/requirements.ts';
-import { Verdicts } from '../../../simulation/conformance/verdicts.ts';
+import { RequirementResults } from '../../../simulation/conformance/verdicts.ts';
 
 const peers = { a: { id: 'a' } as FakePeer, b: { id: 'b' } as FakePeer };
 const header = { from: 'n1', group: 'g', incarnation: 1, bytes: 100, at: 5 };
-const said = (message: Message, peer: keyof typeof peers = 'a'): ReceivedMessage => ({
-  message: { ...message, ...header } as Heard,
+const receivedMessage = (message: Message, peer: keyof typeof peers = 'a'): ReceivedMessage => ({
+  message: { ...message, ...header } as InboundMessage,
   counter: 1,
   timestamp: 0,
   via: 'one',
@@ -58,22 +58,22 @@ const fault = ({
   expected = [],
   received = [],
   hasJustRequestedEntries = false,
-}: Row) => faultOf({ asked, expected, received, hasJustRequestedEntries });
+}: Row) => describeMismatch({ request: asked, expected, received, hasJustRequestedEntries });
 
 describe('an exchange is correct', () => {
   test.each<[string, Row]>([
     ['if no response is expected and none arrives', {}],
     [
       'if the response equals the expected one, in any field order',
-      { expected: [send(vote(true))], received: [said(vote(true))] },
+      { expected: [send(vote(true))], received: [receivedMessage(vote(true))] },
     ],
     [
       'if the response arrives twice',
-      { expected: [send(ack(8))], received: [said(ack(8)), said(ack(8))] },
+      { expected: [send(ack(8))], received: [receivedMessage(ack(8)), receivedMessage(ack(8))] },
     ],
     [
       'if the acknowledgement is below the match index but covers all entries of the request',
-      { expected: [send(ack(8))], received: [said(ack(6))] },
+      { expected: [send(ack(8))], received: [receivedMessage(ack(6))] },
     ],
     [
       'if the node has just requested missing entries',
@@ -81,7 +81,7 @@ describe('an exchange is correct', () => {
     ],
     [
       'if the node responds to a heartbeat by requesting entries from the commit index',
-      { asked: beat, expected: [send(nack(7))], received: [said(nack(5))] },
+      { asked: beat, expected: [send(nack(7))], received: [receivedMessage(nack(5))] },
     ],
   ])('%s', (_, row) => {
     expect(fault(row)).toBe(undefined);
@@ -97,41 +97,41 @@ describe('an exchange is incorrect', () => {
     ],
     [
       'if an unexpected response arrives',
-      { received: [said(ack(6))] },
+      { received: [receivedMessage(ack(6))] },
       /index 6.* to a; expected nothing/,
     ],
     [
       'if the response is sent to the wrong peer',
-      { expected: [send(ack(6))], received: [said(ack(6), 'b')] },
+      { expected: [send(ack(6))], received: [receivedMessage(ack(6), 'b')] },
       /to b; .* to a/,
     ],
     [
       'if the node grants a vote that it should reject',
-      { expected: [send(vote(false))], received: [said(vote(true))] },
+      { expected: [send(vote(false))], received: [receivedMessage(vote(true))] },
       /granted true.*granted false/,
     ],
     [
       'if the acknowledgement is above the match index',
-      { expected: [send(ack(8))], received: [said(ack(9))] },
+      { expected: [send(ack(8))], received: [receivedMessage(ack(9))] },
       /index 9/,
     ],
     [
       'if the acknowledgement does not cover all entries of the request',
-      { expected: [send(ack(8))], received: [said(ack(5))] },
+      { expected: [send(ack(8))], received: [receivedMessage(ack(5))] },
       /index 5/,
     ],
     [
       'if the response has a different term',
-      { expected: [send(ack(8))], received: [said(ack(8, 2))] },
+      { expected: [send(ack(8))], received: [receivedMessage(ack(8, 2))] },
       /term 2/,
     ],
     [
       'if the node requests entries from the wrong index after a gap',
-      { expected: [send(nack(4))], received: [said(nack(3))] },
+      { expected: [send(nack(4))], received: [receivedMessage(nack(3))] },
       /index 3/,
     ],
-  ])('%s', (_, row, words) => {
-    expect(fault(row)).toMatch(words);
+  ])('%s', (_, row, pattern) => {
+    expect(fault(row)).toMatch(pattern);
   });
 });
 
@@ -149,7 +149,7 @@ test('the reference node responds like the real machines and reports their state
 });
 
 test('a requirement fails on its first violation, even if other checks of it passed', () => {
-  const verdicts = new Verdicts();
+  const verdicts = new RequirementResults();
   verdicts.check('once', true, () => '');
   verdicts.check('once', false, () => 'twice');
   verdicts.check('once', false, () => 'again');
@@ -162,13 +162,13 @@ test('a requirement fails on its first violation, even if other checks of it pas
 
 test('every requirement refers to an existing section of docs/protocol.md', () => {
   const text = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8');
-  const life = text.slice(
+  const lifeCycle = text.slice(
     text.indexOf('\n## Life cycle\n'),
     text.indexOf('\n## Conformance testing\n'),
   );
   for (const { section, step, message } of Object.values<Requirement>(requirements)) {
     expect(text).toContain(`\n## ${section}\n`);
-    if (step !== undefined) expect(life).toContain(`\n${step}. **`);
+    if (step !== undefined) expect(lifeCycle).toContain(`\n${step}. **`);
     if (message !== undefined) expect(text).toContain(`\n#### ${message}\n`);
   }
 });

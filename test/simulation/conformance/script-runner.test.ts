@@ -8,12 +8,12 @@ test('a wait times out when its timer fires, even if the timer fires slightly ea
   // Real timers can also fire slightly early.
   const setTimeout = (act: () => void, ms: number) => clock.setTimeout(act, ms - 0.5);
   const runner = new ScriptRunner({ ...clock, setTimeout });
-  let came: boolean | undefined;
+  let isConditionMet: boolean | undefined;
   function* script(): Script {
-    came = yield* runner.until(1_000, () => false);
+    isConditionMet = yield* runner.until(1_000, () => false);
   }
-  const played = runner.play(script());
+  const finished = runner.run(script());
   while (clock.step(2_000));
-  await played;
-  expect(came).toBe(false);
+  await finished;
+  expect(isConditionMet).toBe(false);
 });

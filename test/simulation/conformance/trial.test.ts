@@ -6,9 +6,9 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { RequirementId } from '../../../simulation/conformance/requirements.ts';
-import { type Findings, tryNode } from '../../../simulation/conformance/trial.ts';
+import { type ConformanceReport, runConformanceTest } from '../../../simulation/conformance/trial.ts';
 import type { Handlers, Port, Transport } from '../../../transport/transport.ts';
-import { type Place, settle, Town } from '../../actors/town.ts';
+import { type TestNode, settle, TestDistrict } from '../../actors/town.ts';
 
 type Fields = Record<string, unknown>;
 interface Wire extends Fields {
@@ -23,7 +23,7 @@ const text = new TextDecoder();
 const encoder = new TextEncoder();
 
 /** Wraps a transport so that it alters each outgoing message. */
-const changing = (inner: Transport, change: Change): Transport => ({
+const alteringTransport = (inner: Transport, change: Change): Transport => ({
   open: async (handlers: Handlers): Promise<Port> => {
     const port = await inner.open(handlers);
     const made = (bytes: Uint8Array) =>
@@ -46,33 +46,33 @@ const changing = (inner: Transport, change: Change): Transport => ({
 /** Virtual time advances in small steps, so that disk writes complete with little virtual delay. */
 const STEP_MS = 10;
 /** Delay between the start of the conformance run and the start of the node. */
-const LATER_MS = 1_000;
+const NODE_START_DELAY_MS = 1_000;
 
-interface Trying {
+interface TrialSetup {
   readonly change?: Change;
   readonly steps?: number;
   /** If true, no node is started. */
   readonly isAbsent?: boolean;
 }
 
-const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: Trying) => {
-  const town = new Town(3);
+const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: TrialSetup) => {
+  const town = new TestDistrict(3);
   const { clock, district, network } = town;
-  const transport = changing(network.transport('n1'), change);
+  const transport = alteringTransport(network.transport('n1'), change);
   const { timing, discovery, name } = district;
-  let place: Place | undefined;
+  let simulatedNode: TestNode | undefined;
   let isOver = false;
-  const found = tryNode({
+  const found = runConformanceTest({
     transports: [network.transport('a'), network.transport('b')],
     clock,
     wall: () => 1_700_000_000_000 + clock.now(),
     district: { name, contract: { timing, discovery } },
     target: { host: '10.0.0.0', port: discovery.tcpPort },
-    chance: { seed: 1, steps },
+    randomMessages: { seed: 1, steps },
     waitMs: 10_000,
     leaveMs: 5_000,
-    tell: (what) => {
-      if (what === 'stop the node now') void place?.node.stop();
+    onProgress: (what) => {
+      if (what === 'stop the node now') void simulatedNode?.node.stop();
     },
   }).finally(() => {
     isOver = true;
@@ -80,14 +80,14 @@ const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: Trying) =
   while (!isOver) {
     town.run(STEP_MS);
     await settle();
-    if (clock.now() >= LATER_MS && !place && !isAbsent)
-      place = await town.open('n1', { transport });
+    if (clock.now() >= NODE_START_DELAY_MS && !simulatedNode && !isAbsent)
+      simulatedNode = await town.open('n1', { transport });
   }
-  expect(place?.failures ?? []).toEqual([]);
+  expect(simulatedNode?.failures ?? []).toEqual([]);
   return await found;
 };
 
-const failed = ({ verdicts }: Findings) =>
+const failed = ({ verdicts }: ConformanceReport) =>
   verdicts.flatMap(({ id, verdict }) => (verdict === 'failed' ? [id] : []));
 
 test('a Greenwave node meets every requirement', async () => {

@@ -5,29 +5,29 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { createCity } from '../../../simulation/district/city.ts';
-import { random } from '../../../simulation/district/random.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
+import { createRandom } from '../../../simulation/district/random.ts';
 import { Disk } from '../../../simulation/district/simulated-disk.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
-import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
+import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 test('a seed always generates the same numbers, and each stream has its own sequence', () => {
   const draw = (seed: number, name: string) => {
-    const stream = random(seed, name);
+    const stream = createRandom(seed, name);
     return Array.from({ length: 5 }, () => stream.below(1_000));
   };
   expect(draw(7, 'a')).toEqual(draw(7, 'a'));
   expect(draw(7, 'a')).not.toEqual(draw(7, 'b'));
   expect(draw(7, 'a')).not.toEqual(draw(8, 'a'));
-  expect(random(1, 'x').shuffle([1, 2, 3, 4]).sort()).toEqual([1, 2, 3, 4]);
+  expect(createRandom(1, 'x').shuffle([1, 2, 3, 4]).sort()).toEqual([1, 2, 3, 4]);
 });
 
 test('random numbers are evenly distributed', () => {
-  const stream = random(3, 'even');
+  const stream = createRandom(3, 'even');
   const buckets = new Array<number>(10).fill(0);
   for (let k = 0; k < 10_000; k += 1) {
     const bucket = stream.below(10);
@@ -39,7 +39,7 @@ test('random numbers are evenly distributed', () => {
 test.each([1, 7, 25, 120])(
   'a generated district of %i intersections passes district file validation',
   (count) => {
-    const { timing, discovery, ...rest } = town(count);
+    const { timing, discovery, ...rest } = createDistrict(count);
     const result = checkDistrict(JSON.parse(JSON.stringify({ ...rest, timing, discovery })));
     expect(result).toHaveProperty('district');
   },
@@ -75,26 +75,26 @@ test('after a stall, an event loop fires its timers before it handles queued inp
 
 test('an infinite loop of zero-delay timers throws an error', () => {
   const virtual = new VirtualClock();
-  const again = () => {
-    virtual.setTimeout(again, 0);
+  const rearm = () => {
+    virtual.setTimeout(rearm, 0);
   };
-  again();
+  rearm();
   expect(() => virtual.run(1)).toThrow('infinite timer loop at 0 ms');
 });
 
 test('a process in a busy loop of timers is reported once a second', () => {
   const virtual = new VirtualClock();
-  const told: string[] = [];
-  const loop = new EventLoop(new HostClock(virtual), (message) => told.push(message));
-  const again = (ms: number) => {
-    loop.setTimeout(() => again(ms), ms);
+  const reported: string[] = [];
+  const loop = new EventLoop(new HostClock(virtual), (message) => reported.push(message));
+  const rearm = (ms: number) => {
+    loop.setTimeout(() => rearm(ms), ms);
   };
-  again(5);
+  rearm(5);
   virtual.run(3_000);
-  expect(told).toEqual([]);
-  again(0);
+  expect(reported).toEqual([]);
+  rearm(0);
   virtual.run(3_004);
-  expect(told).toEqual([expect.stringMatching(/^busy loop: 501 timers fired within \d/)]);
+  expect(reported).toEqual([expect.stringMatching(/^busy loop: 501 timers fired within \d/)]);
 });
 
 test('a process that has exited runs no more callbacks', () => {
@@ -108,9 +108,9 @@ test('a process that has exited runs no more callbacks', () => {
   expect(seen).toEqual([]);
 });
 
-const opened = (seed = 1) => {
+const createDisk = (seed = 1) => {
   const clock = new VirtualClock();
-  const disk = new Disk({ clock, random: random(seed, 'disk') });
+  const disk = new Disk({ clock, random: createRandom(seed, 'disk') });
   const open = () =>
     disk.open(
       (done) => done(),
@@ -124,14 +124,14 @@ const opened = (seed = 1) => {
 };
 
 test('confirmed writes and a prefix of the unconfirmed writes survive a crash', () => {
-  const { clock, disk, open, vote } = opened();
+  const { clock, disk, open, vote } = createDisk();
   const first = open();
-  const told: number[] = [];
+  const reported: number[] = [];
   for (const term of [1, 2, 3, 4]) {
-    first.write(vote(term), () => told.push(term));
+    first.write(vote(term), () => reported.push(term));
     if (term === 1) clock.run(100);
   }
-  expect(told).toEqual([1]);
+  expect(reported).toEqual([1]);
   disk.crash();
   disk.settle({ lost: 1 });
   const second = open();
@@ -139,11 +139,11 @@ test('confirmed writes and a prefix of the unconfirmed writes survive a crash', 
   expect(second.incarnation).toBe(first.incarnation + 1);
   expect(second.id).toBe(first.id);
   clock.run(1_000);
-  expect(told).toEqual([1]);
+  expect(reported).toEqual([1]);
 });
 
 test('a wiped disk is a new, empty store', () => {
-  const { clock, disk, open, vote } = opened();
+  const { clock, disk, open, vote } = createDisk();
   const first = open();
   first.write(vote(5), () => {});
   clock.run(100);
@@ -167,7 +167,7 @@ test.each([
   ['done', 100, 'g'],
   ['lost in a crash', 0, undefined],
 ] as const)('a store reset is atomic: %s', (_, ms, group) => {
-  const { clock, disk, open, vote } = opened();
+  const { clock, disk, open, vote } = createDisk();
   const first = open();
   first.write(vote(5), () => {});
   clock.run(100);
@@ -186,14 +186,14 @@ test.each([
 });
 
 test('a simulation without faults converges, and stays converged when all nodes stall briefly', async () => {
-  const city = createCity({ seed: 5, district: 4 });
+  const city = createSimulation({ seed: 5, district: 4 });
   city.start();
   proposePlans(city, 1_000);
   await city.run(10_000);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
   for (const id of city.ids) city.stall(id, 400);
   await city.run(20_000);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
   expect(city.violations).toEqual([]);
 });
 

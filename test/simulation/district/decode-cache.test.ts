@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { HeardAs } from '../../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
 
 const sender = { id: 'n1', group: 'g', incarnation: 1, counter: 1, timestamp: 0 };
@@ -42,7 +42,7 @@ test('equal commands in different messages share one object', () => {
       ),
     );
     const message = 'message' in decoded ? decoded.message : {};
-    return (message as HeardAs<'replica.prepare'>).entries[0];
+    return (message as InboundMessageOf<'replica.prepare'>).entries[0];
   };
   expect(entryOf(0)?.command).toBe(entryOf(1)?.command);
   expect(entryOf(0)).toEqual({ term: 1, command: { kind: 'term.open', leader: 'n1' } });

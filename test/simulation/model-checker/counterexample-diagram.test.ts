@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
-import { diagramOf } from '../../../simulation/model-checker/counterexample-diagram.ts';
+import { renderTrace } from '../../../simulation/model-checker/counterexample-diagram.ts';
 import type { Model, Transition } from '../../../simulation/model-checker/model.ts';
 import { electionModel } from '../../../simulation/model-checker/models/election.ts';
 
@@ -24,7 +24,7 @@ const election = electionModel({
 });
 
 /** Renders the shortest path to a transition that satisfies the predicate. */
-const wayTo = (is: (transition: Transition) => boolean): string => {
+const renderPathTo = (is: (transition: Transition) => boolean): string => {
   const model: Model = {
     ...election,
     stepProperties: [
@@ -33,12 +33,12 @@ const wayTo = (is: (transition: Transition) => boolean): string => {
   };
   const space = new StateSpace(model);
   const { moves, wrong } = explore(space);
-  return diagramOf(space, moves, wrong);
+  return renderTrace(space, moves, wrong);
 };
 
 test('shows timeouts, writes, state changes, and the step in which each message was sent', async () => {
   const leads = ({ after }: Transition) => after.stateOf('election') === 'leader';
-  await expect(wayTo(leads)).toMatchFileSnapshot('../../golden/diagram-election.txt');
+  await expect(renderPathTo(leads)).toMatchFileSnapshot('../../golden/diagram-election.txt');
 });
 
 test('shows crashes, lost writes and restarts', async () => {
@@ -47,15 +47,15 @@ test('shows crashes, lost writes and restarts', async () => {
     after.local.node === 'b' &&
     after.local.disk['vote'] !== undefined &&
     (after.local.disk['vote'] as { term: number }).term === 2;
-  await expect(wayTo(returns)).toMatchFileSnapshot('../../golden/diagram-crash.txt');
+  await expect(renderPathTo(returns)).toMatchFileSnapshot('../../golden/diagram-crash.txt');
 });
 
 test('shows lost and duplicated messages', async () => {
   const space = new StateSpace(election);
   const first = pick(space, space.initial, ({ details }) => details.stimulus.kind === 'fire');
-  const kept = pick(space, first.next, ({ details }) => details.kind === 'keep');
-  const dropped = pick(space, kept.next, ({ details }) => details.kind === 'drop');
-  const drawn = diagramOf(space, [first.move, kept.move, dropped.move]);
+  const duplicated = pick(space, first.next, ({ details }) => details.kind === 'keep');
+  const dropped = pick(space, duplicated.next, ({ details }) => details.kind === 'drop');
+  const drawn = renderTrace(space, [first.move, duplicated.move, dropped.move]);
   await expect(drawn).toMatchFileSnapshot('../../golden/diagram-letters.txt');
 });
 

@@ -7,23 +7,23 @@ import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';
-import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
 
 test(
   'all properties hold in every state with three nodes and one new term',
   () => expectExhausted(modelOf('election')),
-  SEARCH_MS,
+  SEARCH_TIMEOUT_MS,
 );
 
 test(
   'there is at most one leader per term in every state with three nodes and two new terms',
-  { tags: 'long', timeout: SEARCH_MS },
+  { tags: 'long', timeout: SEARCH_TIMEOUT_MS },
   () => expectExhausted(modelOf('elections')),
 );
 
 test(
   'there is at most one leader per term in every state with five nodes',
-  { tags: 'long', timeout: SEARCH_MS },
+  { tags: 'long', timeout: SEARCH_TIMEOUT_MS },
   () => expectExhausted(modelOf('election-of-five')),
 );
 

@@ -10,12 +10,12 @@
 
 import { expect, test } from 'vitest';
 import { type AnyActorLogic, createActor, createMachine, fromCallback } from 'xstate';
-import { busActor, createBusQueue, routingTableOf } from '../../../actors/bus/bus.ts';
-import type { BusEvent, Emitted, Heard, Write } from '../../../protocol/cluster/event.ts';
+import { busActor, createBusQueue, createRoutingTable } from '../../../actors/bus/bus.ts';
+import type { BusEvent, Emitted, InboundMessage, Write } from '../../../protocol/cluster/event.ts';
 import { canonicalText } from '../../../simulation/canonical-text.ts';
-import { type Random, random } from '../../../simulation/district/random.ts';
+import { type Random, createRandom } from '../../../simulation/district/random.ts';
 import type { Envelope } from '../../../simulation/model-checker/envelope.ts';
-import { admitOf, replicaModel } from '../../../simulation/model-checker/models/replica.ts';
+import { admitRequest, replicaModel } from '../../../simulation/model-checker/models/replica.ts';
 import {
   NodeModel,
   type NodeSetup,
@@ -30,8 +30,8 @@ const STIMULI = 60;
 /**
  * Clock advance per stimulus. It exceeds every timeout, so all deadlines have passed afterwards.
  */
-const LEAP_MS = 1e6;
-const LETTERS_MAX = 12;
+const CLOCK_JUMP_MS = 1e6;
+const IN_FLIGHT_MAX = 12;
 
 const { setup: nodes } = replicaModel({
   name: 'order',
@@ -40,12 +40,12 @@ const { setup: nodes } = replicaModel({
   termMax: 9,
   entriesMax: 9,
   writesMax: 9,
-  standing: ['a', 'b', 'c'],
+  candidates: ['a', 'b', 'c'],
   bounds: { crashes: 1, drops: 1, duplicates: 1, timeouts: 1, beats: 1, requests: 1, letters: 1 },
 });
-const names = Object.keys(nodes.concerns);
+const names = Object.keys(nodes.machines);
 /** The observations that must be equal for the pure node and the real actors. */
-interface Seen {
+interface Observation {
   readonly events: readonly string[];
   readonly timers: readonly string[];
   readonly alarms: readonly string[];
@@ -64,7 +64,7 @@ const comparable = (event: object): string =>
  */
 class ActorNode {
   readonly #actor;
-  readonly #put: (event: Emitted | Omit<Heard, 'at'>) => void;
+  readonly #put: (event: Emitted | Omit<InboundMessage, 'at'>) => void;
   #nowMs = 0;
   #events: BusEvent[] = [];
   readonly #alarms = new Set<string>();
@@ -72,10 +72,10 @@ class ActorNode {
   /** The callback of each timer that XState has scheduled. */
   readonly #fires = new Map<object, () => void>();
 
-  constructor({ concerns, inputs, startEvents }: NodeSetup, { node, disk }: NodeState) {
-    const effect = (hear: (event: BusEvent) => unknown) =>
-      fromCallback<BusEvent>(({ receive }) => receive(hear));
-    const audience = routingTableOf(concerns, {
+  constructor({ machines: concerns, inputs, startEvents }: NodeSetup, { node, disk }: NodeState) {
+    const effect = (onEvent: (event: BusEvent) => unknown) =>
+      fromCallback<BusEvent>(({ receive }) => receive(onEvent));
+    const audience = createRoutingTable(concerns, {
       clock: ['clock.wake'],
       storage: ['storage.write'],
     });
@@ -85,7 +85,7 @@ class ActorNode {
       clearTimeout: () => {},
     };
     this.#put = createBusQueue({
-      audience,
+      routes: audience,
       receiver: (id) => this.#actor.system.get(id),
       now: clock.now,
       observe: (event) => void this.#events.push(event as BusEvent),
@@ -108,7 +108,7 @@ class ActorNode {
   }
 
   take(stimulus: Stimulus): void {
-    this.#nowMs += LEAP_MS;
+    this.#nowMs += CLOCK_JUMP_MS;
     this.#events = [];
     if (stimulus.kind === 'receive') {
       const { at: _, ...events } = stimulus.envelope.message;
@@ -116,8 +116,8 @@ class ActorNode {
     }
     if (stimulus.kind === 'inject') this.#put(stimulus.event);
     if (stimulus.kind === 'ring') {
-      this.#alarms.delete(stimulus.alarm);
-      this.#put({ type: 'clock.due', id: stimulus.alarm, atMs: 0 });
+      this.#alarms.delete(stimulus.timerId);
+      this.#put({ type: 'clock.due', id: stimulus.timerId, atMs: 0 });
     }
     if (stimulus.kind === 'write') {
       const { owner, ticket } = this.#writes.shift() as Write;
@@ -126,7 +126,7 @@ class ActorNode {
     if (stimulus.kind === 'fire') this.#fire(stimulus.timer);
   }
 
-  seen(): Seen {
+  seen(): Observation {
     return {
       events: this.#events.map(comparable),
       timers: this.#scheduled()
@@ -156,7 +156,7 @@ class ActorNode {
     return fresh.one;
   }
 
-  #fire({ concern, id }: Timer): void {
+  #fire({ actorId: concern, id }: Timer): void {
     const due = this.#scheduled().find((timer) => timer.concern === concern && timer.id === id);
     if (!due) throw new Error(`${concern} has no timer ${id}`);
     this.#fires.get(due.one)?.();
@@ -168,11 +168,11 @@ class ActorNode {
  * client requests. As in every model, clients send requests only to the leader, because a forwarded
  * request would carry a ticket, and tickets are not compared.
  */
-const choicesOf = (view: NodeView, letters: readonly Envelope[], chance: Random): Stimulus[] => {
+const choicesOf = (view: NodeView, inFlight: readonly Envelope[], chance: Random): Stimulus[] => {
   const { local } = view;
   if (!local.isUp) return [{ kind: 'start' }];
   const isPrimary = view.stateOf('replica') === 'primary';
-  const mine = letters.filter(({ to }) => to === local.node);
+  const mine = inFlight.filter(({ to }) => to === local.node);
   const busy: Stimulus[] = [
     ...mine.map((envelope) => ({ kind: 'receive', envelope }) as const),
     ...local.writes.slice(0, 1).map(() => ({ kind: 'write' }) as const),
@@ -180,8 +180,8 @@ const choicesOf = (view: NodeView, letters: readonly Envelope[], chance: Random)
   if (busy.length > 0 && chance.chance(0.9)) return busy;
   return [
     ...local.timers.map((timer) => ({ kind: 'fire', timer }) as const),
-    ...local.alarms.map((alarm) => ({ kind: 'ring', alarm }) as const),
-    ...(isPrimary ? [{ kind: 'inject', event: admitOf('x') } as const] : []),
+    ...local.clockTimers.map((alarm) => ({ kind: 'ring', alarm }) as const),
+    ...(isPrimary ? [{ kind: 'inject', event: admitRequest('x') } as const] : []),
   ];
 };
 
@@ -189,11 +189,11 @@ const choicesOf = (view: NodeView, letters: readonly Envelope[], chance: Random)
  * Runs one sequence of stimuli on both the pure nodes and the real actors. Returns the number and
  * the types of the events that passed over the buses.
  */
-const play = (model: NodeModel, chance: Random): { eventCount: number; types: Set<string> } => {
-  const locals = nodes.nodes.map((node) => model.down(node, { vote: { term: 1, votedFor: null } }));
+const runSequence = (model: NodeModel, chance: Random): { eventCount: number; types: Set<string> } => {
+  const locals = nodes.nodes.map((node) => model.createDownState(node, { vote: { term: 1, votedFor: null } }));
   const actors: (ActorNode | undefined)[] = locals.map(() => undefined);
   const types = new Set<string>();
-  let letters: Envelope[] = [];
+  let inFlight: Envelope[] = [];
   let eventCount = 0;
   for (let count = 0; count < STIMULI; count += 1) {
     const node = count < locals.length ? count : chance.below(locals.length);
@@ -202,14 +202,14 @@ const play = (model: NodeModel, chance: Random): { eventCount: number; types: Se
     const durable = chance.below(before.writes.length + 1);
     const stimulus: Stimulus = isCrash
       ? { kind: 'crash', durable }
-      : chance.pick(choicesOf(new NodeView(model, before), letters, chance));
-    const outcome = model.take(before, stimulus);
+      : chance.pick(choicesOf(new NodeView(model, before), inFlight, chance));
+    const outcome = model.apply(before, stimulus);
     locals[node] = outcome.local;
     // Some messages are lost, and some are delivered again.
     if (stimulus.kind === 'receive' && chance.chance(0.9)) {
-      letters = letters.filter((envelope) => envelope !== stimulus.envelope);
+      inFlight = inFlight.filter((envelope) => envelope !== stimulus.envelope);
     }
-    letters = [...letters, ...outcome.envelopes].slice(-LETTERS_MAX);
+    inFlight = [...inFlight, ...outcome.envelopes].slice(-IN_FLIGHT_MAX);
     if (stimulus.kind === 'crash') {
       actors[node]?.stop();
       actors[node] = undefined;
@@ -217,10 +217,10 @@ const play = (model: NodeModel, chance: Random): { eventCount: number; types: Se
     }
     if (stimulus.kind === 'start') actors[node] = new ActorNode(nodes, before);
     else actors[node]?.take(stimulus);
-    const { timers, alarms } = outcome.local;
-    const pure: Seen = {
+    const { timers, clockTimers: alarms } = outcome.local;
+    const pure: Observation = {
       events: outcome.events.map(comparable),
-      timers: timers.map(({ concern, id }) => `${concern} ${id}`).sort(),
+      timers: timers.map(({ actorId: concern, id }) => `${concern} ${id}`).sort(),
       alarms: [...alarms].sort(),
     };
     expect(actors[node]?.seen(), `stimulus ${count}: ${canonicalText(stimulus)}`).toEqual(pure);
@@ -239,9 +239,9 @@ test('a pure node emits the same bus events in the same order as real actors', {
   const types = new Set<string>();
   let eventCount = 0;
   for (let seed = 1; seed <= SEQUENCES; seed += 1) {
-    const played = play(model, random(seed, 'order'));
-    eventCount += played.eventCount;
-    for (const type of played.types) types.add(type);
+    const result = runSequence(model, createRandom(seed, 'order'));
+    eventCount += result.eventCount;
+    for (const type of result.types) types.add(type);
   }
   expect(eventCount).toBeGreaterThan(SEQUENCES * STIMULI);
   expect([...types]).toEqual(

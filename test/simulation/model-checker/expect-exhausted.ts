@@ -37,4 +37,4 @@ export const expectExhausted = (model: Model): void => {
 };
 
 /** Timeout for a search that takes 30 seconds on an idle machine, with a margin for shared CPUs. */
-export const SEARCH_MS = 300_000;
+export const SEARCH_TIMEOUT_MS = 300_000;

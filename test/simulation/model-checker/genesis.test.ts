@@ -5,10 +5,10 @@
  * @module-tag repeated
  */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
 
 test(
   'a district never bootstraps two clusters while it expects the same nodes',
   () => expectExhausted(modelOf('genesis')),
-  SEARCH_MS,
+  SEARCH_TIMEOUT_MS,
 );

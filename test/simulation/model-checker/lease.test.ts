@@ -5,13 +5,13 @@
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
-import { diagramOf } from '../../../simulation/model-checker/counterexample-diagram.ts';
+import { renderTrace } from '../../../simulation/model-checker/counterexample-diagram.ts';
 import {
   advanceDeadlines,
   isLate,
   isTimed,
   shifts,
-  type Time,
+  type TimeModel,
 } from '../../../simulation/model-checker/discrete-time.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';
 import { lease } from '../../../simulation/model-checker/models/lease.ts';
@@ -39,10 +39,10 @@ test('a diagram shows how far each clock advances', async () => {
   };
   const space = new StateSpace(small);
   const { moves, wrong } = explore(space);
-  await expect(diagramOf(space, moves, wrong)).toMatchFileSnapshot('../../golden/diagram-time.txt');
+  await expect(renderTrace(space, moves, wrong)).toMatchFileSnapshot('../../golden/diagram-time.txt');
 }, 60_000);
 
-const time: Time = { concerns: ['lease'], advances: [1, 2], latenessMax: 1 };
+const time: TimeModel = { timedMachines: ['lease'], advances: [1, 2], latenessMax: 1 };
 
 test('a timer’s remaining time decreases as the clock advances, and its lateness is bounded', () => {
   expect(advanceDeadlines({ 'lease:round': 3 }, 2, time)).toEqual({ 'lease:round': 1 });

@@ -6,16 +6,16 @@
  * @module-tag repeated
  */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
 
 /** Size of the search without duplicated messages. `greenwave check` searches the full model. */
-const lesser = { counts: { states: 979_353, transitions: 5_150_671, depth: 36 } };
+const withoutDuplicates = { counts: { states: 979_353, transitions: 5_150_671, depth: 36 } };
 
 test(
   'committed entries are preserved and logs match in every state of one leader change',
   () => {
     const { bounds, ...model } = modelOf('replica');
-    expectExhausted({ ...model, ...lesser, bounds: { ...bounds, duplicates: 0 } });
+    expectExhausted({ ...model, ...withoutDuplicates, bounds: { ...bounds, duplicates: 0 } });
   },
-  SEARCH_MS,
+  SEARCH_TIMEOUT_MS,
 );

@@ -1,8 +1,8 @@
 /** Model-checks rights of way with clock drift and a leader change, a crash or a preemption. */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
 
-const sentences = {
+const testNames = {
   rights: 'conflicting groups are never lit together during a leader change',
   'rights-restarted':
     'conflicting groups are never lit together, whichever node crashes and restarts',
@@ -18,7 +18,7 @@ const sentences = {
 /** The model that is also searched with XState's own interpreter. */
 const REPEATED = 'rights-called';
 
-for (const [model, sentence] of Object.entries(sentences)) {
+for (const [model, testName] of Object.entries(testNames)) {
   const tags = model === REPEATED ? ['long', 'repeated'] : ['long'];
-  test(sentence, { tags, timeout: SEARCH_MS }, () => expectExhausted(modelOf(model)));
+  test(testName, { tags, timeout: SEARCH_TIMEOUT_MS }, () => expectExhausted(modelOf(model)));
 }

@@ -65,27 +65,27 @@ const electionWith = (
   return {
     ...model,
     reachabilityStepsMax: 0,
-    isWithin: (view) => (model.isWithin?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
-    stepProperties: [...model.stepProperties, rules.leadersHeedTerms, rules.followersHeedNoClaims],
+    isWithinBounds: (view) => (model.isWithinBounds?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
+    stepProperties: [...model.stepProperties, rules.leadersStepDownOnHigherTerm, rules.followersIgnoreVoteRequests],
   };
 };
 
 interface ReplicaOptions {
   readonly termMax?: number;
-  readonly standing?: readonly string[];
+  readonly candidates?: readonly string[];
   readonly within: Partial<Bounds>;
 }
 
 /**
  * The part of each replica's state that shows whether committed entries are on a majority of disks.
  */
-interface Seen {
+interface ReplicaSummary {
   readonly log: unknown;
   readonly committed: readonly string[];
   readonly disk: readonly string[];
 }
 
-const seen = (view: NodeView): Omit<Seen, 'log'> => {
+const summariseDurability = (view: NodeView): Omit<ReplicaSummary, 'log'> => {
   const replica = view.contextOf('replica') as Replica | undefined;
   const entries = (replica?.log.entries ?? []).slice(0, replica?.commit ?? 0);
   return {
@@ -97,7 +97,7 @@ const seen = (view: NodeView): Omit<Seen, 'log'> => {
 };
 
 const isOnMajority = (summaries: readonly unknown[]): string | undefined => {
-  const all = summaries as readonly Seen[];
+  const all = summaries as readonly ReplicaSummary[];
   const committed = new Set(all.flatMap((one) => one.committed));
   const lost = [...committed].find(
     (entry) => all.filter(({ disk }) => disk.includes(entry)).length * 2 <= all.length,
@@ -109,7 +109,7 @@ const isOnMajority = (summaries: readonly unknown[]): string | undefined => {
 
 const replicaWith = (
   { replica, rules }: CopiedModels,
-  { termMax = 1, standing = [], within }: ReplicaOptions,
+  { termMax = 1, candidates = [], within }: ReplicaOptions,
 ): Model => {
   const model = replica.replicaModel({
     name: 'sabotaged replica',
@@ -118,14 +118,14 @@ const replicaWith = (
     termMax,
     entriesMax: 3,
     writesMax: WRITES_MAX,
-    standing,
+    candidates,
     bounds: bounds(within),
   });
   return {
     ...model,
     reachabilityStepsMax: 0,
     stepProperties: [...model.stepProperties, rules.commitsOwnTerm, rules.votersChangeOneByOne],
-    summary: (view) => ({ ...(model.summary(view) as object), ...seen(view) }),
+    summary: (view) => ({ ...(model.summary(view) as object), ...summariseDurability(view) }),
     invariant: (summaries) => replica.logsMatch(summaries) ?? isOnMajority(summaries),
   };
 };
@@ -166,7 +166,7 @@ const genesisWith = (
   });
   return {
     ...model,
-    isWithin: (view) => (model.isWithin?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
+    isWithinBounds: (view) => (model.isWithinBounds?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
   };
 };
 
@@ -191,7 +191,7 @@ const rightsWith = ({ rights }: CopiedModels, { within, ...options }: RightsOpti
     gains: [2100],
     maxGreenS: 2,
     entriesMax: 5,
-    standing: [],
+    candidates: [],
     timeSyncMs: 40_000,
     ...options,
     bounds: bounds({ letters: 2, ticks: 5, ...within }),
@@ -254,11 +254,11 @@ export const checks = {
     const isCutOff = ({ local }: NodeView) => local.node === 'c';
     return {
       ...model,
-      opening: [{ node: 'a', fires: 'place' }],
+      initSteps: [{ node: 'a', fires: 'place' }],
       mayFire: isCutOff,
-      mayRing: isCutOff,
+      mayFireClockTimer: isCutOff,
       mayCrash: isCutOff,
-      stepProperties: [...model.stepProperties, models.rules.keepsOffice('a')],
+      stepProperties: [...model.stepProperties, models.rules.keepsLeadership('a')],
     };
   },
 
@@ -266,8 +266,8 @@ export const checks = {
     replicaWith(models, { within: { requests: 1, duplicates: 1, drops: 1, crashes: 1 } }),
 
   'an isolated leader that rejoins': (models: CopiedModels): Model => ({
-    ...replicaWith(models, { termMax: 2, standing: ['b'], within: { requests: 2, beats: 1 } }),
-    opening: [
+    ...replicaWith(models, { termMax: 2, candidates: ['b'], within: { requests: 2, beats: 1 } }),
+    initSteps: [
       { node: 'a', fires: 'place' },
       { cutsOff: 'a' },
       { node: 'a', asks: admit },
@@ -278,8 +278,8 @@ export const checks = {
   }),
 
   'a candidate that lacks an entry': (models: CopiedModels): Model => ({
-    ...replicaWith(models, { termMax: 2, standing: ['c'], within: { timeouts: 1, letters: 6 } }),
-    opening: [
+    ...replicaWith(models, { termMax: 2, candidates: ['c'], within: { timeouts: 1, letters: 6 } }),
+    initSteps: [
       { node: 'a', fires: 'place' },
       { cutsOff: 'c' },
       { node: 'a', asks: admit },
@@ -289,8 +289,8 @@ export const checks = {
   }),
 
   'a leader that fails before it commits': (models: CopiedModels): Model => ({
-    ...replicaWith(models, { termMax: 2, standing: ['b'], within: { timeouts: 2, requests: 1 } }),
-    opening: [
+    ...replicaWith(models, { termMax: 2, candidates: ['b'], within: { timeouts: 2, requests: 1 } }),
+    initSteps: [
       { node: 'a', fires: 'place' },
       { node: 'c', fires: 'leaderSilence' },
     ],
@@ -311,7 +311,7 @@ export const checks = {
       nodes: three,
       termMax: 3,
       roundsMax: 2,
-      standing: ['b'],
+      candidates: ['b'],
       bounds: bounds({ timeouts: 1, requests: 3, letters: 3 }),
     }),
     reachabilityStepsMax: 0,
@@ -321,7 +321,7 @@ export const checks = {
     ...voters.votersModel({
       name: 'sabotaged voters',
       title: 'four voters',
-      standing: ['a'],
+      candidates: ['a'],
       bounds: bounds({ crashes: 1, timeouts: 2, requests: 1 }),
     }),
     reachabilityStepsMax: 0,

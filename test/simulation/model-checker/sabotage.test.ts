@@ -285,9 +285,9 @@ const cases: Readonly<Record<string, Case>> = {
 
 const STATES_MAX = 3_000_000;
 /** A search takes seconds on an idle machine; this timeout allows for shared CPUs. */
-const SEARCH_MS = 300_000;
+const SEARCH_TIMEOUT_MS = 300_000;
 
-const searchOf = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {
+const runSearch = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {
   const models: CopiedModels = {
     election: (await load(
       'simulation/model-checker/models/election.ts',
@@ -322,10 +322,10 @@ describe('the unchanged machines', () => {
   test.each(Object.keys(checks) as CheckName[])(
     'pass the search "%s"',
     async (check) => {
-      const { verdict, wrong } = await searchOf(check, original);
+      const { verdict, wrong } = await runSearch(check, original);
       expect({ verdict, wrong }).toEqual({ verdict: 'exhausted', wrong: undefined });
     },
-    SEARCH_MS,
+    SEARCH_TIMEOUT_MS,
   );
 });
 
@@ -335,10 +335,10 @@ describe('the model checker', () => {
     async (_, { check, found, ...sabotage }) => {
       const copy = copyOf(sabotage);
       copies.push(copy);
-      const { verdict, wrong } = await searchOf(check, copy);
+      const { verdict, wrong } = await runSearch(check, copy);
       expect(verdict).toBe('violated');
       expect(wrong).toMatch(found);
     },
-    SEARCH_MS,
+    SEARCH_TIMEOUT_MS,
   );
 });

@@ -34,7 +34,7 @@ const LINKED = ['protocol', 'transport'];
  * The copies must be inside the project so that package imports resolve. Git ignores this
  * directory.
  */
-const WORKSHOP = join(ROOT, '.greenwave', 'sabotage');
+const COPIES_DIRECTORY = join(ROOT, '.greenwave', 'sabotage');
 
 /** A copy of the source. */
 export interface Copy {
@@ -48,8 +48,8 @@ export const original: Pick<Copy, 'load'> = { load: (path) => import(join(ROOT, 
 
 /** Copies the source and applies the replacement to the copy. */
 export const copyOf = (sabotage: Sabotage): Copy => {
-  mkdirSync(WORKSHOP, { recursive: true });
-  const folder = mkdtempSync(join(WORKSHOP, 'copy-'));
+  mkdirSync(COPIES_DIRECTORY, { recursive: true });
+  const folder = mkdtempSync(join(COPIES_DIRECTORY, 'copy-'));
   for (const name of COPIED) cpSync(join(ROOT, name), join(folder, name), { recursive: true });
   for (const name of LINKED) symlinkSync(join(ROOT, name), join(folder, name));
   change(folder, sabotage);

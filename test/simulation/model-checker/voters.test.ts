@@ -7,16 +7,16 @@
  * @module-tag repeated
  */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
 
 test(
   'a leader elected by the old voters never overwrites an entry committed by the new voters',
   () => expectExhausted(modelOf('voters')),
-  SEARCH_MS,
+  SEARCH_TIMEOUT_MS,
 );
 
 test(
   'a leader whose voters include a former learner never overwrites a committed entry',
   () => expectExhausted(modelOf('voters-added')),
-  SEARCH_MS,
+  SEARCH_TIMEOUT_MS,
 );

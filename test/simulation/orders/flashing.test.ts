@@ -6,18 +6,18 @@
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
-import { type Sharers, sharedTown } from '../../../simulation/district/shared-town.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS } from '../scenarios/shared-cities.ts';
 
-type District = Parameters<typeof createCity>[0]['district'];
+type District = Parameters<typeof createSimulation>[0]['district'];
 
 /** Starts a simulation that records the current lamps of each intersection. */
-const watched = (district: District, seed: number) => {
+const startSimulation = (district: District, seed: number) => {
   const lamps = new Map<string, Readonly<Record<string, Lamp>>>();
-  const city = createCity({
+  const city = createSimulation({
     seed,
     district,
     shown: ({ intersection, lamps: all }) => lamps.set(intersection, all),
@@ -29,7 +29,7 @@ const watched = (district: District, seed: number) => {
   return { city, shows };
 };
 
-const propose = (city: City, command: Command) =>
+const propose = (city: Simulation, command: Command) =>
   city.place(leaderOf(city) as string).propose(command);
 
 const flash = (intersection: string, rest: { untilMs?: number } = {}): Command => ({
@@ -44,14 +44,14 @@ const FLASHING = /^(dark )?flashingAmber$/;
 const SIGNALS = /^(amber red|green red|red)$/;
 
 test('a flash override survives a leader failure, a preemption and a partition, and expires on time', async () => {
-  const { city, shows } = watched(town(5), 81);
+  const { city, shows } = startSimulation(createDistrict(5), 81);
   await city.run(60_000);
-  const place = city.district.intersections[0];
-  const [id, node] = [place?.id ?? '', place?.node ?? ''];
+  const intersection = city.district.intersections[0];
+  const [id, node] = [intersection?.id ?? '', intersection?.node ?? ''];
   propose(city, flash(id, { untilMs: city.now() + 400_000 }));
   await city.run(city.now() + 30_000);
   expect(shows(id)).toMatch(FLASHING);
-  const group = place?.groups[0]?.id ?? '';
+  const group = intersection?.groups[0]?.id ?? '';
   propose(city, { kind: 'preempt.call', id: 'fire', intersection: id, group, forS: 60 });
   const leader = leaderOf(city) as string;
   city.kill(leader);
@@ -67,16 +67,16 @@ test('a flash override survives a leader failure, a preemption and a partition, 
 }, 60_000);
 
 test('a dark override survives a power cut, even without a majority', async () => {
-  const { city, shows } = watched(town(3), 82);
+  const { city, shows } = startSimulation(createDistrict(3), 82);
   await city.run(60_000);
-  const [place, ...others] = city.district.intersections;
-  const id = place?.id ?? '';
+  const [intersection, ...others] = city.district.intersections;
+  const id = intersection?.id ?? '';
   propose(city, { ...flash(id), order: 'dark' } as Command);
   await city.run(city.now() + 30_000);
   expect(shows(id)).toBe('dark');
   for (const { node } of city.district.intersections) city.kill(node ?? '');
   await city.run(city.now() + 400_000);
-  city.restart(place?.node ?? '');
+  city.restart(intersection?.node ?? '');
   await city.run(city.now() + 10_000);
   expect(shows(id)).toBe('dark');
   for (const { node } of others) city.restart(node ?? '');
@@ -88,14 +88,14 @@ test('a dark override survives a power cut, even without a majority', async () =
   expect(city.violations).toEqual([]);
 }, 60_000);
 
-test.each([[2], [3], [4]] as [Sharers][])(
+test.each([[2], [3], [4]] as [NodesPerIntersection][])(
   'a shared intersection of %i nodes flashes amber only while all its nodes are running',
   async (sharers) => {
-    const { city, shows } = watched(sharedTown([sharers, 2]), 83);
+    const { city, shows } = startSimulation(createSharedDistrict([sharers, 2]), 83);
     await city.run(LIT_MS);
-    const place = city.district.intersections[0];
-    const id = place?.id ?? '';
-    const [away = ''] = Object.values(place?.nodes ?? {});
+    const intersection = city.district.intersections[0];
+    const id = intersection?.id ?? '';
+    const [away = ''] = Object.values(intersection?.nodes ?? {});
     city.kill(away);
     await city.run(city.now() + 10_000);
     propose(city, flash(id));
@@ -123,10 +123,10 @@ test.each([[2], [3], [4]] as [Sharers][])(
 
 test('a stage override holds its stage at a shared intersection until an operator changes it', async () => {
   const greens: string[] = [];
-  const place = sharedTown([4]).intersections[0];
-  const city = createCity({
+  const intersection = createSharedDistrict([4]).intersections[0];
+  const city = createSimulation({
     seed: 84,
-    district: sharedTown([4]),
+    district: createSharedDistrict([4]),
     shown: ({ lamps }) => {
       const green = Object.keys(lamps).filter((group) => lamps[group] === 'green');
       if (green.length > 0 && greens.at(-1) !== green.join()) greens.push(green.join());
@@ -134,18 +134,18 @@ test('a stage override holds its stage at a shared intersection until an operato
   });
   city.start();
   await city.run(LIT_MS);
-  const stand = async (stage: string) => {
-    propose(city, { ...flash(place?.id ?? ''), order: 'stage', of: stage } as Command);
+  const holdStage = async (stage: string) => {
+    propose(city, { ...flash(intersection?.id ?? ''), order: 'stage', of: stage } as Command);
     await city.run(city.now() + 45_000);
     const before = greens.length;
     await city.run(city.now() + 120_000);
     expect(greens.slice(before)).toEqual([]);
     return greens.at(-1);
   };
-  const [first, second] = place?.stages ?? [];
-  expect(first?.green.join()).toContain(await stand(first?.id ?? ''));
-  expect(second?.green.join()).toContain(await stand(second?.id ?? ''));
-  propose(city, { kind: 'order.end', intersection: place?.id ?? '' });
+  const [first, second] = intersection?.stages ?? [];
+  expect(first?.green.join()).toContain(await holdStage(first?.id ?? ''));
+  expect(second?.green.join()).toContain(await holdStage(second?.id ?? ''));
+  propose(city, { kind: 'order.end', intersection: intersection?.id ?? '' });
   const before = greens.length;
   await city.run(city.now() + 120_000);
   expect(greens.length).toBeGreaterThan(before + 2);

@@ -20,8 +20,8 @@ test.each([true, false])(
           for (const lamp of Object.values(line.lamps)) shown.add(lamp);
         },
       });
-      const again = `greenwave simulate --seed ${seed} --nodes 6 --minutes 6 --faults heavy --orders`;
-      expect(outcome.violations, `${again}${shared ? ' --shared' : ''}`).toEqual([]);
+      const reproCommand = `greenwave simulate --seed ${seed} --nodes 6 --minutes 6 --faults heavy --orders`;
+      expect(outcome.violations, `${reproCommand}${shared ? ' --shared' : ''}`).toEqual([]);
     }
     expect([...shown]).toEqual(expect.arrayContaining(['flashingAmber', 'dark']));
   },

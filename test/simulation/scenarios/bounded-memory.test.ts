@@ -4,21 +4,21 @@
  * over days of virtual time.
  */
 import { expect, test } from 'vitest';
-import { contextSizes, startSoakCity } from '../../../simulation/scenarios/soak-workload.ts';
+import { measureContextSizes, startSoakSimulation } from '../../../simulation/scenarios/soak-workload.ts';
 
 const MINUTE = 60_000;
 
 test('no machine’s context grows between minutes 8 and 20 of plans, preemptions and crashes', {
   tags: 'long',
 }, async () => {
-  const city = startSoakCity(51, 3, 1_000);
+  const city = startSoakSimulation(51, 3, 1_000);
   const most = new Map<string, number>();
-  const look = async (untilMinute: number) => {
+  const measureUntil = async (untilMinute: number) => {
     most.clear();
     while (city.now() < untilMinute * MINUTE) {
       await city.run(city.now() + MINUTE / 2);
       for (const id of city.running()) {
-        for (const [concern, chars] of Object.entries(contextSizes(city, id))) {
+        for (const [concern, chars] of Object.entries(measureContextSizes(city, id))) {
           most.set(concern, Math.max(most.get(concern) ?? 0, chars));
         }
       }
@@ -26,8 +26,8 @@ test('no machine’s context grows between minutes 8 and 20 of plans, preemption
     return new Map(most);
   };
   // The log grows until the second snapshot.
-  const early = await look(8);
-  const late = await look(20);
+  const early = await measureUntil(8);
+  const late = await measureUntil(20);
   const grown = [...late].filter(
     ([concern, chars]) => chars > 1.2 * (early.get(concern) ?? 0) + 200,
   );

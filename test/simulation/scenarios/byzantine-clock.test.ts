@@ -5,8 +5,8 @@
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createCity } from '../../../simulation/district/city.ts';
-import { sharedTown } from '../../../simulation/district/shared-town.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
 import { LIT_MS } from './shared-cities.ts';
@@ -16,9 +16,9 @@ const OFF_MS = 3_600_000;
 
 test('unsolicited time responses are ignored, and shared intersections keep operating', async () => {
   const lines: JournalLine[] = [];
-  const city = createCity({
+  const city = createSimulation({
     seed: 31,
-    district: sharedTown([4]),
+    district: createSharedDistrict([4]),
     clocks: { offsetMsMax: 100_000_000, driftPpmMax: 100 },
     journal: (line) => lines.push(line),
   });
@@ -27,20 +27,20 @@ test('unsolicited time responses are ignored, and shared intersections keep oper
   await city.run(LIT_MS);
   lines.length = 0;
   const leader = leaderOf(city) ?? '';
-  const backups = city.ids.filter((id) => id !== leader);
-  const tell = (to: string) => {
+  const followers = city.ids.filter((id) => id !== leader);
+  const sendForgedTime = (to: string) => {
     // This assumes that the attacker knows the receiver's clock to within 0.1 ms, which is more
     // than a real attacker can achieve.
     const nowMs = city.place(to).clock.now();
     const { term } = impersonator.lastFrom(leader).beat;
-    const { incarnation: life } = impersonator.lastFrom(to);
+    const { incarnation } = impersonator.lastFrom(to);
     for (const groupMs of [nowMs + OFF_MS, nowMs - OFF_MS]) {
       const sentMs = Math.round(nowMs * 10) / 10 - 0.1;
-      impersonator.send(leader, { type: 'timekeeper.tell', term, sentMs, groupMs, life }, { to });
+      impersonator.send(leader, { type: 'timekeeper.tell', term, sentMs, groupMs, life: incarnation }, { to });
     }
   };
   for (let atMs = city.now(); atMs < LIT_MS + 40_000; atMs += 500) {
-    city.at(atMs, () => backups.forEach(tell));
+    city.at(atMs, () => followers.forEach(sendForgedTime));
   }
   await city.run(LIT_MS + 40_000);
   const facts = lines.flatMap((line) => (line.kind === 'fact' ? [line.event] : []));

@@ -7,7 +7,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
+import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { keyring } from '../../transport/keys.ts';
 import {
   beatOf,
@@ -18,30 +18,30 @@ import {
   latestTerm,
   leaderIn,
   replicaOf,
-  runOn,
+  runDespiteViolations,
   safetyViolations,
   sendRepeatedly,
-  startByzantineCity,
+  startByzantineSimulation,
   termIn,
 } from './byzantine-city.ts';
 
 test('a node rejoins the membership view soon after a forged goodbye in its name', async () => {
-  const run = await startByzantineCity(21);
+  const run = await startByzantineSimulation(21);
   const { city, impersonator } = run;
   const { name: district } = city.district;
   for (const id of HONEST)
     impersonator.send(id, { type: 'membership.goodbye', district, why: 'goodbye' });
-  await runOn(run, 1_000);
-  expect(whyNotConverged(city)).toBeDefined();
-  await runOn(run, 10_000);
-  expect(whyNotConverged(city)).toBeUndefined();
+  await runDespiteViolations(run, 1_000);
+  expect(findConvergenceProblem(city)).toBeDefined();
+  await runDespiteViolations(run, 10_000);
+  expect(findConvergenceProblem(city)).toBeUndefined();
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(replicaOf(city, 'n1').state.members).toHaveLength(5);
   expect(safetyViolations(run)).toEqual([]);
 });
 
 test('a node that is falsely reported dead rejoins the membership view', async () => {
-  const run = await startByzantineCity(22);
+  const run = await startByzantineSimulation(22);
   const { city, impersonator } = run;
   await sendRepeatedly(run, 2_000, (k) => {
     const peer = HONEST[k % 4] ?? 'n1';
@@ -53,16 +53,16 @@ test('a node that is falsely reported dead rejoins the membership view', async (
       reason: 'forged',
     });
   });
-  await runOn(run, 15_000);
-  expect(whyNotConverged(city)).toBeUndefined();
+  await runDespiteViolations(run, 15_000);
+  expect(findConvergenceProblem(city)).toBeUndefined();
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(run.violated).toEqual([]);
 });
 
 test('forged reports of newer incarnations cause only a few restarts, and the incarnation stays within the clock-based limit', async () => {
-  const run = await startByzantineCity(23);
+  const run = await startByzantineSimulation(23);
   const { city, impersonator } = run;
-  const lives = HONEST.map((id) => city.place(id).observed.incarnation);
+  const incarnations = HONEST.map((id) => city.place(id).observed.incarnation);
   const { name: district } = city.district;
   await sendRepeatedly(run, 300, () => {
     for (const peer of HONEST) {
@@ -78,21 +78,21 @@ test('forged reports of newer incarnations cause only a few restarts, and the in
   });
   expect(await convergenceMsAfter(run)).toBeDefined();
   for (const [k, id] of HONEST.entries()) {
-    const gained = city.place(id).observed.incarnation - (lives[k] ?? 0);
+    const gained = city.place(id).observed.incarnation - (incarnations[k] ?? 0);
     expect(gained).toBeLessThan(2 ** 40 + 2 ** 21);
   }
   expect(run.violated).toEqual([]);
 });
 
 test('with keys, a node is accepted again after an attack that forged a high message counter', async () => {
-  const run = await startByzantineCity(24, keyring());
+  const run = await startByzantineSimulation(24, keyring());
   const { city, impersonator } = run;
   for (const id of HONEST)
     impersonator.send(id, beatOf(impersonator, id), { counter: Number.MAX_SAFE_INTEGER });
-  await runOn(run, 4_000);
+  await runDespiteViolations(run, 4_000);
   expect(factsOfType(run, 'detector.suspected')).not.toEqual([]);
-  await runOn(run, 15_000);
-  expect(whyNotConverged(city)).toBeUndefined();
+  await runDespiteViolations(run, 15_000);
+  expect(findConvergenceProblem(city)).toBeUndefined();
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(run.violated).toEqual([]);
 });
@@ -101,7 +101,7 @@ test('with keys, a node is accepted again after an attack that forged a high mes
  * Returns a copy of an intersection that has no conflicts and lights all signal groups in one
  * stage.
  */
-const open = (intersection: Intersection): Intersection => ({
+const withoutConflicts = (intersection: Intersection): Intersection => ({
   ...intersection,
   conflicts: [],
   stages: [{ id: 'all', green: intersection.groups.map(({ id }) => id) }],
@@ -109,7 +109,7 @@ const open = (intersection: Intersection): Intersection => ({
 });
 
 test('a plan with conflicting greens never lights them, whether it is proposed or forged into the log', async () => {
-  const run = await startByzantineCity(25);
+  const run = await startByzantineSimulation(25);
   const { city, impersonator } = run;
   const [first] = city.district.intersections;
   if (!first) throw new Error('the district has no intersection');
@@ -122,7 +122,7 @@ test('a plan with conflicting greens never lights them, whether it is proposed o
     { type: 'replica.propose', ticket: 1, command: { kind: 'plan.adopt', plan } },
     { to: leader },
   );
-  await runOn(run, 2_000);
+  await runDespiteViolations(run, 2_000);
   expect(factsOfType(run, 'replica.refused')).toMatchObject([{ peer: IMPERSONATED }]);
   // The followers accept the plan when it is sent in the leader's name, together with an
   // intersection description that permits it.
@@ -136,22 +136,22 @@ test('a plan with conflicting greens never lights them, whether it is proposed o
     prevIndex,
     prevTerm: log.entries.at(-1)?.term ?? log.offsetTerm,
     entries: [
-      { term, command: { ...admit, intersection: open(first) } },
+      { term, command: { ...admit, intersection: withoutConflicts(first) } },
       { term, command: { kind: 'plan.adopt', plan } },
     ],
     commit: prevIndex + 2,
   });
-  await runOn(run, 500);
+  await runDespiteViolations(run, 500);
   const adopted = factsOfType(run, 'replica.committed').filter(
     ({ command }) => command.kind === 'plan.adopt' && command.plan.id === 'wrong',
   );
   expect(adopted.length).toBeGreaterThan(1);
-  await runOn(run, 90_000);
+  await runDespiteViolations(run, 90_000);
   expect(safetyViolations(run)).toEqual([]);
 });
 
 test('forged votes and acknowledgements can corrupt the log, but the lamps stay safe', async () => {
-  const run = await startByzantineCity(26);
+  const run = await startByzantineSimulation(26);
   const { city, impersonator } = run;
   await sendRepeatedly(run, 10_000, (k) => {
     const to = HONEST[k % 4] ?? 'n1';

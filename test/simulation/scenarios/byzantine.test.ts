@@ -8,10 +8,10 @@
 import { expect, test } from 'vitest';
 import { TERM_STEP_MAX } from '../../../actors/wire/counter-bound.ts';
 import { CHUNK_CHARS_MAX, SNAPSHOT_CHARS_MAX } from '../../../protocol/cluster/event.ts';
-import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
+import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import {
-  type ByzantineCity,
+  type ByzantineSimulation,
   beatOf,
   convergenceMsAfter,
   factsOfType,
@@ -22,7 +22,7 @@ import {
   replicaOf,
   safetyViolations,
   sendRepeatedly,
-  startByzantineCity,
+  startByzantineSimulation,
   termIn,
 } from './byzantine-city.ts';
 
@@ -32,16 +32,16 @@ const FAR = 2 ** 40;
  * Asserts that the attack had no effect: the leader and the term are unchanged, and the cluster
  * makes progress.
  */
-const expectUndisturbed = async (run: ByzantineCity, leader: string | undefined, term: number) => {
+const expectUndisturbed = async (run: ByzantineSimulation, leader: string | undefined, term: number) => {
   expect(factsOfType(run, 'election.lost')).toEqual([]);
   expect([leaderOf(run.city), latestTerm(run.city)]).toEqual([leader, term]);
-  expect(whyNotConverged(run.city)).toBeUndefined();
+  expect(findConvergenceProblem(run.city)).toBeUndefined();
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(run.violated).toEqual([]);
 };
 
 test('terms that jump by 2^40 are ignored, and the leader keeps its term', async () => {
-  const run = await startByzantineCity(11);
+  const run = await startByzantineSimulation(11);
   const { city, impersonator } = run;
   const [leader, term] = [leaderOf(city), latestTerm(city)];
   const far = term + FAR;
@@ -67,7 +67,7 @@ test('terms that jump by 2^40 are ignored, and the leader keeps its term', async
 });
 
 test('an attacker can raise the term by at most one maximum step per second, even across a restart', async () => {
-  const run = await startByzantineCity(12);
+  const run = await startByzantineSimulation(12);
   const { city, impersonator } = run;
   const sinceMs = city.now();
   const climb = () => {
@@ -94,7 +94,7 @@ test('an attacker can raise the term by at most one maximum step per second, eve
 });
 
 test('log entries with a later term than their message are ignored', async () => {
-  const run = await startByzantineCity(13);
+  const run = await startByzantineSimulation(13);
   const { city, impersonator } = run;
   const [leader, term] = [leaderOf(city), latestTerm(city)];
   const last = () => replicaOf(city, 'n1').log;
@@ -118,7 +118,7 @@ test('log entries with a later term than their message are ignored', async () =>
 });
 
 test('log indices that no node has reached are ignored, regardless of the sender', async () => {
-  const run = await startByzantineCity(14);
+  const run = await startByzantineSimulation(14);
   const { city, impersonator } = run;
   const [leader = 'n1', term] = [leaderOf(city), latestTerm(city)];
   await sendRepeatedly(run, 5_000, () => {
@@ -143,7 +143,7 @@ test('log indices that no node has reached are ignored, regardless of the sender
 });
 
 test('nodes do not follow a second leader in the same term', async () => {
-  const run = await startByzantineCity(15);
+  const run = await startByzantineSimulation(15);
   const { city, impersonator } = run;
   const [leader, term] = [leaderOf(city), latestTerm(city)];
   await sendRepeatedly(run, 5_000, () => {
@@ -159,7 +159,7 @@ test('nodes do not follow a second leader in the same term', async () => {
 });
 
 test('a snapshot is accepted only from the leader, and only if it is not far ahead', async () => {
-  const run = await startByzantineCity(16);
+  const run = await startByzantineSimulation(16);
   const { city, impersonator } = run;
   const [leader = 'n1', term] = [leaderOf(city), latestTerm(city)];
   const data = JSON.stringify({ ...replicaOf(city, 'n1').state, members: [] });
@@ -176,17 +176,17 @@ test('a snapshot is accepted only from the leader, and only if it is not far ahe
 });
 
 test('never-ending snapshots use no more memory than the largest valid snapshot, and are abandoned', async () => {
-  const run = await startByzantineCity(17);
+  const run = await startByzantineSimulation(17);
   const { city, impersonator } = run;
   const [leader = 'n1', term] = [leaderOf(city), latestTerm(city)];
   const data = 'x'.repeat(CHUNK_CHARS_MAX);
-  const backups = HONEST.filter((id) => id !== leader);
+  const followers = HONEST.filter((id) => id !== leader);
   let most = 0;
-  const look = () => {
-    for (const to of backups) most = Math.max(most, replicaOf(city, to).fetched.text.length);
+  const sampleSize = () => {
+    for (const to of followers) most = Math.max(most, replicaOf(city, to).fetched.text.length);
   };
   await sendRepeatedly(run, 3_000, (k) => {
-    for (const to of backups) {
+    for (const to of followers) {
       const index = replicaOf(city, to).commit + 1 + (k % 3);
       const part = { offset: 0, total: SNAPSHOT_CHARS_MAX, data };
       impersonator.send(
@@ -195,7 +195,7 @@ test('never-ending snapshots use no more memory than the largest valid snapshot,
         { to },
       );
     }
-    for (let ms = 1; ms < 10; ms += 1) city.at(city.now() + ms, look);
+    for (let ms = 1; ms < 10; ms += 1) city.at(city.now() + ms, sampleSize);
   });
   expect(most).toBeGreaterThan(0);
   expect(most).toBeLessThanOrEqual(2 * CHUNK_CHARS_MAX);
@@ -205,7 +205,7 @@ test('never-ending snapshots use no more memory than the largest valid snapshot,
 });
 
 test('continuous vote requests can prevent a stable leader only while the attack lasts', async () => {
-  const run = await startByzantineCity(18);
+  const run = await startByzantineSimulation(18);
   const { city, impersonator } = run;
   const [term, sinceMs] = [latestTerm(city), city.now()];
   await sendRepeatedly(run, 5_000, () => {

@@ -5,18 +5,18 @@
  */
 import { describe, expect, test } from 'vitest';
 import { concerns } from '../../../machines/node.ts';
-import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
-import { type City, type CityOptions, createCity } from '../../../simulation/district/city.ts';
-import { sharedTown } from '../../../simulation/district/shared-town.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { type Simulation, type SimulationOptions, createSimulation } from '../../../simulation/district/city.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import {
   CONVERGENCE_MS_MAX,
   progressOf,
-  whyNotConverged,
+  findConvergenceProblem,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS } from './shared-cities.ts';
@@ -38,9 +38,9 @@ const prepare = { kind: 'contract.prepare' as const, from: lan(), to };
 const SETTLED_MS = 10_500;
 
 /** Starts a simulation, by default with a workload, and records the local events of its nodes. */
-const watched = (options: CityOptions, isBusy = true) => {
+const startSimulation = (options: SimulationOptions, isBusy = true) => {
   const facts: { t: number; node: string; event: Emitted }[] = [];
-  const city = createCity({
+  const city = createSimulation({
     ...options,
     journal: (line) => line.kind === 'fact' && facts.push(line),
   });
@@ -49,19 +49,19 @@ const watched = (options: CityOptions, isBusy = true) => {
     proposePlans(city, 700);
     requestReads(city, 200);
   }
-  const said = <Type extends Emitted['type']>(type: Type) =>
+  const eventsOfType = <Type extends Emitted['type']>(type: Type) =>
     facts.flatMap(({ t, node, event }) =>
       event.type === type ? [{ t, node, event: event as Extract<Emitted, { type: Type }> }] : [],
     );
-  return { city, said };
+  return { city, eventsOfType };
 };
-type Watched = ReturnType<typeof watched>;
+type RecordedSimulation = ReturnType<typeof startSimulation>;
 
-const stateAt = (city: City, id: string): State =>
+const stateAt = (city: Simulation, id: string): State =>
   city.place(id).observed.replica()?.state ?? { voters: [], members: [] };
 
 /** Advances virtual time in small steps until the condition holds. */
-const runUntil = async (city: City, limitMs: number, is: () => boolean) => {
+const runUntil = async (city: Simulation, limitMs: number, is: () => boolean) => {
   const endMs = city.now() + limitMs;
   while (!is() && city.now() < endMs && city.violations.length === 0) {
     await city.run(city.now() + 10);
@@ -70,55 +70,55 @@ const runUntil = async (city: City, limitMs: number, is: () => boolean) => {
   expect(is()).toBe(true);
 };
 
-const isHalfWay = (city: City) => () =>
+const isHalfWay = (city: Simulation) => () =>
   city.running().some((id) => stateAt(city, id).contract?.next !== undefined);
 
-const isInForce = (city: City, id: string) =>
+const isInForce = (city: Simulation, id: string) =>
   Object.keys(concerns).every((concern) => {
     const context = city.place(id).stateOf(concern as keyof typeof concerns)?.context;
     const { timing = to } = context as { timing?: Timing };
     return JSON.stringify(timing) === JSON.stringify(to);
   });
-const isInForceEverywhere = (city: City) => () => city.running().every((id) => isInForce(city, id));
+const isInForceEverywhere = (city: Simulation) => () => city.running().every((id) => isInForce(city, id));
 
-const expectSettled = async (city: City) => {
+const expectSettled = async (city: Simulation) => {
   const since = progressOf(city);
-  await runUntil(city, CONVERGENCE_MS_MAX, () => whyNotConverged(city, since) === undefined);
+  await runUntil(city, CONVERGENCE_MS_MAX, () => findConvergenceProblem(city, since) === undefined);
 };
 
 /**
  * Asserts that no node has rejected another, and that only killed nodes have left the membership
  * view.
  */
-const expectTogether = ({ said }: Watched, killed: readonly string[] = []) => {
-  expect(said('membership.refused')).toEqual([]);
-  const lost = said('membership.left').filter(({ event }) => !killed.includes(event.peer));
+const expectNoNodeLost = ({ eventsOfType }: RecordedSimulation, killed: readonly string[] = []) => {
+  expect(eventsOfType('membership.refused')).toEqual([]);
+  const lost = eventsOfType('membership.left').filter(({ event }) => !killed.includes(event.peer));
   expect(lost.filter(({ node }) => !killed.includes(node))).toEqual([]);
 };
 
 describe('the cluster configuration of a running district', () => {
   test('changes in two phases without losing a node: all nodes report readiness, then all switch', async () => {
-    const run = watched({ seed: 71, district: 5 });
-    const { city, said } = run;
+    const run = startSimulation({ seed: 71, district: 5 });
+    const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
     city.place('n1').propose(prepare);
     await runUntil(city, 2_000, isHalfWay(city));
     expect(city.ids.some((id) => isInForce(city, id))).toBe(false);
     await runUntil(city, 5_000, isInForceEverywhere(city));
-    const kinds = said('replica.committed').filter(({ node }) => node === 'n1');
+    const kinds = eventsOfType('replica.committed').filter(({ node }) => node === 'n1');
     expect(
       kinds.flatMap(({ event: { command } }) =>
         command.kind.startsWith('contract.') ? [command.kind] : [],
       ),
     ).toEqual(['contract.prepare', ...Array(5).fill('contract.ready'), 'contract.switch']);
     await expectSettled(city);
-    expectTogether(run);
-    expect(said('election.elected').filter(({ t }) => t > SETTLED_MS)).toEqual([]);
+    expectNoNodeLost(run);
+    expect(eventsOfType('election.elected').filter(({ t }) => t > SETTLED_MS)).toEqual([]);
   }, 60_000);
 
   test('changes even if the leader crashes between the two phases and another node is offline', async () => {
-    const run = watched({ seed: 72, district: 5 });
-    const { city, said } = run;
+    const run = startSimulation({ seed: 72, district: 5 });
+    const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
     const leader = leaderOf(city) as string;
     const [away = '', asked = ''] = city.ids.filter((id) => id !== leader);
@@ -128,7 +128,7 @@ describe('the cluster configuration of a running district', () => {
     await runUntil(city, 2_000, isHalfWay(city));
     city.kill(leader);
     await runUntil(city, 20_000, isInForceEverywhere(city));
-    const over = said('replica.committed').flatMap(({ event: { command } }) =>
+    const over = eventsOfType('replica.committed').flatMap(({ event: { command } }) =>
       command.kind === 'contract.switch' ? [command.absent] : [],
     );
     expect(over[0]).toContain(away);
@@ -138,12 +138,12 @@ describe('the cluster configuration of a running district', () => {
     city.restart(leader, { wipe: true });
     await runUntil(city, 20_000, isInForceEverywhere(city));
     await expectSettled(city);
-    expectTogether(run, [away, leader]);
+    expectNoNodeLost(run, [away, leader]);
   }, 60_000);
 
   test('survives a simultaneous restart of all nodes, regardless of their district files', async () => {
-    const run = watched({ seed: 73, district: 4 });
-    const { city, said } = run;
+    const run = startSimulation({ seed: 73, district: 4 });
+    const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
     city.place('n1').propose(prepare);
     await runUntil(city, 8_000, isInForceEverywhere(city));
@@ -152,17 +152,17 @@ describe('the cluster configuration of a running district', () => {
     city.start();
     await expectSettled(city);
     expect(isInForceEverywhere(city)()).toBe(true);
-    const found = said('contract.changed').filter(({ t }) => t >= sinceMs);
+    const found = eventsOfType('contract.changed').filter(({ t }) => t >= sinceMs);
     // Each node emits the event once, at startup. No node reverts to the old configuration while it
     // replays its log.
     expect(found.map(({ node }) => node).sort()).toEqual([...city.ids]);
     expect(found[0]?.event.changes).toContain('beatMs 320 → 250');
-    expectTogether(run, city.ids);
+    expectNoNodeLost(run, city.ids);
   }, 60_000);
 
   test('stays unchanged if a change is invalid, is based on a different configuration or is withdrawn', async () => {
-    const run = watched({ seed: 74, district: 4 });
-    const { city, said } = run;
+    const run = startSimulation({ seed: 74, district: 4 });
+    const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
     city.place('n1').propose({ ...prepare, to: { ...to, rightHorizonMs: 60_000 } });
     city.place('n2').propose({ ...prepare, from: to, to: { ...to, beatMs: 200 } });
@@ -174,16 +174,16 @@ describe('the cluster configuration of a running district', () => {
     await city.run(city.now() + 10_000);
     expect(isHalfWay(city)()).toBe(false);
     expect(city.ids.some((id) => isInForce(city, id))).toBe(false);
-    expect(said('contract.changed').every(({ event }) => event.changes.length === 0)).toBe(true);
-    expectTogether(run);
+    expect(eventsOfType('contract.changed').every(({ event }) => event.changes.length === 0)).toBe(true);
+    expectNoNodeLost(run);
   }, 60_000);
 });
 
 test.each([0, 1])(
   'separately bootstrapped clusters merge even if only the cluster on side %i has changed its configuration',
   async (changed) => {
-    const { expect: _, ...district } = town(4);
-    const run = watched({ seed: 75, district }, false);
+    const { expect: _, ...district } = createDistrict(4);
+    const run = startSimulation({ seed: 75, district }, false);
     const { city } = run;
     const sides = [
       ['n1', 'n2'],
@@ -196,7 +196,7 @@ test.each([0, 1])(
     await runUntil(city, 10_000, () => ours.every((id) => isInForce(city, id)));
     expect(theirs.some((id) => isInForce(city, id))).toBe(false);
     city.heal();
-    await runUntil(city, 2 * CONVERGENCE_MS_MAX, () => whyNotConverged(city) === undefined);
+    await runUntil(city, 2 * CONVERGENCE_MS_MAX, () => findConvergenceProblem(city) === undefined);
     const [one, ...others] = city.ids.map((id) => city.place(id).stateOf('contract')?.context);
     const timingOf = (context: unknown) => (context as { timing: Timing }).timing;
     for (const other of others) expect(timingOf(other)).toEqual(timingOf(one));
@@ -208,8 +208,8 @@ test.each([81, 82, 83])(
   'a configuration change reaches all nodes despite message loss and an isolated leader: seed %i',
   async (seed) => {
     const network = { lossRatio: 0.1, latencyMsMax: 40, duplicationRatio: 0.05 };
-    const run = watched({ seed, district: 7, network });
-    const { city, said } = run;
+    const run = startSimulation({ seed, district: 7, network });
+    const { city, eventsOfType } = run;
     await city.run(2 * SETTLED_MS);
     const draw = city.random('change');
     city.place(draw.pick(city.running())).propose(prepare);
@@ -223,7 +223,7 @@ test.each([81, 82, 83])(
     }
     await runUntil(city, 40_000, isInForceEverywhere(city));
     await expectSettled(city);
-    expect(said('membership.refused')).toEqual([]);
+    expect(eventsOfType('membership.refused')).toEqual([]);
   },
   120_000,
 );
@@ -233,7 +233,7 @@ test('a configuration change interrupts no green at shared intersections, and th
   timeout: 120_000,
 }, async () => {
   const clocks = { offsetMsMax: 100_000_000, driftPpmMax: lan().clockDriftPpmMax };
-  const run = watched({ seed: 91, district: sharedTown([4]), clocks }, false);
+  const run = startSimulation({ seed: 91, district: createSharedDistrict([4]), clocks }, false);
   const { city } = run;
   await city.run(LIT_MS);
   city.place('n1e').propose(prepare);
@@ -250,9 +250,9 @@ test('a configuration change interrupts no green at shared intersections, and th
   const startedMs = city.now();
   expect(newest()).toMatchObject({ horizonMs: 40_000, clockBoundMs: 190 });
   await runUntil(city, 2 * LIT_MS, () =>
-    run.said('holder.settled').some(({ t, node }) => node === leader && t > startedMs),
+    run.eventsOfType('holder.settled').some(({ t, node }) => node === leader && t > startedMs),
   );
-  expect(city.now() - startedMs).toBeGreaterThan(settlingMs(lan()));
+  expect(city.now() - startedMs).toBeGreaterThan(computeSettlingTimeMs(lan()));
   await city.run(city.now() + 60_000);
   expect(city.invariants.streets.counts.greens).toBeGreaterThan(before + 4);
   expect(city.violations).toEqual([]);

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import type { Context as Election } from '../../../machines/consensus/election.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
 import {
-  lastCommitted,
+  highestCommitIndex,
   progressOf,
-  whyNotConverged,
+  findConvergenceProblem,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { GoldenJournal } from './golden-journal.ts';
@@ -15,19 +15,19 @@ import { GoldenJournal } from './golden-journal.ts';
 const SETTLED_MS = 10_500;
 const { electionTimeoutMs, placeSpacingMs } = lan();
 
-const electionOf = (city: City, id: string) =>
+const electionOf = (city: Simulation, id: string) =>
   city.place(id).stateOf('election')?.context as Election;
 
 /**
  * Starts five nodes and runs them until they have converged. `journal` is called synchronously, so
  * it can inject faults in reaction to a line.
  */
-const settled = async (seed: number, journal: (line: JournalLine) => void) => {
-  const city = createCity({ seed, district: 5, journal });
+const startConverged = async (seed: number, journal: (line: JournalLine) => void) => {
+  const city = createSimulation({ seed, district: 5, journal });
   city.start();
   proposePlans(city, 1_000);
   await city.run(SETTLED_MS);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
   const leader = leaderOf(city) as string;
   // The followers, in the order in which they start an election after losing the leader.
   const [first, second, ...rest] = city.ids.filter((id) => id !== leader);
@@ -44,7 +44,7 @@ test('after two candidates split the vote, staggered timeouts elect a leader in 
   const golden = new GoldenJournal(SETTLED_MS, { hasPolls: true });
   const votes: string[] = [];
   let act = (_: JournalLine) => {};
-  const { city, leader, first, second, rest } = await settled(41, (line) => {
+  const { city, leader, first, second, rest } = await startConverged(41, (line) => {
     golden.add(line);
     act(line);
   });
@@ -84,13 +84,13 @@ test('after two candidates split the vote, staggered timeouts elect a leader in 
   expect(electionOf(city, next).term).toBeGreaterThan(before + 1);
   city.restart(leader);
   await city.run(SETTLED_MS + 20_000);
-  expect(whyNotConverged(city, since)).toBeUndefined();
+  expect(findConvergenceProblem(city, since)).toBeUndefined();
   expect(city.violations).toEqual([]);
   golden.expectGolden('split-vote', 'Two candidates of one term get two votes each');
 });
 
 test('a first candidate that can send but not receive does not delay the election', async () => {
-  const { city, leader, first } = await settled(42, () => {});
+  const { city, leader, first } = await startConverged(42, () => {});
   const { term } = electionOf(city, first);
   for (const id of city.ids) if (id !== first) city.cut(id, first);
   city.kill(leader);
@@ -109,13 +109,13 @@ test('a first candidate that can send but not receive does not delay the electio
   city.heal();
   city.restart(leader);
   await city.run(SETTLED_MS + 35_000);
-  expect(whyNotConverged(city, since)).toBeUndefined();
+  expect(findConvergenceProblem(city, since)).toBeUndefined();
   expect(leaderOf(city)).toBe(next);
   expect(city.violations).toEqual([]);
 });
 
 test('a first candidate that can receive but not send does not delay the election', async () => {
-  const { city, leader, first } = await settled(43, () => {});
+  const { city, leader, first } = await startConverged(43, () => {});
   for (const id of city.ids) if (id !== first) city.cut(first, id);
   city.kill(leader);
   await city.run(SETTLED_MS + electionTimeoutMs);
@@ -124,15 +124,15 @@ test('a first candidate that can receive but not send does not delay the electio
 });
 
 test('a leader that is stopped under load transfers leadership in one vote and loses no entry', async () => {
-  const { city, leader } = await settled(44, () => {});
+  const { city, leader } = await startConverged(44, () => {});
   proposePlans(city, 30);
   await city.run(SETTLED_MS + 1_000);
-  const before = lastCommitted(city);
+  const before = highestCommitIndex(city);
   city.stop(leader);
   await city.run(SETTLED_MS + 1_000 + 200);
   const next = leaderOf(city) as string;
   expect(next).not.toBe(leader);
   expect(next).toBeDefined();
-  expect(lastCommitted(city)).toBeGreaterThan(before);
+  expect(highestCommitIndex(city)).toBeGreaterThan(before);
   expect(city.violations).toEqual([]);
 });

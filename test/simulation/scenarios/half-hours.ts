@@ -4,7 +4,7 @@
  */
 import { expect } from 'vitest';
 import {
-  faultsOf,
+  generateFaults,
   type Outcome,
   type SimulateOptions,
   simulate,
@@ -38,9 +38,9 @@ export class HalfHours {
     });
   }
 
-  run = async (again: string, options: SimulateOptions): Promise<void> => {
+  run = async (reproCommand: string, options: SimulateOptions): Promise<void> => {
     const outcome = await simulate(options);
-    expect(outcome.violations, again).toEqual([]);
+    expect(outcome.violations, reproCommand).toEqual([]);
     this.#outcomes.push(outcome);
   };
 
@@ -60,7 +60,7 @@ export class HalfHours {
         count,
       ).toBeGreaterThan(hours);
     }
-    const faults = this.rows.flatMap(([, options]) => faultsOf(options));
+    const faults = this.rows.flatMap(([, options]) => generateFaults(options));
     const lost = faults.filter((fault) => fault.kind === 'crash' && fault.lost > 0);
     expect(lost.length, 'crashes that lose the last writes').toBeGreaterThan(hours);
     for (const kind of ['drift', 'slowDisk', 'leave', 'weather']) {

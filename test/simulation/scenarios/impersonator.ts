@@ -8,13 +8,13 @@
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
 import {
   ALL,
-  type Heard,
-  type HeardAs,
+  type InboundMessage,
+  type InboundMessageOf,
   type Message,
   type MessageType,
 } from '../../../protocol/cluster/event.ts';
-import type { Seal } from '../../../protocol/cluster/message-authentication.ts';
-import type { City } from '../../../simulation/district/city.ts';
+import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import type { Simulation } from '../../../simulation/district/city.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 
 /**
@@ -27,19 +27,19 @@ interface LastSeen {
   group: string;
   incarnation: number;
   counter: number;
-  announced: HeardAs<'membership.announce'> | undefined;
-  beat: HeardAs<'detector.beat'> | undefined;
+  announced: InboundMessageOf<'membership.announce'> | undefined;
+  beat: InboundMessageOf<'detector.beat'> | undefined;
 }
 
 export class Impersonator {
   readonly #port: Port;
-  readonly #seal: Seal | undefined;
+  readonly #seal: MessageAuthenticator | undefined;
   readonly #known: Map<string, LastSeen>;
   /** The last forged counter for each node id. */
   readonly #counters = new Map<string, number>();
 
   /** Creates an impersonator that listens on the simulated network. */
-  static async in(city: City, seal?: Seal): Promise<Impersonator> {
+  static async in(city: Simulation, seal?: MessageAuthenticator): Promise<Impersonator> {
     const known = new Map<string, LastSeen>();
     const port: Port = await city.network.transport('liar').open({
       heard: (bytes, { host }) => {
@@ -51,7 +51,7 @@ export class Impersonator {
     return new Impersonator(port, known, seal);
   }
 
-  private constructor(port: Port, known: Map<string, LastSeen>, seal: Seal | undefined) {
+  private constructor(port: Port, known: Map<string, LastSeen>, seal: MessageAuthenticator | undefined) {
     this.#port = port;
     this.#known = known;
     this.#seal = seal;
@@ -120,5 +120,5 @@ const record = (known: Map<string, LastSeen>, bytes: Uint8Array): void => {
   });
 };
 
-const is = <K extends MessageType>(message: Omit<Heard, 'at'>, type: K): message is HeardAs<K> =>
+const is = <K extends MessageType>(message: Omit<InboundMessage, 'at'>, type: K): message is InboundMessageOf<K> =>
   message.type === type;

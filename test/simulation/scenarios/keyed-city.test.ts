@@ -5,16 +5,16 @@
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createCity } from '../../../simulation/district/city.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
 import { keyring } from '../../transport/keys.ts';
 
 const factsOf = (lines: readonly JournalLine[]) =>
   lines.flatMap((line) => (line.kind === 'fact' ? [{ node: line.node, event: line.event }] : []));
 
-const cityWithKeys = (seed: number, count = 5) => {
+const startWithKeys = (seed: number, count = 5) => {
   const lines: JournalLine[] = [];
   const seal = keyring();
-  const city = createCity({ seed, district: count, seal, journal: (line) => lines.push(line) });
+  const city = createSimulation({ seed, district: count, seal, journal: (line) => lines.push(line) });
   city.start();
   return { city, lines, seal };
 };
@@ -25,7 +25,7 @@ const elections = (lines: readonly JournalLine[]) =>
 test('nodes with keys get a cluster, a leader and a plan about as fast as nodes without keys', async () => {
   const after = async (seal: ReturnType<typeof keyring> | undefined) => {
     const lines: JournalLine[] = [];
-    const city = createCity({ seed: 3, district: 5, seal, journal: (line) => lines.push(line) });
+    const city = createSimulation({ seed: 3, district: 5, seal, journal: (line) => lines.push(line) });
     city.start();
     await city.run(20_000);
     expect(city.violations).toEqual([]);
@@ -44,7 +44,7 @@ test('nodes with keys get a cluster, a leader and a plan about as fast as nodes 
 });
 
 test('a killed leader is replaced, and rejoins the membership view with a new incarnation', async () => {
-  const { city, lines } = cityWithKeys(5);
+  const { city, lines } = startWithKeys(5);
   await city.run(20_000);
   const leader = elections(lines)[0]?.leader ?? '';
   const since = lines.length;
@@ -61,9 +61,9 @@ test('a killed leader is replaced, and rejoins the membership view with a new in
 });
 
 test('replaying recorded messages to restarted nodes has no effect', async () => {
-  const { city, lines } = cityWithKeys(7);
+  const { city, lines } = startWithKeys(7);
   const recorded: Uint8Array[] = [];
-  const stranger = await city.network.transport('stranger').open({
+  const eavesdropper = await city.network.transport('stranger').open({
     heard: (bytes, { via }) => {
       if (via === 'all' && recorded.length < 5_000) recorded.push(bytes);
     },
@@ -81,7 +81,7 @@ test('replaying recorded messages to restarted nodes has no effect', async () =>
   const terms = () => elections(lines).map((event) => event.term);
   const term = Math.max(...terms());
   for (const [k, bytes] of stopped.entries()) {
-    city.at(45_000 + k, () => stranger.sendAll(bytes));
+    city.at(45_000 + k, () => eavesdropper.sendAll(bytes));
   }
   await city.run(46_000 + stopped.length);
   expect(Math.max(...terms())).toBe(term);

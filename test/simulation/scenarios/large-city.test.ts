@@ -7,12 +7,12 @@
 import { expect, test } from 'vitest';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createCity } from '../../../simulation/district/city.ts';
-import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
+import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 const COUNT = 40;
-const viewsOf = (city: ReturnType<typeof createCity>, ids: readonly string[]) => {
+const viewsOf = (city: ReturnType<typeof createSimulation>, ids: readonly string[]) => {
   const views = ids.map((id) => {
     const context = city.place(id).stateOf('membership')?.context as
       | { view: Pairs<unknown> }
@@ -23,11 +23,11 @@ const viewsOf = (city: ReturnType<typeof createCity>, ids: readonly string[]) =>
 };
 
 test('forty nodes agree on the membership within seconds of crashes, a partition and its end', async () => {
-  const city = createCity({ seed: 3, district: COUNT });
+  const city = createSimulation({ seed: 3, district: COUNT });
   city.start();
   proposePlans(city, 3_000);
   await city.run(10_000);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
 
   // Two nodes fail with their hosts and are detected by timeout. A third is killed and is detected
   // because its connection closes.
@@ -49,23 +49,23 @@ test('forty nodes agree on the membership within seconds of crashes, a partition
   city.heal();
   for (const id of dead) city.restart(id);
   await city.run(34_000);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
   expect(city.violations).toEqual([]);
 }, 120_000);
 
 /**
  * Returns the highest network traffic of any non-voter in an idle district, in bytes per second.
  */
-const traffic = async (count: number) => {
+const measureTraffic = async (count: number) => {
   const [fromMs, untilMs] = [12_000, 22_000];
-  const said = new Map<string, number>();
-  const heard = new Map<string, number>();
+  const sent = new Map<string, number>();
+  const received = new Map<string, number>();
   const journal = (line: JournalLine) => {
     if ((line.kind !== 'said' && line.kind !== 'heard') || line.t < fromMs) return;
-    const sums = line.kind === 'said' ? said : heard;
+    const sums = line.kind === 'said' ? sent : received;
     sums.set(line.node, (sums.get(line.node) ?? 0) + line.bytes / ((untilMs - fromMs) / 1000));
   };
-  const city = createCity({ seed: 1, district: count, journal });
+  const city = createSimulation({ seed: 1, district: count, journal });
   city.start();
   await city.run(untilMs);
   const [configured] = [...city.invariants.groups.values()].flatMap(({ configurations }) => [
@@ -76,11 +76,11 @@ const traffic = async (count: number) => {
   const ordinary = city.ids.filter((id) => !voters.has(id));
   const most = (sums: ReadonlyMap<string, number>) =>
     Math.max(...ordinary.map((id) => sums.get(id) ?? 0));
-  return { said: most(said), heard: most(heard) };
+  return { sent: most(sent), received: most(received) };
 };
 
 test('the traffic of an idle non-voter does not grow from twenty to forty nodes', async () => {
-  const [few, many] = [await traffic(20), await traffic(COUNT)];
-  expect(many.said).toBeLessThan(Math.max(500, few.said * 1.1));
-  expect(many.heard).toBeLessThan(2_000);
+  const [few, many] = [await measureTraffic(20), await measureTraffic(COUNT)];
+  expect(many.sent).toBeLessThan(Math.max(500, few.sent * 1.1));
+  expect(many.received).toBeLessThan(2_000);
 }, 120_000);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../machines/consensus/lease.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';
 
@@ -19,8 +19,8 @@ interface Read {
   readonly index: number;
 }
 
-interface Scene {
-  readonly city: City;
+interface Fixture {
+  readonly city: Simulation;
   readonly leader: string;
   readonly reads: readonly Read[];
   /** The time at which each node reported its own election as leader. */
@@ -28,7 +28,7 @@ interface Scene {
 }
 
 /** Starts five nodes and waits for a leader. Every node receives a read request every 20 ms. */
-const scene = async (seed: number): Promise<Scene> => {
+const setUp = async (seed: number): Promise<Fixture> => {
   const reads: Read[] = [];
   const electedMs = new Map<string, number>();
   const journal = (line: JournalLine) => {
@@ -39,7 +39,7 @@ const scene = async (seed: number): Promise<Scene> => {
     }
     if (event.type === 'election.elected' && event.leader === node) electedMs.set(node, t);
   };
-  const city = createCity({ seed, district: 5, journal });
+  const city = createSimulation({ seed, district: 5, journal });
   city.start();
   proposePlans(city, 100);
   requestReads(city, 20);
@@ -50,14 +50,14 @@ const scene = async (seed: number): Promise<Scene> => {
 };
 
 /** Asserts that the read indices never decrease and that no invariant is violated. */
-const expectSafe = ({ city, reads }: Scene) => {
+const expectSafe = ({ city, reads }: Fixture) => {
   const indices = reads.map(({ index }) => index);
   expect(indices).toEqual([...indices].sort((a, b) => a - b));
   expect(city.violations).toEqual([]);
 };
 
 test('an isolated leader serves no read after its lease expires, and its successor serves none before', async () => {
-  const seen = await scene(31);
+  const seen = await setUp(31);
   const { city, leader, reads, electedMs } = seen;
   expect(reads.at(-1)).toMatchObject({ node: leader });
   city.partition([[leader]]);
@@ -66,19 +66,19 @@ test('an isolated leader serves no read after its lease expires, and its success
   expect(next).not.toBe(leader);
   const last = reads.findLast(({ node }) => node === leader) as Read;
   const first = reads.find(({ node }) => node === next) as Read;
-  const officeMs = electedMs.get(next) as number;
+  const electedAtMs = electedMs.get(next) as number;
   expect(last.t).toBeGreaterThan(SETTLED_MS);
   expect(last.t).toBeLessThanOrEqual(SETTLED_MS + leaseMs);
   // The new leader had already committed entries, but served no reads until the old lease had
   // expired.
-  expect(first.t).toBeGreaterThanOrEqual(Math.floor(officeMs + formerLeaseMs(lan())));
+  expect(first.t).toBeGreaterThanOrEqual(Math.floor(electedAtMs + formerLeaseMs(lan())));
   expect(first.t).toBeGreaterThan(last.t);
   expect(first.index).toBeGreaterThan(last.index);
   expectSafe(seen);
 });
 
 test('a leader serves no reads once it is asked to stop', async () => {
-  const seen = await scene(32);
+  const seen = await setUp(32);
   const { city, leader, reads } = seen;
   city.stop(leader);
   await city.run(SETTLED_MS + probeTimeoutMs + 4_000);

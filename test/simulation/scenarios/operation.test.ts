@@ -10,13 +10,13 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { quantile } from '../../../runtime/durations.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 
 /** Creates a simulation that records its lamp changes and the local events of its nodes. */
-const watched = (
+const createRecordedSimulation = (
   seed: number,
   count: number,
   clocks?: { offsetMsMax: number; driftPpmMax: number },
@@ -27,13 +27,13 @@ const watched = (
     if (line.kind === 'lamps') shown.push(line);
     if (line.kind === 'fact') facts.push(line);
   };
-  const city = createCity({ seed, district: count, journal, ...(clocks && { clocks }) });
+  const city = createSimulation({ seed, district: count, journal, ...(clocks && { clocks }) });
   return { city, shown, facts };
 };
 
-type Watched = ReturnType<typeof watched>;
+type RecordedSimulation = ReturnType<typeof createRecordedSimulation>;
 
-const greensAt = ({ shown }: Watched, intersection: string, fromMs: number, untilMs: number) => {
+const greensAt = ({ shown }: RecordedSimulation, intersection: string, fromMs: number, untilMs: number) => {
   const there = shown.filter((line) => line.intersection === intersection);
   return there.filter(
     ({ t, lamps }, k) =>
@@ -44,14 +44,14 @@ const greensAt = ({ shown }: Watched, intersection: string, fromMs: number, unti
   );
 };
 
-const isKeeper = (city: City, id: string) =>
+const isKeeper = (city: Simulation, id: string) =>
   city.place(id).stateOf('timekeeper')?.value === 'keeping';
 
 /**
  * Returns the deviation of each of a node's cycle starts from the time given by its plan and the
  * leader's clock, in milliseconds.
  */
-const astrayMs = ({ city, facts }: Watched, node: string, fromMs: number): number[] => {
+const deviationsMs = ({ city, facts }: RecordedSimulation, node: string, fromMs: number): number[] => {
   const phases = city.place(node).stateOf('phases')?.context as { plan: Plan } | undefined;
   const plan = phases?.plan ?? { id: '', cycleS: 1, intersections: [] };
   const planned = plan.intersections.find(({ id }) => id === `x${node.slice(1)}`);
@@ -72,7 +72,7 @@ const astrayMs = ({ city, facts }: Watched, node: string, fromMs: number): numbe
 test.each([3, 11, 29])(
   'an isolated node keeps operating and returns to coordination without violating a minimum time: seed %i',
   async (seed) => {
-    const run = watched(seed, 4, { offsetMsMax: 100_000, driftPpmMax: 0 });
+    const run = createRecordedSimulation(seed, 4, { offsetMsMax: 100_000, driftPpmMax: 0 });
     const { city } = run;
     city.start();
     await city.run(3 * MINUTE);
@@ -84,7 +84,7 @@ test.each([3, 11, 29])(
     city.partition(sides);
     const cutMs = city.now();
     await city.run(cutMs + 5 * MINUTE);
-    expect(Math.max(...astrayMs(run, cut, cutMs + 4 * MINUTE))).toBeGreaterThan(1.5 * SECOND);
+    expect(Math.max(...deviationsMs(run, cut, cutMs + 4 * MINUTE))).toBeGreaterThan(1.5 * SECOND);
     const alone = greensAt(run, `x${cut.slice(1)}`, cutMs, city.now());
     // No cycle is longer than 28 s.
     expect(alone.length).toBeGreaterThan(10);
@@ -92,16 +92,16 @@ test.each([3, 11, 29])(
     city.reunite(sides);
     const healedMs = city.now();
     await city.run(healedMs + 3 * MINUTE);
-    const astray = astrayMs(run, cut, healedMs + 2 * MINUTE);
-    expect(astray.length).toBeGreaterThan(1);
-    expect(Math.max(...astray)).toBeLessThan(100);
+    const deviations = deviationsMs(run, cut, healedMs + 2 * MINUTE);
+    expect(deviations.length).toBeGreaterThan(1);
+    expect(Math.max(...deviations)).toBeLessThan(100);
     expect(city.violations).toEqual([]);
   },
   120_000,
 );
 
 test('an isolated node responds to its cabinet inputs', async () => {
-  const run = watched(5, 3);
+  const run = createRecordedSimulation(5, 3);
   const { city, shown } = run;
   city.start();
   await city.run(MINUTE);
@@ -124,7 +124,7 @@ test('an isolated node responds to its cabinet inputs', async () => {
  * Sends a preemption call. Returns the delays until the call is committed and until the green is
  * lit.
  */
-const preempt = async ({ city, shown, facts }: Watched, call: { at: string; group: string }) => {
+const preempt = async ({ city, shown, facts }: RecordedSimulation, call: { at: string; group: string }) => {
   const { at, group } = call;
   const id = `${at}/${group}`;
   const marks = { shown: shown.length, facts: facts.length };
@@ -148,15 +148,15 @@ const preempt = async ({ city, shown, facts }: Watched, call: { at: string; grou
   return { commitMs: (agreed?.t ?? Infinity) - t, greenMs: (green?.t ?? Infinity) - t };
 };
 
-const startedCity = async (seed: number): Promise<{ run: Watched; city: City }> => {
-  const run = watched(seed, 6);
+const startSimulation = async (seed: number): Promise<{ run: RecordedSimulation; city: Simulation }> => {
+  const run = createRecordedSimulation(seed, 6);
   run.city.start();
   await run.city.run(MINUTE);
   return { run, city: run.city };
 };
 
 test('a preemption call at any time gets its green within one minimum green and two stage changes', async () => {
-  const { run, city } = await startedCity(17);
+  const { run, city } = await startSimulation(17);
   const draw = city.random('calls');
   const waits: number[] = [];
   const commits: number[] = [];

@@ -4,14 +4,14 @@
  */
 import { expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
-import { createCity } from '../../../simulation/district/city.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 
 const MINUTE_MS = 60_000;
 
 test('a time-of-day plan is active only during its hours, even across a leader change', async () => {
-  const place = town(3);
-  const members = place.intersections.map((intersection) => ({
+  const district = createDistrict(3);
+  const members = district.intersections.map((intersection) => ({
     node: intersection.node ?? '',
     store: 's',
     intersection,
@@ -25,9 +25,9 @@ test('a time-of-day plan is active only during its hours, even across a leader c
     splits: splits.map((split, k) => (k === 0 ? { ...split, splitS: split.splitS + 7 } : split)),
   }));
   const filed = { ...plan, cycleS: plan.cycleS + 7, intersections: longer, hours };
-  const city = createCity({ seed: 3, district: { ...place, plans: [filed] } });
+  const city = createSimulation({ seed: 3, district: { ...district, plans: [filed] } });
   const followed = () =>
-    place.intersections.map(({ node = '' }) => {
+    district.intersections.map(({ node = '' }) => {
       const phases = city.place(node).stateOf('phases')?.context;
       return (phases as { plan: { id: string } | null } | undefined)?.plan?.id ?? '';
     });
@@ -36,7 +36,7 @@ test('a time-of-day plan is active only during its hours, even across a leader c
   for (const id of followed()) expect(id).toMatch(/^t\d+\.1$/);
   await city.run(3.2 * MINUTE_MS);
   for (const id of followed()) expect(id).toMatch(/^early\.t\d+\.\d+$/);
-  const leader = place.intersections.find(
+  const leader = district.intersections.find(
     ({ node = '' }) => city.place(node).stateOf('election')?.value === 'leader',
   )?.node;
   city.kill(leader ?? '');

@@ -4,14 +4,14 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { createCity } from '../../../simulation/district/city.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
 
 const MINUTE_MS = 60_000;
 
 /** Runs four nodes for two minutes. `plansSince` returns the plan of each green since `sinceMs`. */
 const runCity = async () => {
   const greens: { node: string; atMs: number; plan: string | undefined }[] = [];
-  const city = createCity({
+  const city = createSimulation({
     seed: 5,
     district: 4,
     journal: ({ t, node, ...line }) => {

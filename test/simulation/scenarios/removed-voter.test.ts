@@ -5,16 +5,16 @@
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
-import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
-const replicaOf = (city: City, id: string) => city.place(id).stateOf('replica')?.context as Replica;
-const votersAt = (city: City, id: string) =>
+const replicaOf = (city: Simulation, id: string) => city.place(id).stateOf('replica')?.context as Replica;
+const votersAt = (city: Simulation, id: string) =>
   votersOf(replicaOf(city, id)).voters.map(({ node }) => node);
 
 /** Advances virtual time until the condition holds. */
-const until = async (city: City, is: () => boolean) => {
+const until = async (city: Simulation, is: () => boolean) => {
   for (const endMs = city.now() + 30_000; !is() && city.now() < endMs; ) {
     await city.run(city.now() + 10);
   }
@@ -22,7 +22,7 @@ const until = async (city: City, is: () => boolean) => {
 };
 
 test('a removed voter becomes leader if no other node has the entry that removes it', async () => {
-  const city = createCity({ seed: 1, district: 4 });
+  const city = createSimulation({ seed: 1, district: 4 });
   const leader = () => leaderOf(city) ?? '';
   city.start();
   await until(city, () => leader() !== '');
@@ -47,5 +47,5 @@ test('a removed voter becomes leader if no other node has the entry that removes
   await until(city, () => leader() === out);
   await city.run(city.now() + 30_000);
   expect(city.violations).toEqual([]);
-  expect(whyNotConverged(city)).toBe(undefined);
+  expect(findConvergenceProblem(city)).toBe(undefined);
 });

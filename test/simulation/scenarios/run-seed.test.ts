@@ -3,9 +3,9 @@
  */
 
 import { expect, test } from 'vitest';
-import { drawSchedule } from '../../../simulation/scenarios/fault-schedule.ts';
-import { faultsOf, simulate } from '../../../simulation/scenarios/run-seed.ts';
-import { totalOf } from '../../../simulation/scenarios/run-totals.ts';
+import { generateSchedule } from '../../../simulation/scenarios/fault-schedule.ts';
+import { generateFaults, simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { sumOutcomes } from '../../../simulation/scenarios/run-totals.ts';
 import { shrink } from '../../../simulation/scenarios/shrink.ts';
 
 const MINUTE_MS = 60_000;
@@ -14,8 +14,8 @@ const HEAVY = 'seed %i violates no invariant with five nodes and three minutes o
 const runHeavy = async (seed: number) => {
   const run = { seed, nodes: 5, durationMs: 3 * MINUTE_MS, faults: 'heavy' as const };
   const outcome = await simulate(run);
-  const again = `greenwave simulate --seed ${seed} --nodes 5 --minutes 3 --faults heavy`;
-  expect(outcome.violations, again).toEqual([]);
+  const reproCommand = `greenwave simulate --seed ${seed} --nodes 5 --minutes 3 --faults heavy`;
+  expect(outcome.violations, reproCommand).toEqual([]);
   expect(outcome.commits).toBeGreaterThan(30);
   expect(outcome.crashes).toBeGreaterThan(0);
 };
@@ -28,8 +28,8 @@ const APART =
 const runApart = async (seed: number) => {
   const run = { seed, nodes: 6, durationMs: MINUTE_MS, faults: 'heavy' as const, apart: true };
   const outcome = await simulate(run);
-  const again = `greenwave simulate --seed ${seed} --nodes 6 --minutes 1 --faults heavy --apart`;
-  expect(outcome.violations, again).toEqual([]);
+  const reproCommand = `greenwave simulate --seed ${seed} --nodes 6 --minutes 1 --faults heavy --apart`;
+  expect(outcome.violations, reproCommand).toEqual([]);
   expect(outcome.groups).toBeGreaterThan(1);
   expect(outcome.yields).toBeGreaterThan(0);
 };
@@ -45,7 +45,7 @@ test('without faults there is one leader and no crash', async () => {
 test('a seed always generates the same schedule, which is sorted, ends in time and has every kind of fault', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const drawn = (seed: number) =>
-    drawSchedule({ seed, nodes, level: 'heavy', untilMs: 60 * MINUTE_MS });
+    generateSchedule({ seed, nodes, level: 'heavy', untilMs: 60 * MINUTE_MS });
   expect(drawn(1)).toEqual(drawn(1));
   expect(drawn(1)).not.toEqual(drawn(2));
   const faults = drawn(1);
@@ -70,34 +70,34 @@ test('a seed always generates the same schedule, which is sorted, ends in time a
 
 test('`only` selects faults by their index in the schedule', () => {
   const options = { seed: 4, nodes: 5, durationMs: 3 * MINUTE_MS, faults: 'heavy' as const };
-  const all = faultsOf(options);
-  expect(faultsOf({ ...options, only: [0, 2] })).toEqual([all[0], all[2]]);
-  expect(faultsOf({ ...options, only: [] })).toEqual([]);
+  const all = generateFaults(options);
+  expect(generateFaults({ ...options, only: [0, 2] })).toEqual([all[0], all[2]]);
+  expect(generateFaults({ ...options, only: [] })).toEqual([]);
 });
 
 test('shrinking finds the minimal set of faults that causes the failure', async () => {
   let runs = 0;
-  const places = await shrink({
-    places: Array.from({ length: 40 }, (_, k) => k),
+  const indices = await shrink({
+    indices: Array.from({ length: 40 }, (_, k) => k),
     runsMax: 200,
     fails: async (tried) => {
       runs += 1;
       return tried.includes(7) && tried.includes(31);
     },
   });
-  expect(places).toEqual([7, 31]);
+  expect(indices).toEqual([7, 31]);
   expect(runs).toBeLessThan(60);
 });
 
 test('shrinking returns its best result when it reaches the run limit', async () => {
-  const places = await shrink({ places: [1, 2, 3, 4], runsMax: 1, fails: async () => true });
-  expect(places).toEqual([3, 4]);
+  const indices = await shrink({ indices: [1, 2, 3, 4], runsMax: 1, fails: async () => true });
+  expect(indices).toEqual([3, 4]);
 });
 
 test('a summary totals its runs and lists the failed seeds', async () => {
   const outcome = await simulate({ seed: 1, nodes: 1, durationMs: 5_000, faults: 'none' });
   const violation = { invariant: 'logs match' as const, t: 1, node: 'n1', message: 'no' };
-  const total = totalOf([outcome, { ...outcome, seed: 2, violations: [violation] }], 1_000);
+  const total = sumOutcomes([outcome, { ...outcome, seed: 2, violations: [violation] }], 1_000);
   expect(total).toMatchObject({
     kind: 'summary',
     runs: 2,

@@ -1,12 +1,12 @@
 /** Tests the classic cluster scenarios, each against a readable golden journal. */
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import {
-  lastCommitted,
+  highestCommitIndex,
   progressOf,
-  whyNotConverged,
+  findConvergenceProblem,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { GoldenJournal } from './golden-journal.ts';
@@ -14,47 +14,47 @@ import { GoldenJournal } from './golden-journal.ts';
 /** Time by which five nodes have bootstrapped a cluster and converged. */
 const SETTLED_MS = 10_500;
 
-interface Scene {
-  readonly city: City;
+interface Fixture {
+  readonly city: Simulation;
   readonly golden: GoldenJournal;
   readonly leader: string;
   readonly others: readonly string[];
 }
 
 /** Runs five nodes until they have converged. The golden journal starts at that time. */
-const five = async (seed: number, loadMs = 1_000): Promise<Scene> => {
+const startFiveNodes = async (seed: number, loadMs = 1_000): Promise<Fixture> => {
   const golden = new GoldenJournal(SETTLED_MS);
-  const city = createCity({ seed, district: 5, journal: golden.add });
+  const city = createSimulation({ seed, district: 5, journal: golden.add });
   city.start();
   proposePlans(city, loadMs);
   await city.run(SETTLED_MS);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
   const leader = leaderOf(city) as string;
   return { city, golden, leader, others: city.ids.filter((id) => id !== leader) };
 };
 
 /** Asserts that the cluster converges again and commits a new entry by `untilMs`. */
-const expectSettled = async (city: City, untilMs: number) => {
+const expectSettled = async (city: Simulation, untilMs: number) => {
   const since = progressOf(city);
   await city.run(untilMs);
-  expect(whyNotConverged(city, since)).toBeUndefined();
+  expect(findConvergenceProblem(city, since)).toBeUndefined();
   expect(city.violations).toEqual([]);
 };
 
-const replicaOf = (city: City, id: string) => city.place(id).observed.replica() as Replica;
+const replicaOf = (city: Simulation, id: string) => city.place(id).observed.replica() as Replica;
 
 test('five nodes bootstrap a cluster, elect a leader, enrol and adopt a plan', async () => {
   const golden = new GoldenJournal();
-  const city = createCity({ seed: 21, district: 5, journal: golden.add });
+  const city = createSimulation({ seed: 21, district: 5, journal: golden.add });
   city.start();
   await city.run(SETTLED_MS);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
   expect(replicaOf(city, 'n1').state.plan?.intersections).toHaveLength(5);
   golden.expectGolden('founding', 'Five nodes found a group, elect a leader and adopt a plan');
 });
 
 test('a crashed leader is replaced and rejoins as a follower', async () => {
-  const { city, golden, leader } = await five(22);
+  const { city, golden, leader } = await startFiveNodes(22);
   city.kill(leader);
   await city.run(15_000);
   const next = leaderOf(city);
@@ -66,14 +66,14 @@ test('a crashed leader is replaced and rejoins as a follower', async () => {
 });
 
 test('when five nodes are partitioned into two and three, only the majority keeps committing', async () => {
-  const { city, golden, leader, others } = await five(23);
+  const { city, golden, leader, others } = await startFiveNodes(23);
   const two = [leader, others[0] as string].sort();
   const three = others.slice(1);
-  const before = lastCommitted(city);
+  const before = highestCommitIndex(city);
   city.partition([two, three]);
   await city.run(20_000);
   for (const id of three) expect(replicaOf(city, id).commit).toBeGreaterThan(before);
-  for (const id of two) expect(replicaOf(city, id).commit).toBeLessThan(lastCommitted(city));
+  for (const id of two) expect(replicaOf(city, id).commit).toBeLessThan(highestCommitIndex(city));
   expect(three).toContain(leaderOf(city));
   city.heal();
   await expectSettled(city, 32_000);
@@ -81,7 +81,7 @@ test('when five nodes are partitioned into two and three, only the majority keep
 });
 
 test('an isolated leader steps down, and does not disrupt the new leader when it rejoins', async () => {
-  const { city, golden, leader, others } = await five(24);
+  const { city, golden, leader, others } = await startFiveNodes(24);
   city.partition([[leader]]);
   await city.run(18_000);
   const next = leaderOf(city) as string;
@@ -96,12 +96,12 @@ test('an isolated leader steps down, and does not disrupt the new leader when it
 });
 
 test('a follower that is far behind receives a snapshot and the tail of the log', async () => {
-  const { city, golden, others } = await five(25, 50);
+  const { city, golden, others } = await startFiveNodes(25, 50);
   const late = others.at(-1) as string;
   city.kill(late);
-  const behind = lastCommitted(city);
+  const behind = highestCommitIndex(city);
   await city.run(28_000);
-  expect(lastCommitted(city)).toBeGreaterThan(behind + 300);
+  expect(highestCommitIndex(city)).toBeGreaterThan(behind + 300);
   city.restart(late);
   await expectSettled(city, 38_000);
   expect(replicaOf(city, late).base.index).toBeGreaterThan(behind);
@@ -110,12 +110,12 @@ test('a follower that is far behind receives a snapshot and the tail of the log'
 
 test('a new node joins and becomes a voter', async () => {
   const golden = new GoldenJournal(SETTLED_MS);
-  const district = { ...town(5), expect: 4 };
-  const city = createCity({ seed: 26, district, journal: golden.add });
+  const district = { ...createDistrict(5), expect: 4 };
+  const city = createSimulation({ seed: 26, district, journal: golden.add });
   city.start(['n1', 'n2', 'n3', 'n4']);
   proposePlans(city, 1_000);
   await city.run(SETTLED_MS);
-  expect(whyNotConverged(city)).toBeUndefined();
+  expect(findConvergenceProblem(city)).toBeUndefined();
   city.restart('n5');
   await expectSettled(city, 25_000);
   const { state } = replicaOf(city, 'n1');
@@ -125,7 +125,7 @@ test('a new node joins and becomes a voter', async () => {
 });
 
 test('a stopped leader transfers leadership and leaves the cluster', async () => {
-  const { city, golden, leader, others } = await five(27);
+  const { city, golden, leader, others } = await startFiveNodes(27);
   city.stop(leader);
   await expectSettled(city, 25_000);
   expect(city.running()).toEqual(others);
@@ -136,7 +136,7 @@ test('a stopped leader transfers leadership and leaves the cluster', async () =>
 });
 
 test('a node that lost its disk rejoins as a learner and becomes a voter again', async () => {
-  const { city, golden, others } = await five(28);
+  const { city, golden, others } = await startFiveNodes(28);
   const lost = others[1] as string;
   const store = city.place(lost).observed.store;
   city.kill(lost);
@@ -151,8 +151,8 @@ test('a node that lost its disk rejoins as a learner and becomes a voter again',
 
 test('two separately bootstrapped clusters merge soon after the partition heals', async () => {
   const golden = new GoldenJournal(SETTLED_MS);
-  const { expect: _, ...district } = town(5);
-  const city = createCity({ seed: 29, district, journal: golden.add });
+  const { expect: _, ...district } = createDistrict(5);
+  const city = createSimulation({ seed: 29, district, journal: golden.add });
   const [three, two] = [
     ['n1', 'n2', 'n3'],
     ['n4', 'n5'],

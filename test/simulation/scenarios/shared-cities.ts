@@ -2,28 +2,28 @@
  * Difficult scenarios for shared intersections: separate clusters, skewed clocks, preemption calls
  * during leader changes, and late greens.
  */
-import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type * as Cities from '../../../simulation/district/city.ts';
-import { sharedTown } from '../../../simulation/district/shared-town.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
-type CityModule = Pick<typeof Cities, 'createCity'>;
+type SimulationModule = Pick<typeof Cities, 'createCity'>;
 
 /**
  * Time by which new nodes show their first greens: the waiting period after joining has passed, and
  * rights of way have been granted.
  */
-export const LIT_MS = settlingMs(lan()) + 25_000;
+export const LIT_MS = computeSettlingTimeMs(lan()) + 25_000;
 const OFFSET_MS_MAX = 100_000_000;
 
 /**
  * Three of the four nodes of one intersection lose their disks and bootstrap their own cluster. The
  * other nodes of the district are unaware of that cluster.
  */
-export const separateGroups = async ({ createCity }: CityModule) => {
-  const { expect: _, ...district } = sharedTown([4, 4]);
+export const separateClusters = async ({ createSimulation: createCity }: SimulationModule) => {
+  const { expect: _, ...district } = createSharedDistrict([4, 4]);
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: lan().clockDriftPpmMax };
   const city = createCity({ seed: 63, district, clocks });
   city.start();
@@ -42,9 +42,9 @@ export const separateGroups = async ({ createCity }: CityModule) => {
  * misestimate the clock of a leader at the first by half of `ms`. The error has opposite signs on
  * the two streets.
  */
-export const skewClocks = async ({ createCity }: CityModule, ms: number) => {
+export const skewClocks = async ({ createSimulation: createCity }: SimulationModule, ms: number) => {
   const clockDriftPpmMax = 100;
-  const district = { ...sharedTown([4, 4]), timing: { ...lan(), clockDriftPpmMax } };
+  const district = { ...createSharedDistrict([4, 4]), timing: { ...lan(), clockDriftPpmMax } };
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: clockDriftPpmMax };
   const city = createCity({ seed: 64, district, clocks });
   for (const leader of ['n1e', 'n1n', 'n1s', 'n1w']) {
@@ -57,8 +57,8 @@ export const skewClocks = async ({ createCity }: CityModule, ms: number) => {
 };
 
 /** Sends a series of preemption calls and isolates the leader after each call. */
-export const callsAndLeaderChanges = async ({ createCity }: CityModule) => {
-  const city = createCity({ seed: 65, district: sharedTown([4]) });
+export const callsAndLeaderChanges = async ({ createSimulation: createCity }: SimulationModule) => {
+  const city = createCity({ seed: 65, district: createSharedDistrict([4]) });
   city.start();
   await city.run(LIT_MS);
   for (const group of ['E', 'N', 'W', 'S']) {
@@ -82,11 +82,11 @@ export const callsAndLeaderChanges = async ({ createCity }: CityModule) => {
  * green late, after the initial red. A preemption call for another signal group follows shortly
  * afterwards.
  */
-export const lateGreen = async ({ createCity }: CityModule) => {
+export const lateGreen = async ({ createSimulation: createCity }: SimulationModule) => {
   let lamps: Lamps = {};
   const city = createCity({
     seed: 66,
-    district: sharedTown([4]),
+    district: createSharedDistrict([4]),
     journal: (line) => {
       if (line.kind === 'lamps') lamps = line.lamps;
     },

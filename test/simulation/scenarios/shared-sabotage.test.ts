@@ -11,7 +11,7 @@
 import { afterAll, expect, test } from 'vitest';
 import type * as Cities from '../../../simulation/district/city.ts';
 import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
-import { callsAndLeaderChanges, lateGreen, separateGroups, skewClocks } from './shared-cities.ts';
+import { callsAndLeaderChanges, lateGreen, separateClusters, skewClocks } from './shared-cities.ts';
 
 const copies: Copy[] = [];
 afterAll(() => {
@@ -23,31 +23,31 @@ const sabotaged = (sabotage: Sabotage): Copy => {
   return copy;
 };
 
-type Run = (cityModule: typeof Cities) => Promise<Cities.City>;
+type Run = (cityModule: typeof Cities) => Promise<Cities.Simulation>;
 
-const ran = async ({ load }: Pick<Copy, 'load'>, run: Run): Promise<Cities.City> =>
+const runScenario = async ({ load }: Pick<Copy, 'load'>, run: Run): Promise<Cities.Simulation> =>
   run((await load('simulation/district/city.ts')) as typeof Cities);
 
 const apart: Run = async (cityModule) => {
-  const { city } = await separateGroups(cityModule);
+  const { city } = await separateClusters(cityModule);
   await city.run(city.now() + 60_000);
   return city;
 };
 /**
  * The clock error is half of the delay: just within the bound at 330 ms, and beyond it at 700 ms.
  */
-const slightly: Run = (cityModule) => skewClocks(cityModule, 330);
-const widely: Run = (cityModule) => skewClocks(cityModule, 700);
+const smallSkew: Run = (cityModule) => skewClocks(cityModule, 330);
+const largeSkew: Run = (cityModule) => skewClocks(cityModule, 700);
 
 test.each([
   ['preemption calls and leader changes', callsAndLeaderChanges],
   ['greens that are lit late', lateGreen],
-  ['clock errors within the bound', slightly],
-  ['clock errors beyond the bound', widely],
+  ['clock errors within the bound', smallSkew],
+  ['clock errors beyond the bound', largeSkew],
 ] as const)(
   'the unchanged machines violate no invariant with %s',
   async (_, run) => {
-    const { violations, invariants } = await ran(original, run);
+    const { violations, invariants } = await runScenario(original, run);
     expect(violations).toEqual([]);
     expect(invariants.streets.counts.greens).toBeGreaterThan(0);
   },
@@ -57,7 +57,7 @@ test.each([
 test.each<[string, Run, Sabotage, string[]]>([
   [
     'the clock error bound is ignored',
-    widely,
+    largeSkew,
     {
       file: 'machines/shared-intersection/granted-greens.ts',
       replace: 'boundMs(atMs) + lampBoundMs + MOVED_MS <= allowedMs;',
@@ -67,7 +67,7 @@ test.each<[string, Run, Sabotage, string[]]>([
   ],
   [
     'only one of the two clock error bounds is applied',
-    slightly,
+    smallSkew,
     {
       file: 'machines/replicated-state/right-of-way.ts',
       replace: 'const boundsMs = newest.clockBoundMs + own.clockBoundMs;',
@@ -130,7 +130,7 @@ test.each<[string, Run, Sabotage, string[]]>([
 ])(
   'the simulation detects the fault "%s"',
   async (_, run, sabotage, expected) => {
-    const { violations } = await ran(sabotaged(sabotage), run);
+    const { violations } = await runScenario(sabotaged(sabotage), run);
     expect(expected).toContain(violations[0]?.invariant);
   },
   120_000,

@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { drawSharers, sharedTown } from '../../../simulation/district/shared-town.ts';
+import { generateNodeCounts, createSharedDistrict } from '../../../simulation/district/shared-town.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 const MINUTES = 4;
@@ -16,8 +16,8 @@ const SEED =
 const runSeed = async (seed: number, nodes: number, apart: boolean) => {
   const run = { seed, nodes, durationMs: MINUTES * 60_000, faults: 'heavy' as const };
   const outcome = await simulate({ ...run, shared: true, apart });
-  const again = `greenwave simulate --seed ${seed} --nodes ${nodes} --minutes ${MINUTES} --faults heavy --shared${apart ? ' --apart' : ''}`;
-  expect(outcome.violations, again).toEqual([]);
+  const reproCommand = `greenwave simulate --seed ${seed} --nodes ${nodes} --minutes ${MINUTES} --faults heavy --shared${apart ? ' --apart' : ''}`;
+  expect(outcome.violations, reproCommand).toEqual([]);
   expect(outcome.intersectionHours).toBeGreaterThan(((nodes / 4) * MINUTES) / 60);
   expect(outcome.crashes).toBeGreaterThan(0);
 };
@@ -61,8 +61,8 @@ test.each<[number, boolean | 4, number]>([
 );
 
 test('a seed determines the number of nodes at each intersection, and every size occurs', () => {
-  const mixes = Array.from({ length: 30 }, (_, seed) => drawSharers(seed, 9));
-  expect(drawSharers(7, 9)).toEqual(drawSharers(7, 9));
+  const mixes = Array.from({ length: 30 }, (_, seed) => generateNodeCounts(seed, 9));
+  expect(generateNodeCounts(7, 9)).toEqual(generateNodeCounts(7, 9));
   for (const mix of mixes) expect(mix.reduce<number>((sum, one) => sum + one, 0)).toBe(9);
   expect(new Set(mixes.flat())).toEqual(new Set([2, 3, 4]));
 });
@@ -70,7 +70,7 @@ test('a seed determines the number of nodes at each intersection, and every size
 test.each([[[2, 3, 4]], [[4]], [[2, 2]]] as const)(
   'a generated district with intersections shared by %j nodes passes district file validation',
   (mix) => {
-    const result = checkDistrict(JSON.parse(JSON.stringify(sharedTown(mix))));
+    const result = checkDistrict(JSON.parse(JSON.stringify(createSharedDistrict(mix))));
     expect(result).toMatchObject({ district: { expect: mix.reduce<number>((a, b) => a + b, 0) } });
   },
 );

@@ -4,26 +4,26 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { settlingMs } from '../../../machines/replicated-state/right-of-way.ts';
-import { type GrantRights, tailMs } from '../../../machines/shared-intersection/grant.ts';
+import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
+import { type GrantCommand, tailMs } from '../../../machines/shared-intersection/grant.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
-import { type Sharers, sharedTown } from '../../../simulation/district/shared-town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-town.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
-import { LIT_MS, separateGroups } from './shared-cities.ts';
+import { LIT_MS, separateClusters } from './shared-cities.ts';
 
 const MINUTE_MS = 60_000;
 
-const shared = (mix: readonly Sharers[], seed: number): City => {
+const shared = (mix: readonly NodesPerIntersection[], seed: number): Simulation => {
   const clocks = { offsetMsMax: 100_000_000, driftPpmMax: lan().clockDriftPpmMax };
-  const city = createCity({ seed, district: sharedTown(mix), clocks });
+  const city = createSimulation({ seed, district: createSharedDistrict(mix), clocks });
   city.start();
   proposePlans(city, 3_000);
   return city;
 };
 
-const greensOf = (city: City) => city.invariants.streets.counts.greens;
+const greensOf = (city: Simulation) => city.invariants.streets.counts.greens;
 
 test('a leader failure at any time does not interrupt the greens of the surviving nodes', async () => {
   const city = shared([4, 4], 61);
@@ -46,7 +46,7 @@ test('a leader failure at any time does not interrupt the greens of the survivin
 
 test('new nodes show red until all rights of way of a previous cluster have expired', async () => {
   const city = shared([4], 62);
-  await city.run(settlingMs(lan()));
+  await city.run(computeSettlingTimeMs(lan()));
   expect(greensOf(city)).toBe(0);
   await city.run(LIT_MS);
   expect(greensOf(city)).toBeGreaterThan(0);
@@ -55,10 +55,10 @@ test('new nodes show red until all rights of way of a previous cluster have expi
 
 test('the first stage after flashing is lit for the whole of its right of way', async () => {
   const lit: { group: string; lamp: string; t: number }[] = [];
-  const grants: GrantRights[] = [];
-  const city = createCity({
+  const grants: GrantCommand[] = [];
+  const city = createSimulation({
     seed: 66,
-    district: sharedTown([4]),
+    district: createSharedDistrict([4]),
     journal: (line) => {
       if (line.kind === 'lamps') {
         const all = Object.entries(line.lamps).map(([group, lamp]) => ({ group, lamp, t: line.t }));
@@ -77,7 +77,7 @@ test('the first stage after flashing is lit for the whole of its right of way', 
     const amber = own.findIndex(({ lamp }, k) => k > green && lamp === 'amber');
     const rights = grants.flatMap(({ grants: all }) => all).filter((one) => one.group === group);
     const ends = rights.filter((one) => one.fromMs === fromMs).map(({ untilMs }) => untilMs);
-    const described = sharedTown([4]).intersections[0]?.groups.find(({ id }) => id === group);
+    const described = createSharedDistrict([4]).intersections[0]?.groups.find(({ id }) => id === group);
     const grantedMs = Math.max(...ends) - fromMs - tailMs(described as Group);
     const lastedMs = (own[amber]?.t ?? 0) - (own[green]?.t ?? 0);
     expect(Math.abs(lastedMs - grantedMs)).toBeLessThan(100);
@@ -89,12 +89,12 @@ test('two clusters never control the same intersection, even if one is unaware o
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  const { city, moved } = await separateGroups({ createCity });
+  const { city, moved } = await separateClusters({ createCity: createSimulation });
   // The old cluster first uses the rights of way that it has granted. The intersection is then not
   // served until the new cluster's waiting period ends.
   await city.run(city.now() + 20_000);
   const left = greensOf(city);
-  await city.run(city.now() + settlingMs(lan()) + 40_000);
+  await city.run(city.now() + computeSettlingTimeMs(lan()) + 40_000);
   expect(city.violations).toEqual([]);
   expect(greensOf(city)).toBeGreaterThan(left);
   city.heal();

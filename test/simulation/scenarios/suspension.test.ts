@@ -3,12 +3,12 @@
  * processes detect the suspension when they resume.
  */
 import { expect, test } from 'vitest';
-import { type City, createCity } from '../../../simulation/district/city.ts';
-import { sharedTown } from '../../../simulation/district/shared-town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
-import { whyNotConverged } from '../../../simulation/scenarios/convergence.ts';
+import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 
 test('a suspended clock and its timers resume from where they were paused', () => {
   const virtual = new VirtualClock();
@@ -46,10 +46,10 @@ test('a process on a suspended host receives its queued input only when the host
 test('a process detects the length of a suspension within 50 ms, or immediately if it checks', () => {
   const virtual = new VirtualClock();
   const clock = new HostClock(virtual);
-  const told: string[] = [];
+  const reported: string[] = [];
   const watch = (name: string) =>
     clock.watch(new EventLoop(clock), (byMs) =>
-      told.push(`${name} at ${virtual.now()} by ${byMs}`),
+      reported.push(`${name} at ${virtual.now()} by ${byMs}`),
     );
   watch('a');
   const hasty = watch('b');
@@ -59,10 +59,10 @@ test('a process detects the length of a suspension within 50 ms, or immediately 
   virtual.run(2_100);
   clock.resume(hasty.look);
   virtual.run(2_151);
-  expect(told).toEqual(['b at 2100 by 2000', expect.stringMatching(/^a at 2150\.\d+ by 2000$/)]);
+  expect(reported).toEqual(['b at 2100 by 2000', expect.stringMatching(/^a at 2150\.\d+ by 2000$/)]);
 });
 
-interface Word {
+interface RecordedEvent {
   readonly atMs: number;
   readonly node: string;
   readonly type: string;
@@ -72,29 +72,29 @@ interface Word {
  * Runs a simulation until it has converged, recording the messages, local events and greens of its
  * nodes.
  */
-const awake = async (shared: boolean) => {
-  const words: Word[] = [];
-  const district = shared ? sharedTown([4]) : town(4);
-  const city: City = createCity({
+const startConverged = async (shared: boolean) => {
+  const events: RecordedEvent[] = [];
+  const district = shared ? createSharedDistrict([4]) : createDistrict(4);
+  const city: Simulation = createSimulation({
     seed: 5,
     district,
     clocks: { offsetMsMax: 1e7, driftPpmMax: 100 },
     journal: (line) => {
       const { node } = line;
       const atMs = line.t;
-      if (line.kind === 'fact') words.push({ atMs, node, type: line.event.type });
-      if (line.kind === 'said') words.push({ atMs, node, type: line.type });
+      if (line.kind === 'fact') events.push({ atMs, node, type: line.event.type });
+      if (line.kind === 'said') events.push({ atMs, node, type: line.type });
       if (line.kind === 'lamps' && Object.values(line.lamps).includes('green')) {
-        words.push({ atMs, node, type: 'green' });
+        events.push({ atMs, node, type: 'green' });
       }
     },
   });
   city.start();
   await city.run(90_000);
-  return { city, words };
+  return { city, events };
 };
 
-const leaderOf = (city: City) => {
+const leaderOf = (city: Simulation) => {
   const leader = city.ids.find((id) => city.place(id).stateOf('election')?.value === 'leader');
   if (leader === undefined) throw new Error('no leader was elected');
   return leader;
@@ -106,16 +106,16 @@ test.each([
 ])(
   'a leader %s steps down after its host was suspended, sends no stale time, and rejoins',
   async (_, shared) => {
-    const { city, words } = await awake(shared);
+    const { city, events } = await startConverged(shared);
     const leader = leaderOf(city);
     const from = city.now();
     city.suspend(leader, 800);
     await city.run(from + 30_000);
     expect(city.violations).toEqual([]);
-    const after = words.filter(
+    const after = events.filter(
       ({ atMs, node }) => node === leader && atMs >= Math.floor(from + 800),
     );
-    const of = (type: string) => after.filter((word) => word.type === type);
+    const of = (type: string) => after.filter((event) => event.type === type);
     expect(of('clock.jumped')).toHaveLength(1);
     expect(of('clock.jumped')[0]?.atMs).toBeLessThanOrEqual(from + 851);
     const voided = after.findIndex(({ type }) => type === 'timekeeper.voided');
@@ -123,14 +123,14 @@ test.each([
     expect(voided).toBeGreaterThanOrEqual(0);
     expect(firstTimeResponse === -1 || firstTimeResponse > voided).toBe(true);
     expect(of('election.lost').length).toBeGreaterThan(0);
-    expect(whyNotConverged(city)).toBeUndefined();
+    expect(findConvergenceProblem(city)).toBeUndefined();
   },
 );
 
 test('no two greens conflict while the hosts of a shared intersection are suspended in turn', {
   tags: 'long',
 }, async () => {
-  const { city, words } = await awake(true);
+  const { city, events } = await startConverged(true);
   const draw = city.random('sleep');
   for (let turn = 0; turn < 60 && city.violations.length === 0; turn += 1) {
     city.suspend(draw.pick(city.ids), draw.between(10, 6_000));
@@ -138,5 +138,5 @@ test('no two greens conflict while the hosts of a shared intersection are suspen
   }
   expect(city.violations).toEqual([]);
   // Lamps that stay red would satisfy the invariants trivially.
-  expect(words.filter(({ type }) => type === 'green').length).toBeGreaterThan(20);
+  expect(events.filter(({ type }) => type === 'green').length).toBeGreaterThan(20);
 });

@@ -5,7 +5,7 @@
 import { expect, type TestContext, test } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { concerns } from '../../../machines/node.ts';
-import { type CityOptions, createCity } from '../../../simulation/district/city.ts';
+import { type SimulationOptions, createSimulation } from '../../../simulation/district/city.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { compileCopy, compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
 import { isCompiled } from '../../../simulation/stepper/compiled-machine.ts';
@@ -15,8 +15,8 @@ const names = Object.keys(concerns) as (keyof typeof concerns)[];
 const usesStepper = ({ task }: TestContext): boolean => task.file.projectName !== 'reference';
 
 /** Returns the machines that a simulated node is running. */
-const runningMachines = async (options: Partial<CityOptions>): Promise<AnyStateMachine[]> => {
-  const city = createCity({ seed: 1, district: 1, ...options });
+const runningMachines = async (options: Partial<SimulationOptions>): Promise<AnyStateMachine[]> => {
+  const city = createSimulation({ seed: 1, district: 1, ...options });
   city.start();
   await city.run(1_000);
   return names.map((name) => (city.place('n1').stateOf(name) as AnyMachineSnapshot).machine);

@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
-import { random } from '../../../simulation/district/random.ts';
+import { createRandom } from '../../../simulation/district/random.ts';
 import { type Comparison, compareSteps } from './both-ways.ts';
-import { drawMachine, EVENTS } from './random-machines.ts';
+import { generateMachine, EVENTS } from './random-machines.ts';
 
 const MACHINES = 150;
 const EVENTS_EACH = 30;
@@ -15,9 +15,9 @@ test(`${MACHINES} random machines each handle ${EVENTS_EACH} events exactly as X
   const comparison: Comparison = { steps: 0, differences: [] };
   const states = new Set<string>();
   for (let seed = 1; seed <= MACHINES; seed += 1) {
-    const draw = random(seed, 'machine');
+    const draw = createRandom(seed, 'machine');
     const clock = new SimulatedClock();
-    const actor = createActor(compareSteps(drawMachine(draw), comparison), { clock });
+    const actor = createActor(compareSteps(generateMachine(draw), comparison), { clock });
     actor.subscribe({ error: () => {} });
     actor.start();
     for (let k = 0; k < EVENTS_EACH && actor.getSnapshot().status === 'active'; k += 1) {

@@ -19,7 +19,7 @@ import type { Random } from '../../../simulation/district/random.ts';
 interface Context {
   readonly count: number;
 }
-interface Given {
+interface ActionArgs {
   readonly context: Context;
   readonly event: { readonly type: string };
 }
@@ -27,15 +27,15 @@ interface Given {
 /** The event types that are sent to the machines. The last type has no transition of its own. */
 export const EVENTS = ['a', 'b', 'b.more', 'b.more.still', 'raised', 'unheard'] as const;
 const DESCRIPTORS = ['a', 'b', 'b.*', 'b.more', 'raised', '*'];
-const DEEPEST = 3;
+const DEPTH_MAX = 3;
 /** Iteration limit. A random machine may loop forever, and both interpreters must then throw. */
 const ROUNDS_MAX = 20;
 
-interface Drawn {
+interface StateConfig {
   type?: 'parallel';
   id: string;
   initial?: string;
-  states?: Record<string, Drawn>;
+  states?: Record<string, StateConfig>;
   on?: unknown;
   entry?: unknown;
   exit?: unknown;
@@ -44,14 +44,14 @@ interface Drawn {
   after?: unknown;
 }
 
-const isMultiple = ({ context }: Given, { of }: { of: number }) => context.count % of === 0;
+const isMultiple = ({ context }: ActionArgs, { of }: { of: number }) => context.count % of === 0;
 
-export const drawMachine = (draw: Random): AnyStateMachine => {
-  const all: Drawn[] = [];
-  const skeleton = (depth: number): Drawn => {
-    const state: Drawn = { id: `s${all.length}` };
+export const generateMachine = (draw: Random): AnyStateMachine => {
+  const all: StateConfig[] = [];
+  const skeleton = (depth: number): StateConfig => {
+    const state: StateConfig = { id: `s${all.length}` };
     all.push(state);
-    if (depth > 0 && (depth === DEEPEST || !draw.chance(0.6))) return state;
+    if (depth > 0 && (depth === DEPTH_MAX || !draw.chance(0.6))) return state;
     const keys = ['x', 'y', 'z'].slice(0, 2 + draw.below(2));
     state.states = Object.fromEntries(keys.map((key) => [key, skeleton(depth + 1)]));
     if (draw.chance(0.35)) state.type = 'parallel';
@@ -77,8 +77,8 @@ export const drawMachine = (draw: Random): AnyStateMachine => {
     draw.pick([
       ...(mayRaise ? [() => raise({ type: 'raised' } as never), () => 'several'] : []),
       () => 'add',
-      () => ({ type: 'note', params: ({ context }: Given) => ({ seen: context.count }) }),
-      () => assign({ count: ({ context }: Given) => context.count + 2 } as never),
+      () => ({ type: 'note', params: ({ context }: ActionArgs) => ({ seen: context.count }) }),
+      () => assign({ count: ({ context }: ActionArgs) => context.count + 2 } as never),
       () => emit({ type: 'emitted', by: draw.below(100) } as never),
       () =>
         raise({ type: 'unheard' } as never, { id: 'later', delay: 1e6 + draw.below(9) } as never),
@@ -96,9 +96,9 @@ export const drawMachine = (draw: Random): AnyStateMachine => {
     actions: actions(descriptor.startsWith('b')),
   });
   for (const state of all) {
-    const heard = DESCRIPTORS.filter(() => draw.chance(0.3));
+    const handled = DESCRIPTORS.filter(() => draw.chance(0.3));
     state.on = Object.fromEntries(
-      heard.map((name) => [
+      handled.map((name) => [
         name,
         draw.chance(0.1) ? undefined : [transition(name), transition(name)],
       ]),
@@ -112,7 +112,7 @@ export const drawMachine = (draw: Random): AnyStateMachine => {
   return createMachine(
     { ...root, context: { count: 0 }, options: { maxIterations: ROUNDS_MAX } } as never,
     {
-      guards: { isMultiple, isOdd: ({ context }: Given) => context.count % 2 === 1 },
+      guards: { isMultiple, isOdd: ({ context }: ActionArgs) => context.count % 2 === 1 },
       actions: {
         add: assign(({ context }) => ({ count: (context as Context).count + 1 })),
         several: enqueueActions(({ context, enqueue, check }) => {

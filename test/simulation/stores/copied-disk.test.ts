@@ -7,7 +7,7 @@
 import { expect, test } from 'vitest';
 import { createNode, type GreenwaveNode } from '../../../actors/node.ts';
 import type { Store } from '../../../actors/storage.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
 const COPY = 'copy';
@@ -18,12 +18,12 @@ const MET_MS = 15_000;
 
 /** Runs a copy of a node's disk on a separate host. */
 class CopiedNode {
-  readonly #city: City;
+  readonly #city: Simulation;
   readonly #id: string;
   readonly #store: Store;
   #node: GreenwaveNode | undefined;
 
-  constructor(city: City, id: string) {
+  constructor(city: Simulation, id: string) {
     this.#city = city;
     this.#id = id;
     const { disk } = city.place(id);
@@ -66,59 +66,59 @@ class CopiedNode {
   }
 }
 
-const isOver = (city: City, id: string) =>
+const isOver = (city: Simulation, id: string) =>
   city.place(id).stateOf('membership')?.value === 'duplicate';
 
-const begin = async (seed: number, isLeader: boolean) => {
-  const city = createCity({ seed, district: 3 });
+const setUp = async (seed: number, isLeader: boolean) => {
+  const city = createSimulation({ seed, district: 3 });
   city.start();
   await city.run(STARTED_MS);
   const leader = leaderOf(city);
   const id = city.ids.find((other) => (other === leader) === isLeader) as string;
   return { city, id, copy: new CopiedNode(city, id) };
 };
-const pass = (city: City, ms: number) => city.run(city.now() + ms);
+const advance = (city: Simulation, ms: number) => city.run(city.now() + ms);
 
 /** Pairs of a seed and whether the copied node is the leader. */
-const CITIES = [1, 2].flatMap((seed) => [true, false].map((leads) => [seed, leads] as const));
+const CASES = [1, 2].flatMap((seed) => [true, false].map((leads) => [seed, leads] as const));
 
-test.each(CITIES)(
+test.each(CASES)(
   'a copy that starts while its original is running stops: seed %d, leader: %s',
   async (seed, leads) => {
-    const { city, id, copy } = await begin(seed, leads);
+    const { city, id, copy } = await setUp(seed, leads);
     copy.start();
-    await pass(city, MET_MS);
+    await advance(city, MET_MS);
     expect([copy.isOver, isOver(city, id)]).toEqual([true, false]);
     expect(city.counts.outbids).toBe(0);
     expect(city.violations).toEqual([]);
   },
 );
 
-test.each(CITIES)(
+test.each(CASES)(
   'a copy that started in isolation stops when it discovers the original: seed %d, leader: %s',
   async (seed, leads) => {
-    const { city, id, copy } = await begin(seed, leads);
+    const { city, id, copy } = await setUp(seed, leads);
     city.partition([[COPY]]);
     copy.start();
-    await pass(city, 10_000);
+    await advance(city, 10_000);
     expect(copy.isOver).toBe(false);
     city.heal();
-    await pass(city, MET_MS);
+    await advance(city, MET_MS);
     expect([copy.isOver, isOver(city, id)]).toEqual([true, false]);
     expect(city.violations).toEqual([]);
   },
 );
 
-test.each(CITIES)(
+test.each(CASES)(
   'an isolated original stops when it discovers the copy that replaced it: seed %d, leader: %s',
   async (seed, leads) => {
-    const { city, id, copy } = await begin(seed, leads);
+    const { city, id, copy } = await setUp(seed, leads);
     city.partition([[id]]);
-    await pass(city, 5_000);
+    await advance(city, 5_000);
     copy.start();
-    await pass(city, 10_000);
+    await advance(city, 10_000);
     city.heal();
-    await pass(city, MET_MS);
+    await advance(city, MET_MS);
     expect([copy.isOver, isOver(city, id)]).toEqual([false, true]);
     expect(city.violations).toEqual([]);
   },
@@ -127,13 +127,13 @@ test.each(CITIES)(
 test.each([0, 100, 250, 400, 600, 2_000])(
   'exactly one node keeps running if the original restarts %d ms after its copy starts',
   async (laterMs) => {
-    const { city, id, copy } = await begin(4, false);
+    const { city, id, copy } = await setUp(4, false);
     city.kill(id);
-    await pass(city, 500);
+    await advance(city, 500);
     copy.start();
-    await pass(city, laterMs);
+    await advance(city, laterMs);
     city.restart(id);
-    await pass(city, MET_MS);
+    await advance(city, MET_MS);
     expect([copy.isOver, isOver(city, id)].sort()).toEqual([false, true]);
     expect(city.violations).toEqual([]);
   },

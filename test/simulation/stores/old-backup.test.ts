@@ -6,11 +6,11 @@
 import { expect, test } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 /** Advances virtual time, ignoring the invariant violations that the lost entries cause. */
-const runOn = async (city: City, ms: number): Promise<void> => {
+const runDespiteViolations = async (city: Simulation, ms: number): Promise<void> => {
   const untilMs = city.now() + ms;
   do {
     city.violations.splice(0);
@@ -19,18 +19,18 @@ const runOn = async (city: City, ms: number): Promise<void> => {
 };
 
 /** Reverts a disk to the state in which its log ended at `index`. */
-const putBack = (city: City, id: string, index: number): void => {
+const restoreBackup = (city: Simulation, id: string, index: number): void => {
   const { disk } = city.place(id);
   const lost = Array.from({ length: disk.lastIndex() - index }, (_, k) => logKey(index + 1 + k));
   disk.lie(['vote', ...lost]);
 };
 
-const commitOf = (city: City, id: string) => city.place(id).observed.replica()?.commit as number;
+const commitOf = (city: Simulation, id: string) => city.place(id).observed.replica()?.commit as number;
 
 /** Starts a simulation. `reports` returns the nodes' reports of lost entries from the journal. */
-const begin = async (seed: number, nodes: number) => {
+const setUp = async (seed: number, nodes: number) => {
   const lines: JournalLine[] = [];
-  const city = createCity({ seed, district: nodes, journal: (line) => lines.push(line) });
+  const city = createSimulation({ seed, district: nodes, journal: (line) => lines.push(line) });
   city.start();
   proposePlans(city, 2_000);
   await city.run(30_000);
@@ -59,24 +59,24 @@ const lost = (leader: string, node: string, index: number) =>
     );
 
 /** Asserts that the leader keeps committing entries. */
-const expectProgress = async (city: City): Promise<void> => {
+const expectProgress = async (city: Simulation): Promise<void> => {
   const leader = leaderOf(city) as string;
   const before = commitOf(city, leader);
-  await runOn(city, 10_000);
+  await runDespiteViolations(city, 10_000);
   expect(commitOf(city, leader)).toBeGreaterThan(before);
 };
 
 test.each(SEEDS)(
   'lost entries are reported when the only voter restarts with an old store: seed %d',
   async (seed) => {
-    const { city, reports } = await begin(seed, 2);
+    const { city, reports } = await setUp(seed, 2);
     city.kill('n1');
-    await runOn(city, 5_000);
+    await runDespiteViolations(city, 5_000);
     const last = commitOf(city, 'n2');
-    putBack(city, 'n1', 4);
+    restoreBackup(city, 'n1', 4);
     expect(reports()).toEqual([]);
     city.restart('n1');
-    await runOn(city, 10_000);
+    await runDespiteViolations(city, 10_000);
     expect(reports().sort()).toEqual(lost('n1', 'n2', last));
     await expectProgress(city);
   },
@@ -85,19 +85,19 @@ test.each(SEEDS)(
 test.each(SEEDS)(
   'lost entries are reported when a majority restarts with old stores: seed %d',
   async (seed) => {
-    const { city, reports } = await begin(seed, 3);
+    const { city, reports } = await setUp(seed, 3);
     const [cutOff, ...others] = city.ids as [string, string, string];
     const last = commitOf(city, cutOff);
     city.partition([[cutOff]]);
     for (const id of others) city.kill(id);
-    await runOn(city, 100);
-    for (const id of others) putBack(city, id, 5);
+    await runDespiteViolations(city, 100);
+    for (const id of others) restoreBackup(city, id, 5);
     for (const id of others) city.restart(id);
-    await runOn(city, 5_000);
+    await runDespiteViolations(city, 5_000);
     expect(reports()).toEqual([]);
     const leader = leaderOf(city) as string;
     city.heal();
-    await runOn(city, 5_000);
+    await runDespiteViolations(city, 5_000);
     expect(reports().sort()).toEqual(lost(leader, cutOff, last));
     await expectProgress(city);
   },

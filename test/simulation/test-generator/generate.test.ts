@@ -88,8 +88,8 @@ describe('an element that the generated tests do not cover', () => {
 
   test('may have a reason, which is reported as unnecessary once the element is covered', () => {
     const unreachable = { open: 'no coins are inserted' };
-    const { coverage: told } = generatePaths('turnstile', turnstile, { ...poor, unreachable });
-    expect(told.uncovered.find(({ name }) => name === 'open')?.reason).toBe(
+    const { coverage: explained } = generatePaths('turnstile', turnstile, { ...poor, unreachable });
+    expect(explained.uncovered.find(({ name }) => name === 'open')?.reason).toBe(
       'no coins are inserted',
     );
     const { coverage: full } = generatePaths('turnstile', turnstile, {
@@ -117,9 +117,9 @@ test('exploration does not continue after a step that throws', () => {
 
 test('a generated test file extracts a long, repeated value into a constant', () => {
   const timing = Object.fromEntries(Array.from({ length: 20 }, (_, k) => [`field${k}`, k]));
-  const words = { starts: { a: { timing }, b: { timing } }, events: {} };
+  const examples = { starts: { a: { timing }, b: { timing } }, events: {} };
   const text = sourceOf(
-    { words, situations: [], steps: 0, counts: {} },
+    { words: examples, situations: [], steps: 0, counts: {} },
     {
       machine: 'm',
       exported: 'm',

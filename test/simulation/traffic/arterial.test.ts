@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { conflictsOf, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
-import { litBy } from '../../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 
 const district = readDistrict(
@@ -66,7 +66,7 @@ describe('the arterial', () => {
     for (const intersection of district.intersections) {
       const table = conflictsOf(intersection);
       for (const stage of intersection.stages) {
-        const lit = litBy(stage);
+        const lit = greenGroupsOf(stage);
         const isPermissive = (id: string) => stage.permissive?.includes(id) ?? false;
         for (const a of lit) {
           for (const b of lit) {
@@ -79,7 +79,7 @@ describe('the arterial', () => {
           }
         }
       }
-      const served = new Set(intersection.stages.flatMap(litBy));
+      const served = new Set(intersection.stages.flatMap(greenGroupsOf));
       expect(served.size).toBe(intersection.groups.length);
     }
   });

@@ -4,28 +4,28 @@ import type { Intersection, Link } from '../../../protocol/district/district.ts'
 import { lan } from '../../../protocol/district/timing.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { random } from '../../../simulation/district/random.ts';
-import { group, town } from '../../../simulation/district/town.ts';
+import { createRandom } from '../../../simulation/district/random.ts';
+import { createSignalGroup, createDistrict } from '../../../simulation/district/town.ts';
 import { QueueModel } from '../../../simulation/traffic/queue-model.ts';
-import type { Passing } from '../../../simulation/traffic/vehicle.ts';
+import type { StopLineCrossing } from '../../../simulation/traffic/vehicle.ts';
 import { type FixedLamps, fixedLamps } from './fixed-lamps.ts';
 
-export const shipped = (name: 'arterial' | 'shared'): District =>
+export const readBundledDistrict = (name: 'arterial' | 'shared'): District =>
   readDistrict(fileURLToPath(new URL(`../../../districts/${name}.json`, import.meta.url)));
 
 /** Creates a west-to-east street through `count` intersections, without side streets. */
 export const street = (count: number, lengthM = 150): District => {
-  const places = Array.from({ length: count }, (_, k) => k);
+  const indices = Array.from({ length: count }, (_, k) => k);
   return {
-    ...town(count),
-    intersections: places.map(
+    ...createDistrict(count),
+    intersections: indices.map(
       (k): Intersection => ({
         id: `x${k}`,
         node: `n${k}`,
         position: [k * lengthM, 0],
         groups: [
           {
-            ...group('W-s'),
+            ...createSignalGroup('W-s'),
             movements: [{ link: 0, from: `x${k}.W`, to: `x${k}.E`, direction: 's' }],
           },
         ],
@@ -34,32 +34,32 @@ export const street = (count: number, lengthM = 150): District => {
         stages: [{ id: 'we', green: ['W-s'] }],
       }),
     ),
-    links: places
+    links: indices
       .slice(1)
       .map((k): Link => ({ from: `x${k - 1}`, to: `x${k}`, lengthM, speedMps: 15 })),
     timing: lan(),
   };
 };
 
-export interface Drive {
+export interface TrafficRunOptions {
   readonly district: District;
   readonly seed?: number;
   readonly perHour?: number;
   readonly greenMs?: number;
 }
 
-export interface Driven {
+export interface TrafficRun {
   readonly model: QueueModel;
   readonly lamps: ReadonlyMap<string, FixedLamps>;
   /**
    * Runs the model for `seconds`. After each second, calls `each` with the vehicles that passed a
    * stop line.
    */
-  run(seconds: number, each?: (passings: readonly Passing[]) => void): void;
+  run(seconds: number, each?: (passings: readonly StopLineCrossing[]) => void): void;
 }
 
 /** Sets up a queue model of a district with fixed-time lamps, which can run for up to two hours. */
-export const driven = ({ district, seed = 1, perHour, greenMs = 12_000 }: Drive): Driven => {
+export const createTrafficRun = ({ district, seed = 1, perHour, greenMs = 12_000 }: TrafficRunOptions): TrafficRun => {
   const model = modelOf({ district, seed, ...(perHour !== undefined && { perHour }) });
   const [plan] = district.plans;
   const lamps = new Map(
@@ -77,7 +77,7 @@ export const driven = ({ district, seed = 1, perHour, greenMs = 12_000 }: Drive)
         for (const [id, { changes }] of lamps) {
           let next = shown.get(id) ?? 0;
           for (let one = changes[next]; one && one.atMs <= model.nowMs; one = changes[next]) {
-            model.show(id, one.lamps, one.atMs);
+            model.setLamps(id, one.lamps, one.atMs);
             next += 1;
           }
           shown.set(id, next);
@@ -89,8 +89,8 @@ export const driven = ({ district, seed = 1, perHour, greenMs = 12_000 }: Drive)
   };
 };
 
-export const modelOf = ({ district, seed = 1, perHour }: Omit<Drive, 'greenMs'>): QueueModel => {
+export const modelOf = ({ district, seed = 1, perHour }: Omit<TrafficRunOptions, 'greenMs'>): QueueModel => {
   const { intersections, links, plans } = district;
-  const chance = (name: string) => random(seed, name).next;
-  return new QueueModel({ intersections, links, plans, chance, perHour, startMs: 0 });
+  const chance = (name: string) => createRandom(seed, name).next;
+  return new QueueModel({ intersections, links, plans, random: chance, perHour, startMs: 0 });
 };

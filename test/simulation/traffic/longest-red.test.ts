@@ -4,25 +4,25 @@
  */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import { type Approaching, LongestRed } from '../../../simulation/traffic/longest-red.ts';
-import { PeopleWaits } from '../../../simulation/traffic/people-waits.ts';
+import { type RoadUser, RedWaitTracker } from '../../../simulation/traffic/longest-red.ts';
+import { PedestrianWaits } from '../../../simulation/traffic/people-waits.ts';
 
-const at = (who: string, stands = true, group = 'a'): Approaching => ({
-  who,
+const at = (who: string, isStopped = true, group = 'a'): RoadUser => ({
+  id: who,
   intersection: 'x',
   group,
-  stands,
+  isStopped,
 });
 
 /** Observes the road users for `seconds` while signal group `a` shows `lamp`. */
-const pass = (reds: LongestRed, seconds: number, lamp: Lamp, ...present: Approaching[]) => {
+const pass = (reds: RedWaitTracker, seconds: number, lamp: Lamp, ...present: RoadUser[]) => {
   for (let second = 0; second < seconds; second += 1) {
     reds.observe(present, () => ({ a: lamp, b: 'red' }), 1);
   }
 };
 
 test('the longest red is the longest time without green while a road user is waiting', () => {
-  const reds = new LongestRed();
+  const reds = new RedWaitTracker();
   pass(reds, 30, 'red');
   pass(reds, 10, 'red', at('one'));
   pass(reds, 5, 'amber', at('other'));
@@ -35,7 +35,7 @@ test('the longest red is the longest time without green while a road user is wai
 });
 
 test('a road user who stops at a second red of the same signal counts as waiting in line, once', () => {
-  const reds = new LongestRed();
+  const reds = new RedWaitTracker();
   const queue = [at('first'), at('last')] as const;
   pass(reds, 20, 'red', ...queue);
   pass(reds, 10, 'green', at('last', false));
@@ -48,7 +48,7 @@ test('a road user who stops at a second red of the same signal counts as waiting
 });
 
 test('a later trip past the same signal counts as a separate wait', () => {
-  const reds = new LongestRed();
+  const reds = new RedWaitTracker();
   pass(reds, 20, 'red', at('bus'));
   pass(reds, 20, 'green');
   pass(reds, 20, 'red', at('bus'));
@@ -56,7 +56,7 @@ test('a later trip past the same signal counts as a separate wait', () => {
 });
 
 test('a pedestrian’s wait restarts at each crossing, and all waits add up to the total', () => {
-  const waits = new PeopleWaits();
+  const waits = new PedestrianWaits();
   const person = { person: 'p', intersection: 'x' };
   for (let second = 0; second < 30; second += 1) {
     waits.observe([{ ...person, group: second < 20 ? 'a' : 'b' }], 1);

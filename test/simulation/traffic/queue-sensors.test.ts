@@ -2,41 +2,41 @@
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
 import {
-  type Read,
-  readSchema,
+  type SensorFrame,
+  sensorFrameSchema,
   SENSING,
   type Sensing,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import { QueueSensors } from '../../../simulation/traffic/queue-sensors.ts';
-import { driven, shipped } from './driven-districts.ts';
+import { createTrafficRun, readBundledDistrict } from './driven-districts.ts';
 
-const district = shipped('arterial');
-const isRead = Compile(readSchema);
+const district = readBundledDistrict('arterial');
+const isRead = Compile(sensorFrameSchema);
 
 /** Runs the model for `seconds` and returns the readings of all intersections for each second. */
 const readings = (sensing: Sensing, seconds: number) => {
-  const { model, run } = driven({ district, perHour: 3000 });
+  const { model, run } = createTrafficRun({ district, perHour: 3000 });
   const sensors = new QueueSensors(model, sensing);
-  const said: Map<string, Read>[] = [];
+  const frames: Map<string, SensorFrame>[] = [];
   let passed = 0;
   run(seconds, (passings) => {
     passed += passings.length;
-    said.push(sensors.read(passings));
+    frames.push(sensors.read(passings));
   });
-  return { model, said, passed };
+  return { model, frames, passed };
 };
 
 test.each(SENSING)('readings of %s match the schema at every intersection', (sensing) => {
-  const { said } = readings(sensing, 60);
-  for (const reads of said) {
+  const { frames } = readings(sensing, 60);
+  for (const reads of frames) {
     expect([...reads.keys()].sort()).toEqual(district.intersections.map(({ id }) => id).sort());
     for (const read of reads.values()) expect(isRead.Check(read)).toBe(true);
   }
 });
 
 test('loops at the stop lines count each passing vehicle once', () => {
-  const { said, passed } = readings('loops', 300);
-  const counts = said.flatMap((reads) =>
+  const { frames, passed } = readings('loops', 300);
+  const counts = frames.flatMap((reads) =>
     [...reads.values()].flatMap(({ readings: all }) =>
       all.map((one) => (one.kind === 'loop' && one.place === 'stopLine' ? one.passed : 0)),
     ),
@@ -46,10 +46,10 @@ test('loops at the stop lines count each passing vehicle once', () => {
 });
 
 test('on and off edges of each loop alternate, and each passing vehicle causes both', () => {
-  const { said, passed } = readings('loops', 300);
+  const { frames, passed } = readings('loops', 300);
   const on = new Map<string, number>();
   let left = 0;
-  for (const reads of said) {
+  for (const reads of frames) {
     for (const { edges = [] } of reads.values()) {
       for (const { loop, isOn, agoS } of edges) {
         expect(agoS).toBeGreaterThanOrEqual(0);
@@ -66,15 +66,15 @@ test('on and off edges of each loop alternate, and each passing vehicle causes b
 
 test('lane and vehicle readings report the same vehicles, all within 200 m', () => {
   const count = (sensing: Sensing) => {
-    const last = readings(sensing, 150).said.at(-1) ?? new Map<string, Read>();
+    const last = readings(sensing, 150).frames.at(-1) ?? new Map<string, SensorFrame>();
     return [...last].map(([id, { readings: all }]) => [
       id,
       all.reduce((sum, one) => sum + (one.kind === 'lane' ? one.vehicles : 1), 0),
     ]);
   };
   expect(count('lanes')).toEqual(count('vehicles'));
-  const { said } = readings('vehicles', 150);
-  const far = said.flatMap((reads) => [...reads.values()].flatMap((read) => read.readings));
+  const { frames } = readings('vehicles', 150);
+  const far = frames.flatMap((reads) => [...reads.values()].flatMap((read) => read.readings));
   for (const one of far) {
     if (one.kind === 'vehicle') expect(one.distanceM).toBeLessThanOrEqual(200);
   }

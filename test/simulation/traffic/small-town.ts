@@ -12,7 +12,7 @@ import { findSumo, hasSumo } from '../../../integrations/sumo/program.ts';
 export const isInstalled = hasSumo('sumo', process.env) && hasSumo('netconvert', process.env);
 
 /** Warns that the named tests are skipped if SUMO is not installed. */
-export const tellSumoLeftOut = (what: string): void => {
+export const warnIfSumoMissing = (what: string): void => {
   if (!isInstalled) {
     console.warn(`skipped because SUMO is not installed (Debian: apt-get install sumo): ${what}`);
   }
@@ -78,7 +78,7 @@ export const makeSmallTown = (): SmallTown => {
 };
 
 /** True if a process with this id exists. */
-export const lives = (pid: number): boolean => {
+export const isProcessAlive = (pid: number): boolean => {
   try {
     process.kill(pid, 0);
     return true;

@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mutant, randomFrom } from '../../../tools/fuzz/byte-mutator.ts';
-import { targets } from '../../../tools/fuzz/fuzz-targets.ts';
+import { mutateInput, createRandom } from '../../../tools/fuzz/byte-mutator.ts';
+import { fuzzTargets } from '../../../tools/fuzz/fuzz-targets.ts';
 
 const SEED = 20_261;
 /** Number of inputs generated from each seed. */
@@ -29,7 +29,7 @@ const RUNS: Record<string, number> = {
 };
 
 const folder = fileURLToPath(new URL('./corpus/', import.meta.url));
-const keptOf = (name: string): Uint8Array[] => {
+const readSavedCorpus = (name: string): Uint8Array[] => {
   const path = join(folder, name);
   return existsSync(path)
     ? readdirSync(path)
@@ -39,20 +39,20 @@ const keptOf = (name: string): Uint8Array[] => {
 };
 
 test('there are at least a million inputs', () => {
-  expect(Object.keys(RUNS)).toEqual(targets.map(({ name }) => name));
+  expect(Object.keys(RUNS)).toEqual(fuzzTargets.map(({ name }) => name));
   const all = Object.values(RUNS).reduce((sum, runs) => sum + runs * CASES, 0);
   expect(all).toBeGreaterThanOrEqual(1_000_000);
 });
 
-test.each(targets)(
+test.each(fuzzTargets)(
   '$name: every input is either parsed or rejected',
   (target) => {
-    const corpus = [...target.corpus, ...keptOf(target.name)];
+    const corpus = [...target.corpus, ...readSavedCorpus(target.name)];
     for (const bytes of corpus) target.run(bytes);
     fc.assert(
       fc.property(fc.integer(), (seed) => {
-        const random = randomFrom(seed);
-        for (let k = 0; k < CASES; k += 1) target.run(mutant(random, corpus));
+        const random = createRandom(seed);
+        for (let k = 0; k < CASES; k += 1) target.run(mutateInput(random, corpus));
       }),
       { seed: SEED, numRuns: RUNS[target.name] ?? 0 },
     );

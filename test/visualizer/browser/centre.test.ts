@@ -7,31 +7,31 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
 import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import { SimulatedCity } from '../../../tools/bench/city/simulated-city.ts';
-import { freePorts } from '../../../tools/bench/processes/scratch.ts';
+import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { hasNats } from '../../e2e/city/nats.ts';
-import { Bench } from '../../e2e/processes.ts';
+import { Sandbox } from '../../e2e/processes.ts';
 import { event, summary } from '../../integrations/nats/centre/told.ts';
-import { open, Stage } from './chromium.ts';
+import { open, BrowserFixture } from './chromium.ts';
 
 const DISTRICTS = 7;
 const INTERSECTIONS = 42;
 
-const stage = new Stage();
-const bench = new Bench();
-const isThere = hasNats('the web UI of the control centre');
+const fixture = new BrowserFixture();
+const sandbox = new Sandbox();
+const isNatsInstalled = hasNats('the web UI of the control centre');
 let server: NatsServer;
 let connection: NatsConnection;
 let city: SimulatedCity;
 let url: string;
 
 beforeAll(async () => {
-  if (!isThere) return;
-  const [port = 0] = await freePorts(1);
-  server = new NatsServer(port, bench.folder);
+  if (!isNatsInstalled) return;
+  const [port = 0] = await findFreePorts(1);
+  server = new NatsServer(port, sandbox.folder);
   await server.start();
   connection = await connect({ servers: server.url });
   const options = ['--nats', server.url, '--json', '--page-port', '0', '--keep', '20'];
-  const centre = bench.start('centre', ...options);
+  const centre = sandbox.start('centre', ...options);
   url = await centre.until('the web UI URL', () => /http:[\d/.:]+/.exec(centre.stdout)?.[0]);
   await centre.until('the NATS connection', () => centre.stdout.includes('connected to'));
   city = new SimulatedCity(connection, DISTRICTS, INTERSECTIONS);
@@ -41,14 +41,14 @@ beforeAll(async () => {
 afterAll(async () => {
   city?.stop();
   void connection?.close().catch(() => {});
-  await bench.clear();
+  await sandbox.clear();
   await server?.stop();
 });
 
-test.skipIf(!isThere)(
+test.skipIf(!isNatsInstalled)(
   'the web UI lists all districts, worst condition first, and the keyboard opens a district with its events',
   async () => {
-    const { page, troubles } = await open(stage.browser, url);
+    const { page, errors } = await open(fixture.browser, url);
     await page.getByText(`${DISTRICTS} districts`).waitFor();
     await page.getByText(`${INTERSECTIONS} intersections`).waitFor();
     const rows = page.locator('[data-district]');
@@ -64,22 +64,22 @@ test.skipIf(!isThere)(
     await panel.locator('[data-kind=agreed]').first().waitFor();
     await page.keyboard.press('Escape');
     await rows.first().waitFor();
-    expect(troubles).toEqual([]);
+    expect(errors).toEqual([]);
   },
   120_000,
 );
 
-test.skipIf(!isThere)(
+test.skipIf(!isNatsInstalled)(
   'HTML in a district’s messages is displayed as plain text',
   async () => {
-    const { page, troubles } = await open(stage.browser, url);
+    const { page, errors } = await open(fixture.browser, url);
     const district = '<b>old.town';
     const text = '<img src=x onerror="document.title=1">';
     const engine = new StreamEngine({
       connection,
       district,
-      keptBytesMax: 1_000_000,
-      tell: () => {},
+      retainedBytesMax: 1_000_000,
+      onError: () => {},
     });
     engine.replace(summary(district, { atMs: Date.now(), plan: { id: '<i>plan', cycleS: 80 } }));
     engine.keep({ ...event(district, 'markup', Date.now()), text }, () => {});
@@ -88,15 +88,15 @@ test.skipIf(!isThere)(
     await panel.getByText(text).waitFor();
     await panel.getByText('<i>plan').waitFor();
     expect(await panel.locator('img, i, b').count()).toBe(0);
-    expect(troubles).toEqual([]);
+    expect(errors).toEqual([]);
   },
   120_000,
 );
 
-test.skipIf(!isThere)(
+test.skipIf(!isNatsInstalled)(
   'clicking the map opens the district under the pointer',
   async () => {
-    const { page, troubles } = await open(stage.browser, url);
+    const { page, errors } = await open(fixture.browser, url);
     await page
       .locator('[data-district]')
       .nth(DISTRICTS - 1)
@@ -104,21 +104,21 @@ test.skipIf(!isThere)(
     // Seven districts of equal size are laid out in three rows, with the fifth in the centre.
     await page.locator('canvas').click();
     await page.locator('[data-shown=district-5]').waitFor();
-    expect(troubles).toEqual([]);
+    expect(errors).toEqual([]);
   },
   120_000,
 );
 
-test.skipIf(!isThere)(
+test.skipIf(!isNatsInstalled)(
   'the map is redrawn when only the plan of a district changes',
   async () => {
-    const { page, troubles } = await open(stage.browser, url);
+    const { page, errors } = await open(fixture.browser, url);
     const district = 'harbour';
     const engine = new StreamEngine({
       connection,
       district,
-      keptBytesMax: 1_000_000,
-      tell: () => {},
+      retainedBytesMax: 1_000_000,
+      onError: () => {},
     });
     const intersections = [0, 500].map((x) => ({ id: `x${x}`, x, y: x }));
     engine.replace({ district, gateway: 'g', atMs: Date.now(), intersections, links: [[0, 1]] });
@@ -133,7 +133,7 @@ test.skipIf(!isThere)(
     run('night');
     await page.getByRole('button', { name: district, exact: true }).click();
     expect((await pictureWith('ferry')) === (await pictureWith('market'))).toBe(false);
-    expect(troubles).toEqual([]);
+    expect(errors).toEqual([]);
   },
   120_000,
 );

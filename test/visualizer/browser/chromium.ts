@@ -1,7 +1,7 @@
 /** Helpers for testing the web UI in a real Chromium browser. */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
-import { launch, type Site, serveStatic } from '../../../tools/bench/browser.ts';
+import { launchBrowser, type StaticSite, serveStatic } from '../../../tools/bench/browser.ts';
 
 /**
  * Default timeout for waits. It is generous because test machines are busy, and a wait ends as soon
@@ -10,13 +10,13 @@ import { launch, type Site, serveStatic } from '../../../tools/bench/browser.ts'
 export const WAIT_MS = 40_000;
 
 /** Provides one browser for all tests in a file, and serves the web UI as a static site. */
-export class Stage {
+export class BrowserFixture {
   #browser: Browser | undefined;
-  #site: Site | undefined;
+  #site: StaticSite | undefined;
 
   constructor() {
     beforeAll(async () => {
-      [this.#browser, this.#site] = await Promise.all([launch(), serveStatic()]);
+      [this.#browser, this.#site] = await Promise.all([launchBrowser(), serveStatic()]);
     });
     afterAll(async () => {
       this.#site?.close();
@@ -36,27 +36,27 @@ export class Stage {
   }
 }
 
-export interface Opened {
+export interface OpenedPage {
   readonly page: Page;
   /** All uncaught exceptions and console errors of the page. */
-  readonly troubles: string[];
+  readonly errors: string[];
 }
 
-export const open = async (browser: Browser, url: string): Promise<Opened> => {
+export const open = async (browser: Browser, url: string): Promise<OpenedPage> => {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
   context.setDefaultTimeout(WAIT_MS);
   const page = await context.newPage();
-  const troubles: string[] = [];
-  page.on('pageerror', (error) => troubles.push(String(error.stack)));
+  const errors: string[] = [];
+  page.on('pageerror', (error) => errors.push(String(error.stack)));
   page.on('console', (message) => {
-    if (message.type() === 'error') troubles.push(message.text());
+    if (message.type() === 'error') errors.push(message.text());
   });
   await page.goto(url);
-  return { page, troubles };
+  return { page, errors };
 };
 
 /** Waits until the web UI shows a leader other than `not`, and returns its id. */
-export const leaderShown = async (page: Page, not = ''): Promise<string> => {
+export const waitForLeader = async (page: Page, not = ''): Promise<string> => {
   const shown = await page.waitForFunction((former) => {
     const leader = document.querySelector('[data-leader]')?.getAttribute('data-leader') ?? '';
     return leader !== '' && leader !== former ? leader : undefined;
@@ -71,17 +71,17 @@ export const rewindTo = async (page: Page, note: string): Promise<void> => {
 };
 
 /** Waits until the given state is active in the displayed statechart. */
-export const lit = (page: Page, state: string): Promise<void> =>
+export const waitForActiveState = (page: Page, state: string): Promise<void> =>
   page.locator(`.chart [data-state="${state}"][data-active=true]`).waitFor();
 
 /** Selects a message in the sequence diagram. */
-export const choose = async (page: Page, key: string): Promise<void> => {
-  const said = page.locator(`[data-key="${key}"] .said`);
-  await said.scrollIntoViewIfNeeded();
-  await said.click({ force: true });
+export const selectMessage = async (page: Page, key: string): Promise<void> => {
+  const marker = page.locator(`[data-key="${key}"] .said`);
+  await marker.scrollIntoViewIfNeeded();
+  await marker.click({ force: true });
   await page.locator(`[data-message="${key}"]`).waitFor();
 };
 
 /** Returns the text alternative of the map, with one line per intersection. */
-export const intersectionsShown = (page: Page): Promise<string[]> =>
+export const readIntersections = (page: Page): Promise<string[]> =>
   page.locator('[data-intersection]').allInnerTexts();

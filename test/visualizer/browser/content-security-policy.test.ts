@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { leaderShown, open, Stage } from './chromium.ts';
+import { waitForLeader, open, BrowserFixture } from './chromium.ts';
 
-const stage = new Stage();
+const fixture = new BrowserFixture();
 
 test('the web UI elects a leader without violating a policy that forbids eval', async () => {
   const reports: string[] = [];
@@ -15,7 +15,7 @@ test('the web UI elects a leader without violating a policy that forbids eval', 
       request.on('data', (data) => reports.push(String(data))).on('end', () => response.end());
       return;
     }
-    get(new URL(request.url ?? '/', stage.url), (upstream) => {
+    get(new URL(request.url ?? '/', fixture.url), (upstream) => {
       response.writeHead(upstream.statusCode ?? 502, {
         ...upstream.headers,
         'content-security-policy': "script-src 'self'; report-uri /report",
@@ -25,11 +25,11 @@ test('the web UI elects a leader without violating a policy that forbids eval', 
   });
   onTestFinished(() => void proxy.close());
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  const url = new URL(stage.url);
+  const url = new URL(fixture.url);
   url.port = String((proxy.address() as AddressInfo).port);
 
-  const { page, troubles } = await open(stage.browser, url.href);
-  await leaderShown(page);
-  expect(troubles).toEqual([]);
+  const { page, errors } = await open(fixture.browser, url.href);
+  await waitForLeader(page);
+  expect(errors).toEqual([]);
   expect(reports).toEqual([]);
 }, 120_000);

@@ -2,20 +2,20 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from '../../e2e/crossroads.ts';
-import { Bench, discoveryPort, type Process } from '../../e2e/processes.ts';
-import { choose, intersectionsShown, leaderShown, lit, open, rewindTo, Stage } from './chromium.ts';
+import { Sandbox, discoveryPort, type Process } from '../../e2e/processes.ts';
+import { selectMessage, readIntersections, waitForLeader, waitForActiveState, open, rewindTo, BrowserFixture } from './chromium.ts';
 
-const stage = new Stage();
-let bench: Bench;
+const fixture = new BrowserFixture();
+let sandbox: Sandbox;
 beforeEach(() => {
-  bench = new Bench();
+  sandbox = new Sandbox();
 });
-afterEach(() => bench.clear());
+afterEach(() => sandbox.clear());
 
 /** Starts `greenwave up` with the web UI, and reads the URL from standard error. */
-const startUp = async (nodes: number, place: number): Promise<{ up: Process; url: string }> => {
-  const file = bench.file('crossroads.json', crossroads(nodes, discoveryPort(place)));
-  const up = bench.start('up', file, '--json', '--page-port', '0');
+const startUp = async (nodes: number, portIndex: number): Promise<{ up: Process; url: string }> => {
+  const file = sandbox.file('crossroads.json', crossroads(nodes, discoveryPort(portIndex)));
+  const up = sandbox.start('up', file, '--json', '--page-port', '0');
   const url = await up.until('the web UI URL', () => /Web UI: (\S+)/.exec(up.stderr)?.[1]);
   return { up, url };
 };
@@ -28,8 +28,8 @@ const kill = async (page: Page, node: string) => {
 
 test('the web UI shows five intersections and one leader, kills it, shows the new leader, and rewinds to the old one', async () => {
   const { up, url } = await startUp(5, 13);
-  const { page, troubles } = await open(stage.browser, url);
-  const former = await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, url);
+  const former = await waitForLeader(page);
   // Wait until every intersection reports its lamps and at least one shows green.
   await page.waitForFunction(() => {
     const texts = [...document.querySelectorAll('[data-intersection]')].map(
@@ -38,22 +38,22 @@ test('the web UI shows five intersections and one leader, kills it, shows the ne
     const areServed = texts.every((text) => /(leader|backup); NS [a-z]+/i.test(text));
     return areServed && texts.some((text) => text.includes('green'));
   });
-  const shown = await intersectionsShown(page);
+  const shown = await readIntersections(page);
   expect(shown).toHaveLength(5);
   expect(shown.filter((text) => text.includes('leader'))).toHaveLength(1);
   expect(page.url()).not.toContain('token');
 
   await kill(page, former);
-  const next = await leaderShown(page, former);
+  const next = await waitForLeader(page, former);
   const ended = await up.until('the leader to exit', () =>
     up.lines.find((line) => line.kind === 'process' && line.standing === 'ended'),
   );
   expect(ended).toMatchObject({ node: former, how: 'was terminated by SIGKILL' });
 
   await rewindTo(page, `${former} elected leader in term`);
-  expect(await leaderShown(page, next)).toBe(former);
+  expect(await waitForLeader(page, next)).toBe(former);
   await page.keyboard.press('l');
-  expect(await leaderShown(page, former)).toBe(next);
+  expect(await waitForLeader(page, former)).toBe(next);
 
   await page.getByRole('button', { name: 'Restart', exact: true }).click();
   await up.until('the node to restart', () =>
@@ -62,21 +62,21 @@ test('the web UI shows five intersections and one leader, kills it, shows the ne
     ),
   );
   await page.locator(`tr[data-node=${former}][data-role=backup]`).waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 180_000);
 
 test('for a live district, statecharts show the active state and messages show their contents and effects', async () => {
   const { url } = await startUp(5, 11);
-  const { page, troubles } = await open(stage.browser, url);
-  const leader = await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, url);
+  const leader = await waitForLeader(page);
   await page.getByRole('tab', { name: 'Statecharts' }).click();
-  await lit(page, 'leader');
+  await waitForActiveState(page, 'leader');
   const node = page.locator('.chart-node select');
   expect(await node.inputValue()).toBe(leader);
   await node.selectOption(leader === 'n2' ? 'n3' : 'n2');
-  await lit(page, 'follower.following');
+  await waitForActiveState(page, 'follower.following');
   await node.selectOption(leader);
-  await lit(page, 'leader');
+  await waitForActiveState(page, 'leader');
 
   await page.getByRole('tab', { name: 'Messages' }).click();
   // Select a message that at least one node has received, because the newest may still be in
@@ -88,18 +88,18 @@ test('for a live district, statecharts show the active state and messages show t
   expect(await entry.textContent()).toMatch(
     new RegExp(`from ${leader} \\(the leader\\) to (all|several); received by`),
   );
-  await choose(page, (await entry.getAttribute('data-exchange')) ?? '');
+  await selectMessage(page, (await entry.getAttribute('data-exchange')) ?? '');
   const details = page.getByRole('complementary', { name: 'Selected message' });
   await details.locator('pre', { hasText: '"term"' }).waitFor();
   await details.getByText('sends replica.ack to').first().click();
   await details.getByText(`replica.prepare from ${leader}`).waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('the web UI requests preemption along a route, and the intersections are preempted', async () => {
   const { url } = await startUp(3, 10);
-  const { page, troubles } = await open(stage.browser, url);
-  await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, url);
+  await waitForLeader(page);
   await page.keyboard.press('2');
   for (const node of ['n1', 'n2']) {
     await page.getByRole('button', { name: node, exact: true }).click();
@@ -111,11 +111,11 @@ test('the web UI requests preemption along a route, and the intersections are pr
   for (const node of ['n1', 'n2']) {
     await page.locator(`tr[data-node=${node}]`).getByText('preempted').waitFor();
   }
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 /** Waits until the node table shows the expected membership view size for each node. */
-const untilViews = async (page: Page, views: Record<string, string>): Promise<void> => {
+const waitForViews = async (page: Page, views: Record<string, string>): Promise<void> => {
   for (const [node, view] of Object.entries(views)) {
     await page.locator(`tr[data-node=${node}]`).getByText(view, { exact: true }).waitFor();
   }
@@ -131,7 +131,7 @@ const BESIDE_ALL = 0.03;
  * Draws a vertical partition line across the map of five intersections, at the given fraction of
  * the map's width.
  */
-const part = async (page: Page, at: number): Promise<void> => {
+const drawPartitionLine = async (page: Page, at: number): Promise<void> => {
   await page.keyboard.press('1');
   const map = page.locator('.map canvas');
   await map.focus();
@@ -147,19 +147,19 @@ const part = async (page: Page, at: number): Promise<void> => {
 
 test('drawing a line on the map partitions a live district: only the majority has a leader, and healing restores the full view', async () => {
   const { url } = await startUp(5, 9);
-  const { page, troubles } = await open(stage.browser, url);
-  await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, url);
+  await waitForLeader(page);
   await page.keyboard.press('2');
-  await untilViews(page, { n1: '4 / 4', n2: '4 / 4', n3: '4 / 4', n4: '4 / 4', n5: '4 / 4' });
+  await waitForViews(page, { n1: '4 / 4', n2: '4 / 4', n3: '4 / 4', n4: '4 / 4', n5: '4 / 4' });
 
-  await part(page, BESIDE_ALL);
+  await drawPartitionLine(page, BESIDE_ALL);
   await page
     .getByText('No partition was created, because all nodes are on the same side of the line.')
     .waitFor();
-  await part(page, BETWEEN_SECOND_AND_THIRD);
+  await drawPartitionLine(page, BETWEEN_SECOND_AND_THIRD);
   await page.getByText('✕ partitioned: n3 n4 n5 | n1 n2').waitFor();
   await page.keyboard.press('2');
-  await untilViews(page, { n1: '1 / 4', n2: '1 / 4', n3: '2 / 4', n4: '2 / 4', n5: '2 / 4' });
+  await waitForViews(page, { n1: '1 / 4', n2: '1 / 4', n3: '2 / 4', n4: '2 / 4', n5: '2 / 4' });
   await page.waitForFunction(() => {
     const roles = [...document.querySelectorAll('tr[data-role]')].map(
       (row) => row.getAttribute('data-role') ?? '',
@@ -172,26 +172,26 @@ test('drawing a line on the map partitions a live district: only the majority ha
   expect(['n3', 'n4', 'n5']).toContain((await leaders(page))[0]);
 
   await page.getByRole('button', { name: 'Heal' }).click();
-  await untilViews(page, { n1: '4 / 4', n2: '4 / 4', n3: '4 / 4', n4: '4 / 4', n5: '4 / 4' });
+  await waitForViews(page, { n1: '4 / 4', n2: '4 / 4', n3: '4 / 4', n4: '4 / 4', n5: '4 / 4' });
   await page.locator('tr[data-role=backup]').nth(3).waitFor();
   expect(await leaders(page)).toHaveLength(1);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 150_000);
 
 test('a link can be disconnected, delayed and restored, a link fault survives a node restart, and a clock can be skewed', async () => {
   const { up, url } = await startUp(3, 8);
-  const { page, troubles } = await open(stage.browser, url);
-  await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, url);
+  await waitForLeader(page);
   await page.keyboard.press('2');
   await page.getByRole('button', { name: 'n2', exact: true }).click();
   await page.getByRole('combobox', { name: 'Peer node' }).selectOption('n3');
   const from = up.lines.length;
   await page.getByRole('button', { name: 'Disconnect', exact: true }).click();
-  const isOfLink = ({ reason }: { reason: string }, { node }: { node: string }) =>
+  const isLinkTimeout = ({ reason }: { reason: string }, { node }: { node: string }) =>
     node === 'n3' && reason.startsWith('no heartbeat');
   await up.fact(
     'detector.suspected',
-    (event, line) => event.peer === 'n2' && isOfLink(event, line),
+    (event, line) => event.peer === 'n2' && isLinkTimeout(event, line),
     from,
   );
   await page.getByText('disconnected', { exact: true }).waitFor();
@@ -201,24 +201,24 @@ test('a link can be disconnected, delayed and restored, a link fault survives a 
   await page.getByRole('button', { name: 'Restart', exact: true }).click();
   await page.locator('tr[data-node=n2][data-role=backup]').waitFor();
   // The third node, n1, can still reach the restarted node.
-  await untilViews(page, { n1: '2 / 2' });
+  await waitForViews(page, { n1: '2 / 2' });
 
   await page.getByRole('button', { name: 'Delay by 300 ms' }).click();
   await page.getByRole('button', { name: 'Restore', exact: true }).click();
   await page.getByText('normal', { exact: true }).waitFor();
-  await untilViews(page, { n1: '2 / 2', n2: '2 / 2', n3: '2 / 2' });
+  await waitForViews(page, { n1: '2 / 2', n2: '2 / 2', n3: '2 / 2' });
 
   await page.getByRole('button', { name: 'Skew clock' }).click();
   await page.getByText('2000 µs/s', { exact: true }).waitFor();
   await page.getByRole('button', { name: 'Correct clock' }).click();
   await page.getByText('2000 µs/s', { exact: true }).waitFor({ state: 'hidden' });
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 150_000);
 
 test('the demand slider raises the traffic of a live district and lowers it to zero', async () => {
   const { up, url } = await startUp(3, 7);
-  const { page, troubles } = await open(stage.browser, url);
-  await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, url);
+  await waitForLeader(page);
   const slider = page.getByRole('slider', { name: 'Demand in vehicles per hour' });
   const demand = async () =>
     Number(await page.locator('[data-demand]').getAttribute('data-demand'));
@@ -239,13 +239,13 @@ test('the demand slider raises the traffic of a live district and lowers it to z
   await page.locator('[data-demand="0"]').waitFor();
   await page.getByRole('tab', { name: 'Cluster' }).click();
   await page.getByText('demand of 0 vehicles an hour').waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('an action without the token is rejected and has no effect', async () => {
   const { up, url } = await startUp(3, 14);
-  const { page } = await open(stage.browser, url.replace(/#.*/, ''));
-  const leader = await leaderShown(page);
+  const { page } = await open(fixture.browser, url.replace(/#.*/, ''));
+  const leader = await waitForLeader(page);
   await page.getByText('Read-only: open the URL printed by greenwave up').waitFor();
   await kill(page, leader);
   await page
@@ -258,33 +258,33 @@ test('an action without the token is rejected and has no effect', async () => {
 
 test('the web UI reports a lost connection, and reconnects when the district restarts', async () => {
   const { up, url } = await startUp(3, 15);
-  const { page } = await open(stage.browser, url);
-  await leaderShown(page);
+  const { page } = await open(fixture.browser, url);
+  await waitForLeader(page);
   up.signal('SIGINT');
   await page.getByText('Disconnected.').waitFor();
   await up.ended();
   const port = new URL(url).port;
-  bench.start('up', bench.path('crossroads.json'), '--json', '--page-port', port);
+  sandbox.start('up', sandbox.path('crossroads.json'), '--json', '--page-port', port);
   await page.getByText('Disconnected.').waitFor({ state: 'hidden' });
-  await leaderShown(page);
+  await waitForLeader(page);
 }, 120_000);
 
 test('greenwave watch shows a running district in read-only mode', async () => {
-  const file = bench.file('crossroads.json', crossroads(3, discoveryPort(12)));
-  const up = bench.start('up', file, '--json');
+  const file = sandbox.file('crossroads.json', crossroads(3, discoveryPort(12)));
+  const up = sandbox.start('up', file, '--json');
   const { leader } = await up.fact('election.elected');
-  const watch = bench.start('watch', file, '--page-port', '0');
+  const watch = sandbox.start('watch', file, '--page-port', '0');
   const url = await watch.until('the web UI URL', () => /shown at (\S+)/.exec(watch.stdout)?.[1]);
-  const { page, troubles } = await open(stage.browser, url);
-  expect(await leaderShown(page)).toBe(leader);
-  await expect.poll(() => intersectionsShown(page), { timeout: 20_000 }).toHaveLength(3);
+  const { page, errors } = await open(fixture.browser, url);
+  expect(await waitForLeader(page)).toBe(leader);
+  await expect.poll(() => readIntersections(page), { timeout: 20_000 }).toHaveLength(3);
   await page.getByText('Read-only: greenwave watch is read-only').waitFor();
   await page.keyboard.press('2');
   await page.locator('tr[data-role=backup]').nth(1).waitFor();
   await page.getByText(/φ \d/).first().waitFor();
   up.signal('SIGINT');
   await page.locator('tr[data-role=down]').nth(2).waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
   watch.signal('SIGINT');
   expect(await watch.ended()).toBe(0);
 }, 120_000);

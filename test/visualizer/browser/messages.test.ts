@@ -4,14 +4,14 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { choose, leaderShown, open, Stage } from './chromium.ts';
+import { selectMessage, waitForLeader, open, BrowserFixture } from './chromium.ts';
 
-const stage = new Stage();
+const fixture = new BrowserFixture();
 
 /**
  * Encodes the simulation's actions for the URL: 20 % packet loss, after which the leader is killed.
  */
-const doneWith = (latencyMsMax: number) =>
+const encodeActions = (latencyMsMax: number) =>
   encodeURIComponent(
     JSON.stringify([
       { atMs: 7_000, deed: { kind: 'weather', lossRatio: 0.2, latencyMsMax } },
@@ -19,14 +19,14 @@ const doneWith = (latencyMsMax: number) =>
     ]),
   );
 const openMessages = () =>
-  open(stage.browser, `${stage.url}?seed=5&t=10000&done=${doneWith(20)}#view=messages`);
+  open(fixture.browser, `${fixture.url}?seed=5&t=10000&done=${encodeActions(20)}#view=messages`);
 
 const exchanges = (page: Page, type: string) => page.locator(`[data-type="${type}"]`);
 const details = (page: Page) => page.getByRole('complementary', { name: 'Selected message' });
 
 test('the diagram of an election shows vote requests, lost messages and the effects of votes', async () => {
-  const { page, troubles } = await openMessages();
-  const leader = await leaderShown(page, 'n1');
+  const { page, errors } = await openMessages();
+  const leader = await waitForLeader(page, 'n1');
   await page.locator('.node-heads .leader', { hasText: leader }).waitFor();
   await page.locator('.lifeline[data-node=n1] .ends').waitFor({ state: 'attached' });
   const claims = exchanges(page, 'election.claim');
@@ -34,7 +34,7 @@ test('the diagram of an election shows vote requests, lost messages and the effe
   await won.waitFor({ state: 'attached' });
   expect(await page.locator('.message .lost').count()).toBeGreaterThan(0);
 
-  await choose(page, (await won.getAttribute('data-exchange')) ?? '');
+  await selectMessage(page, (await won.getAttribute('data-exchange')) ?? '');
   await details(page).locator('pre', { hasText: '"lastIndex"' }).waitFor();
   await details(page).getByText('sends election.vote to').first().click();
   await details(page).getByRole('heading', { name: 'election.vote' }).waitFor();
@@ -47,11 +47,11 @@ test('the diagram of an election shows vote requests, lost messages and the effe
   await page.locator('.message.of-chain').first().waitFor({ state: 'attached' });
   await details(page).getByText('sends election.vote to').first().click();
   await details(page).getByText(`election.claim from ${leader}`).waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('messages can be filtered by type and selected with the keyboard', async () => {
-  const { page, troubles } = await openMessages();
+  const { page, errors } = await openMessages();
   const filter = page.getByRole('toolbar', { name: 'Message types' });
   await filter.getByRole('button', { name: /^election.claim/ }).dblclick();
   await page.waitForFunction(() => {
@@ -73,16 +73,16 @@ test('messages can be filtered by type and selected with the keyboard', async ()
   );
   await page.keyboard.press('Escape');
   await details(page).waitFor({ state: 'detached' });
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('the effects of a message in transit appear as time advances', async () => {
-  const url = `${stage.url}?seed=5&t=9050&done=${doneWith(100)}#view=messages`;
-  const { page, troubles } = await open(stage.browser, url);
+  const url = `${fixture.url}?seed=5&t=9050&done=${encodeActions(100)}#view=messages`;
+  const { page, errors } = await open(fixture.browser, url);
   const drawing = page.getByRole('group', { name: /^Messages/ });
   await page.locator('.clock', { hasText: '00:09.050' }).waitFor();
   // Selects the last message. The caller polls this until all messages have been drawn.
-  const isOnItsWay = async () => {
+  const countInTransit = async () => {
     await drawing.focus();
     await page.keyboard.press('Escape');
     await page.keyboard.press('ArrowUp');
@@ -90,7 +90,7 @@ test('the effects of a message in transit appear as time advances', async () => 
       .getByText(/In transit to n\d/)
       .count();
   };
-  await expect.poll(isOnItsWay, { timeout: 20_000 }).toBe(1);
+  await expect.poll(countInTransit, { timeout: 20_000 }).toBe(1);
   await details(page).getByText('None in this journal.').waitFor();
   const effect = details(page).getByText(/^sends replica/);
   for (let k = 0; k < 40 && (await effect.count()) === 0; k += 1) {
@@ -102,5 +102,5 @@ test('the effects of a message in transit appear as time advances', async () => 
     .getByText(/In transit to/)
     .waitFor({ state: 'detached' });
   expect(await page.getByRole('button', { name: 'Resume', exact: true }).isVisible()).toBe(true);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 60_000);

@@ -4,20 +4,20 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { leaderShown, lit, open, Stage } from './chromium.ts';
+import { waitForLeader, waitForActiveState, open, BrowserFixture } from './chromium.ts';
 
-const stage = new Stage();
+const fixture = new BrowserFixture();
 
 const machine = (page: Page, name: string) => page.locator(`[data-machine=${name}]`);
 
 test('the leader’s statechart highlights its active state, and rewinding shows the previous state', async () => {
-  const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
+  const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
   const engine = page.waitForResponse((response) => response.url().includes('elk-worker'));
-  const leader = await leaderShown(page);
+  const leader = await waitForLeader(page);
   await page.getByRole('tab', { name: 'Statecharts' }).click();
   await engine;
   // No node is selected, so the view opens with the leader's election statechart.
-  await lit(page, 'leader');
+  await waitForActiveState(page, 'leader');
   expect(await page.locator('.chart-node select').inputValue()).toBe(leader);
   // The node became leader by winning a majority.
   const taken = page.locator('.edge-label.taken');
@@ -28,34 +28,34 @@ test('the leader’s statechart highlights its active state, and rewinding shows
     .locator('.chart-node option')
     .evaluateAll((all) => all.map((one) => (one as HTMLOptionElement).value));
   await page.locator('.chart-node select').selectOption(nodes.find((id) => id !== leader) ?? '');
-  await lit(page, 'follower.following');
+  await waitForActiveState(page, 'follower.following');
   await page.locator('.chart-node select').selectOption(leader);
-  await lit(page, 'leader');
+  await waitForActiveState(page, 'leader');
   // Before its last transition, the node was not the leader.
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   const step = page.getByRole('region', { name: 'Last transition' }).getByRole('button');
   const at = await step.innerText();
   await step.click();
   await page.waitForFunction((then) => document.querySelector('.clock')?.textContent === then, at);
-  await lit(page, 'leader');
+  await waitForActiveState(page, 'leader');
   await page.keyboard.press('Shift+ArrowLeft');
   await page.locator('.chart [data-state=leader][data-active=false]').waitFor();
   await page.keyboard.press('l');
-  await lit(page, 'leader');
-  expect(troubles).toEqual([]);
+  await waitForActiveState(page, 'leader');
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('the keyboard selects a machine and zooms its statechart, and the context is shown in live mode', async () => {
-  const { page, troubles } = await open(
-    stage.browser,
-    `${stage.url}?district=shared&seed=5&t=20000`,
+  const { page, errors } = await open(
+    fixture.browser,
+    `${fixture.url}?district=shared&seed=5&t=20000`,
   );
-  await leaderShown(page);
+  await waitForLeader(page);
   await page.getByRole('tab', { name: 'Statecharts' }).click();
   await machine(page, 'orders').click();
   await machine(page, 'orders').press('ArrowDown');
-  await lit(page, 'shared.driver.present');
-  await lit(page, 'shared.knowledge');
+  await waitForActiveState(page, 'shared.driver.present');
+  await waitForActiveState(page, 'shared.knowledge');
   const moved = page.locator('.chart > g');
   const before = await moved.getAttribute('transform');
   await page.getByRole('img', { name: /^demand of / }).focus();
@@ -68,24 +68,24 @@ test('the keyboard selects a machine and zooms its statechart, and the context i
   await page.getByText('The context is available only in live mode').waitFor();
   await page.keyboard.press('l');
   await page.getByText('"calls"').waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('the layout engine and the statecharts are not loaded until a statechart is opened', async () => {
-  const context = await stage.browser.newContext();
+  const context = await fixture.browser.newContext();
   const page = await context.newPage();
   const urls: string[] = [];
   page.on('response', (response) => urls.push(response.url()));
-  await page.goto(stage.url);
-  await leaderShown(page);
+  await page.goto(fixture.url);
+  await waitForLeader(page);
   expect(urls.filter((url) => /elk|statecharts/.test(url))).toEqual([]);
 }, 60_000);
 
 test('coverage is loaded on demand, and colours states and transitions', async () => {
-  const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
-  await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
+  await waitForLeader(page);
   await page.getByRole('tab', { name: 'Statecharts' }).click();
-  await lit(page, 'leader');
+  await waitForActiveState(page, 'leader');
   expect(await page.locator('.chart .whole').count()).toBe(0);
   await page.getByRole('checkbox', { name: 'coverage' }).check();
   await page.locator('.chart [data-state=leader].whole').waitFor();
@@ -94,5 +94,5 @@ test('coverage is loaded on demand, and colours states and transitions', async (
   expect(await facts.innerText()).toMatch(/(\d+) of \1 states/);
   await page.getByRole('checkbox', { name: 'coverage' }).uncheck();
   await page.locator('.chart .edge.whole').first().waitFor({ state: 'detached' });
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);

@@ -6,10 +6,10 @@ import { gzipSync } from 'node:zlib';
 import type { Response } from 'playwright-core';
 import { expect, test } from 'vitest';
 import {
-  econoliteBytes,
-  econoliteHeader,
+  encodeEconoliteEvents,
+  encodeEconoliteHeader,
 } from '../../../integrations/event-log/writing/econolite-bytes.ts';
-import { intersectionsShown, leaderShown, open, rewindTo, Stage } from './chromium.ts';
+import { readIntersections, waitForLeader, open, rewindTo, BrowserFixture } from './chromium.ts';
 
 /**
  * Limit on the gzipped size of everything that loads until the simulation runs. It is meant to catch
@@ -17,15 +17,15 @@ import { intersectionsShown, leaderShown, open, rewindTo, Stage } from './chromi
  */
 const PAGE_BYTES_MAX = 480_000;
 
-const stage = new Stage();
+const fixture = new BrowserFixture();
 
 test('everything that the web UI loads to start a simulation stays below the size limit', async () => {
-  const context = await stage.browser.newContext();
+  const context = await fixture.browser.newContext();
   const page = await context.newPage();
   const responses: Response[] = [];
   page.on('response', (response) => responses.push(response));
-  await page.goto(stage.url);
-  await leaderShown(page);
+  await page.goto(fixture.url);
+  await waitForLeader(page);
   // Read the bodies only now, for the responses so far: a later response could still be in progress
   // when the page closes.
   const bodies = await Promise.all(responses.map((response) => response.body()));
@@ -38,36 +38,36 @@ test('everything that the web UI loads to start a simulation stays below the siz
 }, 60_000);
 
 test('the simulation elects a new leader after the leader is killed, and rewinding shows the old leader', async () => {
-  const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
-  const former = await leaderShown(page);
-  expect(await intersectionsShown(page)).toHaveLength(9);
+  const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
+  const former = await waitForLeader(page);
+  expect(await readIntersections(page)).toHaveLength(9);
   await page.keyboard.press('2');
   await page.getByRole('button', { name: former, exact: true }).click();
   await page.getByRole('button', { name: 'Kill', exact: true }).click();
-  const next = await leaderShown(page, former);
+  const next = await waitForLeader(page, former);
   expect(next).not.toBe(former);
   await rewindTo(page, `${former} elected leader in term`);
-  expect(await leaderShown(page, next)).toBe(former);
+  expect(await waitForLeader(page, next)).toBe(former);
   expect(await page.getByRole('button', { name: 'Resume', exact: true }).isVisible()).toBe(true);
   await page.keyboard.press('l');
-  expect(await leaderShown(page, former)).toBe(next);
-  expect(troubles).toEqual([]);
+  expect(await waitForLeader(page, former)).toBe(next);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('the getting-started panel offers to kill the leader, and another node then becomes leader', async () => {
-  const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
-  const former = await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
+  const former = await waitForLeader(page);
   await page.getByRole('button', { name: `Kill the leader (${former})` }).click();
-  const next = await leaderShown(page, former);
+  const next = await waitForLeader(page, former);
   await page.getByRole('button', { name: `Kill the leader (${next})` }).waitFor();
   await page.getByRole('button', { name: `Restart ${former}` }).click();
   await page.getByRole('button', { name: `Restart ${former}` }).waitFor({ state: 'detached' });
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 120_000);
 
 test('the map draws green signals as the simulation runs', async () => {
-  const { page, troubles } = await open(stage.browser, `${stage.url}?seed=5`);
-  await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
+  await waitForLeader(page);
   const greenPixels = () => {
     const canvas = document.querySelector<HTMLCanvasElement>('.map canvas');
     const context = canvas?.getContext('2d');
@@ -87,14 +87,14 @@ test('the map draws green signals as the simulation runs', async () => {
   // Polling on every frame would leave the page no time to draw.
   await page.waitForFunction(greenPixels, undefined, { polling: 250 });
   expect(await page.evaluate(greenPixels)).toBeGreaterThan(50);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 }, 60_000);
 
 test('the web UI shows an error if the simulation worker cannot be loaded', async () => {
-  const context = await stage.browser.newContext();
+  const context = await fixture.browser.newContext();
   await context.route('**/city-worker*.js', (route) => route.abort());
   const page = await context.newPage();
-  await page.goto(stage.url);
+  await page.goto(fixture.url);
   expect(await page.getByRole('alert').innerText()).toContain('the worker could not be loaded');
 }, 60_000);
 
@@ -102,23 +102,23 @@ test('a shared link opens the same point in time, and replays all earlier action
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  const { page } = await open(stage.browser, `${stage.url}?seed=5`);
-  const former = await leaderShown(page);
+  const { page } = await open(fixture.browser, `${fixture.url}?seed=5`);
+  const former = await waitForLeader(page);
   await page.keyboard.press('2');
   await page.getByRole('button', { name: former, exact: true }).click();
   await page.getByRole('button', { name: 'Kill', exact: true }).click();
-  const next = await leaderShown(page, former);
+  const next = await waitForLeader(page, former);
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   await page.getByRole('button', { name: 'Link' }).click();
   const clock = page.getByRole('status', { name: 'Time' });
-  const [moment, nodes] = [await clock.innerText(), page.locator('.node-table tbody')];
+  const [time, nodes] = [await clock.innerText(), page.locator('.node-table tbody')];
   const shown = await nodes.innerText();
-  const other = await open(stage.browser, page.url());
-  expect(await leaderShown(other.page, former)).toBe(next);
+  const other = await open(fixture.browser, page.url());
+  expect(await waitForLeader(other.page, former)).toBe(next);
   await other.page.keyboard.press('2');
   await other.page.waitForFunction(
     (at) => document.querySelector('.clock')?.textContent === at,
-    moment,
+    time,
   );
   expect(await other.page.locator('.node-table tbody').innerText()).toBe(shown);
 });
@@ -127,30 +127,30 @@ test('a saved journal can be opened, and shows the same leader', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  const { page, troubles } = await open(stage.browser, stage.url);
-  const leader = await leaderShown(page);
+  const { page, errors } = await open(fixture.browser, fixture.url);
+  const leader = await waitForLeader(page);
   const saving = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Save' }).click();
   const path = await (await saving).path();
-  const other = await open(stage.browser, `${stage.url}?district=shared`);
+  const other = await open(fixture.browser, `${fixture.url}?district=shared`);
   await other.page.setInputFiles('input[type=file]', path);
   await other.page.getByText('Read-only').waitFor();
-  expect(await leaderShown(other.page)).toBe(leader);
+  expect(await waitForLeader(other.page)).toBe(leader);
   await other.page.setInputFiles('input[type=file]', {
     name: 'notes.txt',
     mimeType: 'text/plain',
     buffer: Buffer.from('not a journal'),
   });
   await other.page.getByText('notes.txt:1 has no column TimeStamp').waitFor();
-  expect([...troubles, ...other.troubles]).toEqual([]);
+  expect([...errors, ...other.errors]).toEqual([]);
 });
 
 test('the web UI can be operated by keyboard, and every control has an accessible name', {
   tags: 'long',
   timeout: 60_000,
 }, async () => {
-  const { page } = await open(stage.browser, stage.url);
-  await leaderShown(page);
+  const { page } = await open(fixture.browser, fixture.url);
+  await waitForLeader(page);
   const nameless = await page.evaluate(() =>
     [...document.querySelectorAll('button, select, input, canvas, [role=tab]')]
       .filter((one) => {
@@ -178,8 +178,8 @@ test('the simulation shows traffic, the slider raises demand, and the time-space
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  const url = `${stage.url}?district=arterial&seed=5&t=60000`;
-  const { page, troubles } = await open(stage.browser, url);
+  const url = `${fixture.url}?district=arterial&seed=5&t=60000`;
+  const { page, errors } = await open(fixture.browser, url);
   const traffic = page.getByRole('region', { name: 'Traffic' });
   // The simulation starts at time 0 and catches up to the requested time after the page has opened.
   await page.waitForFunction(
@@ -197,15 +197,15 @@ test('the simulation shows traffic, the slider raises demand, and the time-space
   await page.waitForFunction(
     () => Number(document.querySelector('path.driven.up')?.getAttribute('data-count')) > 5,
   );
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
 test('the time-space diagram of the arterial shows a strip for each intersection, and the green band', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  const url = `${stage.url}?district=arterial&seed=5&t=300000#view=time-space`;
-  const { page, troubles } = await open(stage.browser, url);
+  const url = `${fixture.url}?district=arterial&seed=5&t=300000#view=time-space`;
+  const { page, errors } = await open(fixture.browser, url);
   const up = page.locator('.band-words [data-way=eastbound]');
   await page.locator('[data-way=eastbound][data-shown-s]').waitFor();
   const [planned, shown] = await Promise.all(
@@ -224,15 +224,15 @@ test('the time-space diagram of the arterial shows a strip for each intersection
   await page.keyboard.press('Enter');
   await page.getByRole('region', { name: 'Signal timing of a4' }).waitFor();
   expect(await page.locator('[data-group]').count()).toBe(7);
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
 test('the measures view of an intersection shows arrivals on green, green durations and delay', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  const url = `${stage.url}?district=arterial&seed=5&t=200000#view=measures`;
-  const { page, troubles } = await open(stage.browser, url);
+  const url = `${fixture.url}?district=arterial&seed=5&t=200000#view=measures`;
+  const { page, errors } = await open(fixture.browser, url);
   const east = page.locator('[data-approach="from the east (a2)"]');
   await east.locator('.arrival.good').first().waitFor();
   await page.waitForFunction(() => document.querySelectorAll('.delay').length > 4);
@@ -240,14 +240,14 @@ test('the measures view of an intersection shows arrivals on green, green durati
   expect(await east.innerText()).toMatch(/\d+ % arrivals on green · mean delay \d+ s · \d+ greens/);
   await page.getByRole('combobox', { name: 'Intersection' }).selectOption('a3');
   await page.locator('[data-approach="from the west (a2)"] .length').first().waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
 test('a controller event log is shown together with the detector table that is opened with it', {
   tags: 'long',
   timeout: 60_000,
 }, async () => {
-  const { page, troubles } = await open(stage.browser, stage.url);
+  const { page, errors } = await open(fixture.browser, fixture.url);
   const files = ['main-street', 'detectors'].map((name) => `examples/event-log/${name}.csv`);
   await page.locator('input[type=file]').setInputFiles(files);
   const phase = page.locator('[data-approach="signal group 2"]');
@@ -261,9 +261,9 @@ test('a controller event log is shown together with the detector table that is o
     code,
     parameter: 3,
   }));
-  const buffer = Buffer.concat([econoliteHeader('7', hour, [3]), econoliteBytes(events, hour)]);
+  const buffer = Buffer.concat([encodeEconoliteHeader('7', hour, [3]), encodeEconoliteEvents(events, hour)]);
   const log = { name: '7.dat', mimeType: 'application/octet-stream', buffer };
   await page.locator('input[type=file]').setInputFiles(log);
   await page.locator('[data-approach="signal group 3"] .length').first().waitFor();
-  expect(troubles).toEqual([]);
+  expect(errors).toEqual([]);
 });

@@ -9,8 +9,8 @@ import { parser } from 'sax';
 import { assert, expect, onTestFinished, test } from 'vitest';
 import { Recording } from '../../../integrations/sumo/drive/recording.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import { corridorThrough, drawDiagrams, linesOf } from '../../../visualizer/diagrams/diagrams.ts';
-import { cyclesOf } from '../../../visualizer/diagrams/purdue-diagram.ts';
+import { selectCorridor, drawDiagrams, buildTrajectories } from '../../../visualizer/diagrams/diagrams.ts';
+import { splitIntoCycles } from '../../../visualizer/diagrams/purdue-diagram.ts';
 import { street } from '../../simulation/traffic/driven-districts.ts';
 
 /**
@@ -18,7 +18,7 @@ import { street } from '../../simulation/traffic/driven-districts.ts';
  * of 50 km/h applies.
  */
 const district = street(3, 300);
-const corridor = corridorThrough(district, undefined);
+const corridor = selectCorridor(district, undefined);
 assert(corridor, 'the street must form a corridor');
 const [way] = corridor.ways;
 assert(way, 'the corridor must have a direction');
@@ -31,7 +31,7 @@ const span = { fromMs: 0, toMs: SECONDS * 1000 };
  * Records one vehicle that drives along the street at 15 m/s, and lamps that alternate between
  * green and red every 20 s.
  */
-const recorded = (): Recording => {
+const createRecording = (): Recording => {
   const record = new Recording(district, { edges: new Map() }, span);
   for (let second = 0; second <= SECONDS; second += 1) {
     const lamp: Lamp = Math.floor(second / 20) % 2 === 0 ? 'green' : 'red';
@@ -49,7 +49,7 @@ const recorded = (): Recording => {
 };
 
 test('arrivals on green are distinguished from arrivals on red', () => {
-  const record = recorded();
+  const record = createRecording();
   // The vehicle is 100 m from the first stop line at 0 s, and 120 m from the others at 19 s and 39
   // s. Each arrival is projected at 13.9 m/s.
   const ids = district.intersections.map(({ id }) => id);
@@ -60,7 +60,7 @@ test('arrivals on green are distinguished from arrivals on red', () => {
 });
 
 test('a vehicle has one trajectory from the first approach to the last stop line, with its speed as the slope', () => {
-  const [line, ...others] = linesOf(recorded().moments, way, district);
+  const [line, ...others] = buildTrajectories(createRecording().moments, way, district);
   expect(others).toEqual([]);
   const [first, last] = [line?.at(0), line?.at(-1)];
   expect(first).toEqual({ ms: 0, m: -100 });
@@ -73,16 +73,16 @@ test('a cycle runs from the end of one green to the end of the next', () => {
     { fromMs: 0, toMs: 10 },
     { fromMs: 30, toMs: 45 },
   ];
-  expect(cyclesOf(greens)).toEqual([{ startMs: 10, greenMs: 30, endMs: 45 }]);
-  expect(cyclesOf([])).toEqual([]);
+  expect(splitIntoCycles(greens)).toEqual([{ startMs: 10, greenMs: 30, endMs: 45 }]);
+  expect(splitIntoCycles([])).toEqual([]);
 });
 
 test('a corridor is found by its intersections; without a match, the error lists all corridors', () => {
-  expect(corridorThrough(district, ['x2', 'x0'])).toEqual(corridor);
-  expect(() => corridorThrough(district, ['x0', 'x9'])).toThrow(
+  expect(selectCorridor(district, ['x2', 'x0'])).toEqual(corridor);
+  expect(() => selectCorridor(district, ['x0', 'x9'])).toThrow(
     '--corridor: no corridor passes through x0, x9; available corridors:\n  x0, x1, x2',
   );
-  expect(() => corridorThrough(street(1), ['x0'])).toThrow('the district has no corridors');
+  expect(() => selectCorridor(street(1), ['x0'])).toThrow('the district has no corridors');
 });
 
 /** Returns the name and class of every element in a file. Throws if the file is not valid XML. */
@@ -97,16 +97,16 @@ const elementsOf = (file: string): string[] => {
   return found;
 };
 
-const drawn = async (of: typeof corridor | undefined) => {
+const drawFiles = async (of: typeof corridor | undefined) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-drawn-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const words = { title: 'a & b <c>', subtitle: '"quoted"', beginS: 57_600 };
-  const files = await drawDiagrams(recorded(), district, { folder, corridor: of, span, ...words });
+  const captions = { title: 'a & b <c>', subtitle: '"quoted"', beginS: 57_600 };
+  const files = await drawDiagrams(createRecording(), district, { folder, corridor: of, span, ...captions });
   return new Map(files.map((file) => [basename(file), elementsOf(file)]));
 };
 
 test('a corridor gets a time-space diagram, and a Purdue coordination diagram for each direction', async () => {
-  const files = await drawn(corridor);
+  const files = await drawFiles(corridor);
   expect([...files.keys()]).toEqual(['time-space.svg', 'purdue-eastbound.svg']);
   const count = (file: string, element: string) =>
     files.get(file)?.filter((one) => one === element).length;
@@ -116,6 +116,6 @@ test('a corridor gets a time-space diagram, and a Purdue coordination diagram fo
 });
 
 test('a district without a corridor gets a Purdue coordination diagram of its busiest approaches', async () => {
-  const files = await drawn(undefined);
+  const files = await drawFiles(undefined);
   expect([...files.keys()]).toEqual(['purdue.svg']);
 });

@@ -1,26 +1,26 @@
 /** Tests how individual journal lines update the view of a district. */
 import { expect, test } from 'vitest';
-import { alarmRows } from '../../../protocol/alarm-rows.ts';
+import { mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { town } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import { applyLine } from '../../../visualizer/model/apply-line.ts';
 import {
   type DistrictView,
-  emptyView,
+  createEmptyView,
   leaderOf,
   NOTES_MAX,
   roleOf,
-  standingOrders,
+  listActiveOrders,
 } from '../../../visualizer/model/district-view.ts';
-import { lampsOf } from '../../../visualizer/model/inferred-lamps.ts';
+import { resolveLamps } from '../../../visualizer/model/inferred-lamps.ts';
 import { isCut } from '../../../visualizer/model/network-view.ts';
 import { simulateJournal } from '../simulated-journal.ts';
 
 const blank = (): DistrictView => {
-  const { name, intersections, links } = town(3);
-  return emptyView(name, { intersections, links });
+  const { name, intersections, links } = createDistrict(3);
+  return createEmptyView(name, { intersections, links });
 };
 const fact = (node: string, event: Fact, t = 1_000): JournalLine => ({
   t,
@@ -43,7 +43,7 @@ const started = (node: string, t = 500): JournalLine => ({
 
 test('the journal of a simulation results in one leader that all nodes follow, and in full membership views', async () => {
   const { city, opening, lines } = await simulateJournal(3, 8_000);
-  const district = emptyView(opening.name, opening.streets);
+  const district = createEmptyView(opening.name, opening.streets);
   for (const line of lines) applyLine(district, line);
   expect([...district.nodes.values()].map(roleOf).sort()).toEqual(['backup', 'backup', 'leader']);
   const leader = leaderOf(district);
@@ -100,13 +100,13 @@ test('a node’s state is cleared when its process exits, and stays empty when i
   const down = after(started('n1'), led, ended);
   expect(roleOf(down.nodes.get('n1')!)).toBe('down');
   expect(down.nodes.get('n1')).toMatchObject({ term: 0, leader: undefined, pid: undefined });
-  const again = after(started('n1'), led, ended, started('n1', 3_000));
-  expect(roleOf(again.nodes.get('n1')!)).toBe('leaderless');
+  const restarted = after(started('n1'), led, ended, started('n1', 3_000));
+  expect(roleOf(restarted.nodes.get('n1')!)).toBe('leaderless');
 });
 
 test('a stopped process is shown as suspended until it writes to its journal', () => {
   const stopped: JournalLine = { t: 2_000, node: 'n1', kind: 'process', standing: 'stopped' };
-  const said: JournalLine = {
+  const sent: JournalLine = {
     t: 3_000,
     node: 'n1',
     kind: 'said',
@@ -116,7 +116,7 @@ test('a stopped process is shown as suspended until it writes to its journal', (
     bytes: 100,
   };
   expect(after(started('n1'), stopped).nodes.get('n1')?.standing).toBe('stalled');
-  expect(after(started('n1'), stopped, said).nodes.get('n1')?.standing).toBe('up');
+  expect(after(started('n1'), stopped, sent).nodes.get('n1')?.standing).toBe('up');
 });
 
 test('a suspicion is shown with its φ until it is cleared or the peer has left', () => {
@@ -159,8 +159,8 @@ test('an observer’s report about a node substitutes for the node’s own journ
 });
 
 test('an intersection that is admitted later appears with its links', () => {
-  const [first, second] = town(2).intersections;
-  const district = emptyView('town', { intersections: [first!], links: [] });
+  const [first, second] = createDistrict(2).intersections;
+  const district = createEmptyView('town', { intersections: [first!], links: [] });
   applyLine(
     district,
     fact('n1', {
@@ -202,9 +202,9 @@ test('a cut disconnects two nodes in both directions, and a partition disconnect
   const { network } = after({ t: 1, node: 'city', kind: 'error', message: 'cut n1 → n2' });
   expect(isCut(network, 'n2', 'n1')).toBe(true);
   expect(isCut(network, 'n1', 'n3')).toBe(false);
-  const parted = after({ t: 1, node: 'city', kind: 'error', message: 'partition n1+n2' }).network;
-  expect(isCut(parted, 'n1', 'n2')).toBe(false);
-  expect(isCut(parted, 'n2', 'n3')).toBe(true);
+  const partitioned = after({ t: 1, node: 'city', kind: 'error', message: 'partition n1+n2' }).network;
+  expect(isCut(partitioned, 'n1', 'n2')).toBe(false);
+  expect(isCut(partitioned, 'n2', 'n3')).toBe(true);
 });
 
 test('a line from a node outside the district does not add a node', () => {
@@ -223,11 +223,11 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
     mode: 'coordinated',
   });
   const [first, second] = district.streets.intersections;
-  expect(lampsOf(district, first!)).toEqual({
+  expect(resolveLamps(district, first!)).toEqual({
     lamps: { NS: 'green', EW: 'red', walk: 'green' },
     isTold: true,
   });
-  expect(lampsOf(district, second!)).toEqual({ lamps: undefined, isTold: false });
+  expect(resolveLamps(district, second!)).toEqual({ lamps: undefined, isTold: false });
   // During a flash override, the stage that was previously green is not shown as green.
   const flashing = after({
     t: 1_000,
@@ -238,7 +238,7 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
     stage: 'ns',
     mode: 'flash',
   });
-  expect(lampsOf(flashing, first!)).toEqual({
+  expect(resolveLamps(flashing, first!)).toEqual({
     lamps: { NS: 'flashingAmber', EW: 'flashingAmber', walk: 'dark' },
     isTold: true,
   });
@@ -249,7 +249,7 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
     intersection: 'x1',
     lamps: { NS: 'amber' },
   });
-  expect(lampsOf(district, first!)).toEqual({ lamps: { NS: 'amber' }, isTold: false });
+  expect(resolveLamps(district, first!)).toEqual({ lamps: { NS: 'amber' }, isTold: false });
 });
 
 test('the last transition of a machine is retained until the process restarts', () => {
@@ -285,15 +285,15 @@ test('in a simulation, the remaining nodes raise an alarm when a node is killed'
   const { city, opening, lines } = await simulateJournal(3, 8_000);
   city.kill('n2');
   await city.run(16_000);
-  const district = emptyView(opening.name, opening.streets);
+  const district = createEmptyView(opening.name, opening.streets);
   for (const line of lines) applyLine(district, line);
-  expect(alarmRows(district.alarms)).toMatchObject([
+  expect(mergeAlarms(district.alarms)).toMatchObject([
     { alarm: 'nodeLost', about: 'n2', nodes: ['n1', 'n3'] },
   ]);
 });
 
 test('an override stays active until it expires or is ended, and older entries and snapshots do not change it', () => {
-  const given = (index: number, order: Partial<Order>) =>
+  const orderEntry = (index: number, order: Partial<Order>) =>
     fact('n1', {
       type: 'replica.committed',
       index,
@@ -301,14 +301,14 @@ test('an override stays active until it expires or is ended, and older entries a
       command: { kind: 'order.give', intersection: 'x1', order: 'flash', ...order },
     });
   const sensor = { order: 'sensor', of: 'e1', on: true, untilMs: 5_000 } as const;
-  const district = after(given(1, {}), given(2, sensor), given(1, { order: 'dark' }));
-  const standing = () => standingOrders(district).map(({ order }) => order);
-  expect(standing()).toEqual(['flash', 'sensor']);
+  const district = after(orderEntry(1, {}), orderEntry(2, sensor), orderEntry(1, { order: 'dark' }));
+  const activeOrders = () => listActiveOrders(district).map(({ order }) => order);
+  expect(activeOrders()).toEqual(['flash', 'sensor']);
   const state = { voters: [], members: [] };
   applyLine(district, fact('n2', { type: 'replica.restored', index: 1, term: 1, state }, 5_000));
-  expect(standing()).toEqual(['flash']);
+  expect(activeOrders()).toEqual(['flash']);
   const command = { kind: 'order.end', intersection: 'x1' } as const;
   applyLine(district, fact('n1', { type: 'replica.committed', index: 3, term: 1, command }));
-  expect(standing()).toEqual([]);
+  expect(activeOrders()).toEqual([]);
   expect(district.notes.map(({ text }) => text)).toContain('x1: override set: sensor e1 occupied');
 });

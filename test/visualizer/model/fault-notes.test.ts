@@ -2,14 +2,14 @@
  * Tests that the journal model parses every note that a simulation writes about injected faults.
  */
 import { expect, test } from 'vitest';
-import { type FaultNote, readFaultNote } from '../../../visualizer/model/fault-notes.ts';
-import { quietNetwork } from '../../../visualizer/model/network-view.ts';
+import { type FaultNote, parseFaultNote } from '../../../visualizer/model/fault-notes.ts';
+import { faultFreeNetwork } from '../../../visualizer/model/network-view.ts';
 import { simulateJournal } from '../simulated-journal.ts';
 
 /** Matches the notes that do not affect the view. */
 const UNDRAWN = /^disk of /;
 
-const story = await simulateJournal(4, 20_000, (city) => {
+const journal = await simulateJournal(4, 20_000, (city) => {
   const sides = [['n1', 'n2'], ['n3']];
   city.at(1_000, () => city.cut('n1', 'n2'));
   city.at(1_100, () => city.mend('n1', 'n2'));
@@ -28,15 +28,15 @@ const story = await simulateJournal(4, 20_000, (city) => {
   city.at(15_000, () => city.stop('n4'));
   city.at(16_000, () => city.heal());
 });
-const notes = story.lines.flatMap((line) =>
+const notes = journal.lines.flatMap((line) =>
   line.kind === 'error' && line.node === 'city' ? [line.message] : [],
 );
 
 test('every fault note of a simulation is parsed, except notes that do not affect the view', () => {
   expect(notes.length).toBeGreaterThan(15);
-  const strange = notes.filter((note) => !readFaultNote(note) && !UNDRAWN.test(note));
-  expect(strange).toEqual([]);
-  expect(new Set(notes.map((note) => readFaultNote(note)?.kind))).toContain('stalled');
+  const unparsed = notes.filter((note) => !parseFaultNote(note) && !UNDRAWN.test(note));
+  expect(unparsed).toEqual([]);
+  expect(new Set(notes.map((note) => parseFaultNote(note)?.kind))).toContain('stalled');
 });
 
 test('fault notes keep the wording used in recordings from release 0.1', () => {
@@ -61,11 +61,11 @@ test('fault notes keep the wording used in recordings from release 0.1', () => {
   );
 });
 
-const changed = (...messages: string[]) =>
+const applyNotes = (...messages: string[]) =>
   messages.reduce((network, message) => {
-    const note = readFaultNote(message) as Extract<FaultNote, { kind: 'network' }>;
+    const note = parseFaultNote(message) as Extract<FaultNote, { kind: 'network' }>;
     return note.change(network);
-  }, quietNetwork);
+  }, faultFreeNetwork);
 
 test.each([
   ['a cut', ['cut n1 → n2'], { cuts: [['n1', 'n2']] }],
@@ -79,5 +79,5 @@ test.each([
   ['loss', ['network {"lossRatio":0.2}'], { lossRatio: 0.2 }],
   ['delay', ['network {"latencyMsMax":40}'], { latencyMsMax: 40 }],
 ] as const)('the notes for %s update the network view', (_, messages, expected) => {
-  expect(changed(...messages)).toEqual({ ...quietNetwork, ...expected });
+  expect(applyNotes(...messages)).toEqual({ ...faultFreeNetwork, ...expected });
 });

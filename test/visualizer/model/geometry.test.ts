@@ -3,38 +3,38 @@
  * correctly.
  */
 import { expect, test } from 'vitest';
-import { town } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
 import type { Streets } from '../../../visualizer/model/district-view.ts';
-import { crossingsOf, toPane } from '../../../visualizer/model/geometry.ts';
-import { districtNamed } from '../../../visualizer/sources/districts.ts';
-import { fitted, panned, toStreets, zoomed } from '../../../visualizer/views/map/camera.ts';
-import { sidesOf } from '../../../visualizer/views/map/partition-line.ts';
-import { sceneOf } from '../../../visualizer/views/map/scene.ts';
+import { layOutIntersections, toPane } from '../../../visualizer/model/geometry.ts';
+import { createDemoDistrict } from '../../../visualizer/sources/districts.ts';
+import { fitCamera, panCamera, toMapCoordinates, zoomCamera } from '../../../visualizer/views/map/camera.ts';
+import { splitNodesByLine } from '../../../visualizer/views/map/partition-line.ts';
+import { buildMapScene } from '../../../visualizer/views/map/scene.ts';
 
 const side = ({ x, y }: { x: number; y: number }) =>
   Math.abs(x) > Math.abs(y) ? (x > 0 ? 'E' : 'W') : y > 0 ? 'N' : 'S';
 
 const heads = ({ intersections, links }: Streets, id: string) => {
-  const crossing = crossingsOf(intersections, links).find((one) => one.id === id);
+  const crossing = layOutIntersections(intersections, links).find((one) => one.id === id);
   return (crossing?.heads ?? [])
-    .filter(({ isLost }) => !isLost)
+    .filter(({ hasUnknownApproach: isLost }) => !isLost)
     .map(({ group, towards, lane }) => `${group} ${side(towards)}${lane}`)
     .sort();
 };
 
 test('signal groups named after compass directions are placed on the streets in those directions', () => {
-  expect(heads(town(9), 'x5')).toEqual(['EW E0', 'EW W0', 'NS N0', 'NS S0']);
+  expect(heads(createDistrict(9), 'x5')).toEqual(['EW E0', 'EW W0', 'NS N0', 'NS S0']);
 });
 
 test('the lanes of an approach are ordered left, straight, right from the centre line to the kerb', () => {
-  const placed = heads(districtNamed('arterial'), 'a1');
-  expect(placed.filter((head) => head.startsWith('W-'))).toEqual(['W-l W0', 'W-r W2', 'W-s W1']);
-  expect(placed).toContain('N-ped N0');
+  const labels = heads(createDemoDistrict('arterial'), 'a1');
+  expect(labels.filter((head) => head.startsWith('W-'))).toEqual(['W-l W0', 'W-r W2', 'W-s W1']);
+  expect(labels).toContain('N-ped N0');
 });
 
 test.each(['arterial', 'shared'] as const)('every signal group of %s has a signal head', (name) => {
-  const { intersections, links } = districtNamed(name);
-  for (const crossing of crossingsOf(intersections, links)) {
+  const { intersections, links } = createDemoDistrict(name);
+  for (const crossing of layOutIntersections(intersections, links)) {
     const groups = intersections.find(({ id }) => id === crossing.id)?.groups ?? [];
     const shown = new Set(crossing.heads.map(({ group }) => group));
     expect(groups.map(({ id }) => id).filter((id) => !shown.has(id))).toEqual([]);
@@ -46,8 +46,8 @@ const size = { width: 800, height: 600 };
 test('the point under the pointer stays fixed while the map zooms', () => {
   const camera = { at: { x: 40, y: -10 }, scale: 0.7 };
   const pixel = { x: 123, y: 456 };
-  const before = toStreets(camera, size, pixel);
-  const after = toStreets(zoomed(camera, size, pixel, 2.5), size, pixel);
+  const before = toMapCoordinates(camera, size, pixel);
+  const after = toMapCoordinates(zoomCamera(camera, size, pixel, 2.5), size, pixel);
   expect(after.x).toBeCloseTo(before.x);
   expect(after.y).toBeCloseTo(before.y);
 });
@@ -55,14 +55,14 @@ test('the point under the pointer stays fixed while the map zooms', () => {
 test('a dragged point follows the pointer, and north is up', () => {
   const camera = { at: { x: 0, y: 0 }, scale: 2 };
   const point = { x: 10, y: 10 };
-  const [was, is] = [camera, panned(camera, 30, 20)].map((one) => toPane(one, size, point));
+  const [was, is] = [camera, panCamera(camera, 30, 20)].map((one) => toPane(one, size, point));
   expect([is!.x - was!.x, is!.y - was!.y]).toEqual([30, 20]);
   expect(was!.y).toBeLessThan(size.height / 2);
 });
 
 test('the fitted map shows all intersections with a margin', () => {
-  const { crossings, blockM } = sceneOf(town(200));
-  const camera = fitted(
+  const { layouts: crossings, blockM } = buildMapScene(createDistrict(200));
+  const camera = fitCamera(
     crossings.map(({ at }) => at),
     size,
     blockM / 2,
@@ -74,9 +74,9 @@ test('the fitted map shows all intersections with a margin', () => {
 });
 
 test('a line across the map separates the nodes on its two sides', () => {
-  const scene = sceneOf(town(4, { shape: 'line' }));
-  const camera = fitted(
-    scene.crossings.map(({ at }) => at),
+  const scene = buildMapScene(createDistrict(4, { shape: 'line' }));
+  const camera = fitCamera(
+    scene.layouts.map(({ at }) => at),
     size,
     100,
   );
@@ -84,6 +84,6 @@ test('a line across the map separates the nodes on its two sides', () => {
     { x: 400, y: 0 },
     { x: 400, y: 600 },
   ] as const;
-  const sides = sidesOf(scene, { camera, size }, line).map((nodes) => nodes.join(' '));
+  const sides = splitNodesByLine(scene, { camera, size }, line).map((nodes) => nodes.join(' '));
   expect(sides.sort()).toEqual(['n1 n2', 'n3 n4']);
 });

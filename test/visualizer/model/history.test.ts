@@ -1,16 +1,16 @@
 /** Tests that a journal of any length can be viewed at any point in time. */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { leaderOf, outermost, roleOf } from '../../../visualizer/model/district-view.ts';
+import { leaderOf, topLevelStateOf, roleOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
-import { viewOf } from '../../../visualizer/model/snapshot.ts';
+import { restoreView } from '../../../visualizer/model/snapshot.ts';
 import { simulateJournal, viewAt } from '../simulated-journal.ts';
 
 /** The leader of a five-node simulation, which is killed at 12 s and restarted at 20 s. */
 let killed = '';
-const story = await simulateJournal(5, 30_000, (city) => {
+const journal = await simulateJournal(5, 30_000, (city) => {
   city.at(12_000, () => {
-    const leads = (id: string) => outermost(city.place(id).stateOf('election')?.value) === 'leader';
+    const leads = (id: string) => topLevelStateOf(city.place(id).stateOf('election')?.value) === 'leader';
     killed = city.running().find(leads) ?? '';
     city.kill(killed);
   });
@@ -20,15 +20,15 @@ const story = await simulateJournal(5, 30_000, (city) => {
 const instants = Array.from({ length: 60 }, (_, k) => (k * 7919) % 30_000);
 
 const historyOf = (options?: ConstructorParameters<typeof History>[1]) => {
-  const history = new History(story.opening, options);
-  history.append(story.lines);
+  const history = new History(journal.opening, options);
+  history.append(journal.lines);
   return history;
 };
 
 test('the view at any time is the result of all lines up to that time, regardless of the seek order', () => {
   const history = historyOf({ segmentLines: 100 });
   for (const atMs of [...instants, ...[...instants].sort((a, b) => a - b)]) {
-    expect(history.at(atMs)).toEqual(viewAt(story, atMs));
+    expect(history.at(atMs)).toEqual(viewAt(journal, atMs));
   }
 });
 
@@ -54,10 +54,10 @@ test('seeking does not mutate a view that was returned earlier', () => {
 test('the oldest lines are dropped when the limit is exceeded, and later views are unchanged', () => {
   const history = historyOf({ linesMax: 1_000, segmentLines: 100 });
   expect(history.count).toBeLessThanOrEqual(1_100);
-  expect(history.count + history.dropped).toBe(story.lines.length);
+  expect(history.count + history.dropped).toBe(journal.lines.length);
   expect(history.firstMs).toBeGreaterThan(10_000);
   for (const atMs of instants.filter((at) => at >= history.firstMs)) {
-    expect(history.at(atMs)).toEqual(viewAt(story, atMs));
+    expect(history.at(atMs)).toEqual(viewAt(journal, atMs));
   }
   // A time before the first retained line returns the oldest keyframe.
   expect(history.at(0).t).toBeLessThanOrEqual(history.firstMs);
@@ -65,15 +65,15 @@ test('the oldest lines are dropped when the limit is exceeded, and later views a
 
 test('a history produces the same views after a JSON round trip', () => {
   const history = historyOf({ linesMax: 1_000, segmentLines: 100 });
-  const handed = new History(JSON.parse(JSON.stringify(history.opening())));
-  expect(handed.firstMs).toBe(history.firstMs);
+  const restored = new History(JSON.parse(JSON.stringify(history.toSnapshot())));
+  expect(restored.firstMs).toBe(history.firstMs);
   for (const atMs of instants.filter((at) => at >= history.firstMs)) {
-    expect(handed.at(atMs)).toEqual(history.at(atMs));
+    expect(restored.at(atMs)).toEqual(history.at(atMs));
   }
 });
 
 test('an out-of-order line takes effect at the time of the preceding line', () => {
-  const history = new History(story.opening);
+  const history = new History(journal.opening);
   const lamps = (t: number, lamp: 'green' | 'red'): JournalLine => ({
     t,
     node: 'n1',
@@ -88,8 +88,8 @@ test('an out-of-order line takes effect at the time of the preceding line', () =
 });
 
 test('the view at the time of a note includes the reported event, even if its line arrived late', () => {
-  const history = new History(story.opening);
-  const said: JournalLine = { t: 120, node: 'n2', kind: 'error', message: 'something' };
+  const history = new History(journal.opening);
+  const laterLine: JournalLine = { t: 120, node: 'n2', kind: 'error', message: 'something' };
   const event = { type: 'election.elected', leader: 'n1', term: 1 } as const;
   const state = {
     t: 100,
@@ -98,14 +98,14 @@ test('the view at the time of a note includes the reported event, even if its li
     machine: 'election',
     value: 'leader',
   } as const;
-  history.append([said, state, { t: 100, node: 'n1', kind: 'fact', event }]);
+  history.append([laterLine, state, { t: 100, node: 'n1', kind: 'fact', event }]);
   const note = history.at(1_000).notes.find(({ kind }) => kind === 'election');
   expect(leaderOf(history.at(note?.t ?? 0))?.node).toBe('n1');
 });
 
 test('lines in a time range are returned oldest first, and a limit keeps only the newest', () => {
   const history = historyOf({ segmentLines: 50 });
-  const expected = story.lines.filter(({ t }) => t > 2_000 && t <= 2_500);
+  const expected = journal.lines.filter(({ t }) => t > 2_000 && t <= 2_500);
   expect(history.between(2_000, 2_500)).toEqual(expected);
   expect(history.between(2_000, 2_500, 7)).toEqual(expected.slice(-7));
   expect(history.between(40_000, 50_000)).toEqual([]);
@@ -114,22 +114,22 @@ test('lines in a time range are returned oldest first, and a limit keeps only th
 test('the next and the previous line of a given kind can be found', () => {
   const history = historyOf({ segmentLines: 50 });
   const isLamps = ({ kind }: JournalLine) => kind === 'lamps';
-  const times = [...new Set(story.lines.filter(isLamps).map(({ t }) => t))];
+  const times = [...new Set(journal.lines.filter(isLamps).map(({ t }) => t))];
   const walked: number[] = [];
-  for (let at = history.timeOf(isLamps, -1); at !== undefined; at = history.timeOf(isLamps, at)) {
+  for (let at = history.findTime(isLamps, -1); at !== undefined; at = history.findTime(isLamps, at)) {
     walked.push(at);
   }
   expect(walked).toEqual(times);
   const back: number[] = [];
-  const before = (fromMs: number) => history.timeOf(isLamps, fromMs, true);
+  const before = (fromMs: number) => history.findTime(isLamps, fromMs, true);
   for (let at = before(30_001); at !== undefined; at = before(at)) back.push(at);
   expect(back).toEqual(times.toReversed());
 });
 
 test('all node roles are unknown before the first line', () => {
-  const district = viewOf(story.opening);
+  const district = restoreView(journal.opening);
   expect(district.nodes.size).toBe(5);
   expect([...district.nodes.values()].map(roleOf)).toEqual(Array(5).fill('unknown'));
   expect(leaderOf(district)).toBeUndefined();
-  expect(new History(story.opening).at(1_000)).toEqual(district);
+  expect(new History(journal.opening).at(1_000)).toEqual(district);
 });

@@ -4,16 +4,16 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { town } from '../../../simulation/district/town.ts';
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
+import { createDistrict } from '../../../simulation/district/town.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../../visualizer/model/history.ts';
-import { measuresOf } from '../../../visualizer/model/measures/approach-measures.ts';
-import { type Approach, approachesOf } from '../../../visualizer/model/measures/approaches.ts';
-import { reasonOf } from '../../../visualizer/model/measures/green-ends.ts';
-import { Passages } from '../../../visualizer/model/measures/passages.ts';
+import { computeApproachMeasures } from '../../../visualizer/model/measures/approach-measures.ts';
+import { type Approach, findApproaches } from '../../../visualizer/model/measures/approaches.ts';
+import { findEndReason } from '../../../visualizer/model/measures/green-ends.ts';
+import { PassageReader } from '../../../visualizer/model/measures/passages.ts';
 
 const span = { fromMs: 0, toMs: 100_000 };
-const greens: readonly Span[] = [
+const greens: readonly TimeRange[] = [
   { fromMs: 5_000, toMs: 10_000 },
   { fromMs: 30_000, toMs: 50_000 },
 ];
@@ -41,19 +41,19 @@ describe('arrivals', () => {
       [{ atMs: 50e3, inCycleMs: 0, isOnGreen: false }],
     ],
   ])('%s', (_, atS, expected) => {
-    expect(measuresOf(greens, [passage(atS)], span).arrivals).toEqual(expected);
+    expect(computeApproachMeasures(greens, [passage(atS)], span).arrivals).toEqual(expected);
   });
 
   test('on green are reported as a fraction of all arrivals', () => {
     const some = [12, 20, 31, 40, 60].map((atS) => passage(atS));
-    expect(measuresOf(greens, some, span).onGreen).toBeCloseTo(2 / 5);
-    expect(measuresOf(greens, [], span).onGreen).toBeUndefined();
+    expect(computeApproachMeasures(greens, some, span).onGreen).toBeCloseTo(2 / 5);
+    expect(computeApproachMeasures(greens, [], span).onGreen).toBeUndefined();
   });
 });
 
 test('delay is averaged over departed vehicles, grouped by minute of arrival', () => {
   const some = [passage(10, 30), passage(20, 19), passage(70, 75), passage(80)];
-  const { delays, meanDelayS } = measuresOf(greens, some, span);
+  const { delays, meanDelayS } = computeApproachMeasures(greens, some, span);
   expect(delays).toEqual([
     { atMs: 0, meanS: 10 },
     { atMs: 60_000, meanS: 5 },
@@ -76,7 +76,7 @@ describe('the termination reason of a green', () => {
   ] as const)(
     'that ended at %i ms is the reason reported shortly afterwards: %s',
     (endMs, reason) => {
-      expect(reasonOf(ends, endMs)).toBe(reason);
+      expect(findEndReason(ends, endMs)).toBe(reason);
     },
   );
 });
@@ -87,11 +87,11 @@ describe('a vehicle', () => {
   /**
    * Builds a history from the lane and position in metres of vehicle 7, with one sample per second.
    */
-  const historyOf = (places: readonly (readonly [lane: number, m: number])[]) =>
+  const historyOf = (positions: readonly (readonly [lane: number, m: number])[]) =>
     new History({
       name: 'town',
       streets: { intersections: [], links: [] },
-      lines: places.map(([lane, m], k): JournalLine => {
+      lines: positions.map(([lane, m], k): JournalLine => {
         const counts = { perHour: 0, inside: 0, queue: 0, outside: 0, came: 0, left: 0 };
         const vehicles = [7, lane, m * 10];
         return { t: (k + 1) * 1000, node: 'traffic', kind: 'traffic', ...counts, vehicles };
@@ -108,7 +108,7 @@ describe('a vehicle', () => {
     ]);
     // After two seconds, the vehicle is 100 m from the stop line.
     const passed = [[{ arrivalMs: 12_000, leftMs: 4_500 }]];
-    expect(new Passages().read(history, approaches, { fromMs: 0, toMs: 9_000 })).toEqual(passed);
+    expect(new PassageReader().read(history, approaches, { fromMs: 0, toMs: 9_000 })).toEqual(passed);
   });
 
   test('is counted once when the history is read incrementally', () => {
@@ -118,7 +118,7 @@ describe('a vehicle', () => {
       [4, 200],
       [5, 3],
     ]);
-    const passages = new Passages();
+    const passages = new PassageReader();
     for (let toMs = 1000; toMs < 9_000; toMs += 500)
       passages.read(history, approaches, { fromMs: 0, toMs });
     expect(passages.read(history, approaches, { fromMs: 0, toMs: 9_000 })[0]).toHaveLength(1);
@@ -127,7 +127,7 @@ describe('a vehicle', () => {
 });
 
 describe('the approaches of an intersection', () => {
-  const streets = town(2);
+  const streets = createDistrict(2);
   const [here] = streets.intersections;
   if (!here) throw new Error('no intersection');
   const neighbour = streets.intersections[1]?.id ?? '';
@@ -139,7 +139,7 @@ describe('the approaches of an intersection', () => {
       { to: here.id, towards: [0, 1] as [number, number], lengthM: 200, lanes: [3] },
       { from: here.id, to: neighbour, lengthM: 300, lanes: [4, 5] },
     ];
-    expect(approachesOf(streets, roads, here)).toMatchObject([
+    expect(findApproaches(streets, roads, here)).toMatchObject([
       { name: 'from the north', groups: ['NS'], lanes: [3] },
       { name: `from the east (${neighbour})`, groups: ['EW'], lanes: [1, 2] },
       { name: 'from the west', groups: ['EW'], lanes: [0] },
@@ -147,7 +147,7 @@ describe('the approaches of an intersection', () => {
   });
 
   test('are its vehicle signal groups if the journal has no roads', () => {
-    const names = approachesOf(streets, undefined, here).map(({ name }) => name);
+    const names = findApproaches(streets, undefined, here).map(({ name }) => name);
     expect(names).toEqual(['signal group NS', 'signal group EW']);
   });
 });

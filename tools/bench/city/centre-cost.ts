@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
+import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
 import { NatsServer } from './nats-server.ts';
 import { SimulatedCity } from './simulated-city.ts';
 
 /** Warm-up time, long enough for every intersection to publish one chunk of its event log. */
-const SETTLE_MS = 65_000;
+const WARM_UP_MS = 65_000;
 const SAMPLE_MS = 10_000;
 
 export interface CentreCost {
@@ -29,9 +29,9 @@ interface CitySize {
   readonly samples: number;
 }
 
-export const centreCost = async (dist: string, size: CitySize): Promise<CentreCost> => {
-  const folder = newFolder(true);
-  const [port = 0] = await freePorts(1);
+export const measureCentreCost = async (dist: string, size: CitySize): Promise<CentreCost> => {
+  const folder = createTempFolder(true);
+  const [port = 0] = await findFreePorts(1);
   const server = new NatsServer(port, folder);
   const serverProcess = await server.start();
   const connection = await connect({ servers: server.url });
@@ -44,21 +44,21 @@ export const centreCost = async (dist: string, size: CitySize): Promise<CentreCo
     if (line.happening) delaysMs.push(line.t - line.happening.atMs);
   });
   city.start();
-  await wait(SETTLE_MS);
+  await wait(WARM_UP_MS);
   delaysMs.length = 0;
   const cost: CentreCost = { cpuPercent: [], serverCpuPercent: [], memoryMB: [], delaysMs };
   for (let sample = 0; sample < size.samples; sample += 1) {
     const before = [performance.now(), centre.cpuMs, serverProcess.cpuMs] as const;
     await wait(SAMPLE_MS);
-    const share = (cpuMs: number) => (100 * cpuMs) / (performance.now() - before[0]);
-    cost.cpuPercent.push(share(centre.cpuMs - before[1]));
-    cost.serverCpuPercent.push(share(serverProcess.cpuMs - before[2]));
+    const toPercent = (cpuMs: number) => (100 * cpuMs) / (performance.now() - before[0]);
+    cost.cpuPercent.push(toPercent(centre.cpuMs - before[1]));
+    cost.serverCpuPercent.push(toPercent(serverProcess.cpuMs - before[2]));
     cost.memoryMB.push(centre.residentMB);
   }
   city.stop();
   await centre.kill();
   void connection.close().catch(() => {});
   await server.stop();
-  removeFolder(folder);
+  removeTempFolder(folder);
   return cost;
 };

@@ -9,9 +9,9 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@nats-io/transport-node';
 import type { Page } from 'playwright-core';
-import { launch } from '../browser.ts';
+import { launchBrowser } from '../browser.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
+import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
 import { NatsServer } from './nats-server.ts';
 import { SimulatedCity } from './simulated-city.ts';
 
@@ -20,49 +20,49 @@ const INTERSECTIONS = 3000;
 const FRAMES = 120;
 const SECONDS = 15;
 /** Warm-up time, long enough for every district to publish its map. */
-const SETTLE_MS = 12_000;
+const WARM_UP_MS = 12_000;
 
-const measure = async (page: Page, pictures: string | undefined) => {
+const measure = async (page: Page, screenshotFolder: string | undefined) => {
   const session = await page.context().newCDPSession(page);
   await session.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const busyMs = async () => {
+  const readBusyMs = async () => {
     const { metrics } = await session.send('Performance.getMetrics');
     return 1000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN);
   };
-  const figure = async (what: string, count: number, act: (k: number) => Promise<void>) => {
-    const totals = [await busyMs()];
+  const measureActivity = async (label: string, count: number, action: (k: number) => Promise<void>) => {
+    const totals = [await readBusyMs()];
     for (let k = 0; k < count; k += 1) {
-      await act(k);
+      await action(k);
       await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
-      totals.push(await busyMs());
+      totals.push(await readBusyMs());
     }
     const times = totals
       .slice(1)
       .map((ms, k) => ms - (totals[k] ?? 0))
       .sort((a, b) => a - b);
-    const at = (share: number) => times[Math.round(share * (count - 1))]?.toFixed(1);
+    const formatQuantile = (quantile: number) => times[Math.round(quantile * (count - 1))]?.toFixed(1);
     process.stdout.write(
-      `${what}: median ${at(0.5)} ms, p5 to p95 ${at(0.05)} to ${at(0.95)}, max ${at(1)}, n = ${count}\n`,
+      `${label}: median ${formatQuantile(0.5)} ms, p5 to p95 ${formatQuantile(0.05)} to ${formatQuantile(0.95)}, max ${formatQuantile(1)}, n = ${count}\n`,
     );
   };
   const { mouse } = page;
-  await figure('one second of updates', SECONDS, () => wait(980));
-  if (pictures) await page.screenshot({ path: join(pictures, 'city.png') });
+  await measureActivity('one second of updates', SECONDS, () => wait(980));
+  if (screenshotFolder) await page.screenshot({ path: join(screenshotFolder, 'city.png') });
   await mouse.move(600, 450);
   await mouse.down();
-  await figure('one frame of panning', FRAMES, (k) =>
+  await measureActivity('one frame of panning', FRAMES, (k) =>
     mouse.move(600 + 60 * Math.sin(k / 5), 450 + 30 * Math.cos(k / 5)),
   );
   await mouse.up();
-  await figure('one frame of zooming', FRAMES, (k) => mouse.wheel(0, k % 40 < 20 ? -40 : 40));
+  await measureActivity('one frame of zooming', FRAMES, (k) => mouse.wheel(0, k % 40 < 20 ? -40 : 40));
   await mouse.click(240, 130);
   await page.locator('[data-shown]').waitFor();
-  if (pictures) await page.screenshot({ path: join(pictures, 'district.png') });
+  if (screenshotFolder) await page.screenshot({ path: join(screenshotFolder, 'district.png') });
 };
 
-const browser = await launch();
-const folder = newFolder(true);
-const [port = 0, pagePort = 0] = await freePorts(2);
+const browser = await launchBrowser();
+const folder = createTempFolder(true);
+const [port = 0, pagePort = 0] = await findFreePorts(2);
 const server = new NatsServer(port, folder);
 await server.start();
 const connection = await connect({ servers: server.url });
@@ -72,7 +72,7 @@ const options = ['--nats', server.url, '--json', '--page-port', `${pagePort}`];
 const centre = new MeasuredProcess(process.execPath, [program, 'centre', ...options], () => {});
 try {
   city.start();
-  await wait(SETTLE_MS);
+  await wait(WARM_UP_MS);
   const page = await browser.newPage({ viewport: { width: 1600, height: 900 } });
   await page.goto(`http://127.0.0.1:${pagePort}/`);
   await page.getByText(`${INTERSECTIONS} intersections`).waitFor();
@@ -83,5 +83,5 @@ try {
   await centre.kill();
   void connection.close().catch(() => {});
   await server.stop();
-  removeFolder(folder);
+  removeTempFolder(folder);
 }

@@ -8,29 +8,29 @@ import { readFileSync } from 'node:fs';
 import { createNode, type GreenwaveNode } from '../../../actors/node.ts';
 import { volatileStore } from '../../../actors/storage.ts';
 import { BorderForecasts } from '../../../integrations/nats/border-forecasts.ts';
-import { bytesOf } from '../../../integrations/nats/messages.ts';
+import { encodeJson } from '../../../integrations/nats/messages.ts';
 import { splitCity } from '../../../integrations/nats/split/split-city.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { type District, withDefaults } from '../../../protocol/district/whole-district.ts';
 import { shippedDistrict } from '../../../runtime/files/district-file.ts';
-import { type City, createCity } from '../../../simulation/district/city.ts';
-import type { CityNode } from '../../../simulation/district/city-node.ts';
-import { random } from '../../../simulation/district/random.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import type { SimulatedNode } from '../../../simulation/district/city-node.ts';
+import { createRandom } from '../../../simulation/district/random.ts';
 import { QueueModel } from '../../../simulation/traffic/queue-model.ts';
 import { QueueSensors } from '../../../simulation/traffic/queue-sensors.ts';
 
 /** Wall-clock time of both gateways at the start of the simulation. */
-const BEGIN_MS = Date.UTC(2026, 0, 5, 8);
+const START_TIME_MS = Date.UTC(2026, 0, 5, 8);
 const STEP_MS = 1_000;
 /**
  * Interval at which messages between the districts are delivered, and thus their maximum latency.
  */
-const TURN_MS = 250;
+const DELIVERY_INTERVAL_MS = 250;
 
 /** Returns a district with both intersections, which is later split in two. */
-const bothIntersections = (): DistrictFile => {
+const loadCombinedDistrict = (): DistrictFile => {
   const text = readFileSync(shippedDistrict, 'utf8');
   const { plans: _, ...arterial } = JSON.parse(text) as DistrictFile;
   const isChosen = (id: string) => id === 'a3' || id === 'a4';
@@ -43,17 +43,17 @@ const bothIntersections = (): DistrictFile => {
   };
 };
 
-interface JoinedOptions {
+interface JoinedDistrictsOptions {
   readonly seed: number;
   /** Number of vehicles per hour that enter the network from outside. */
   readonly perHour: number;
   /** True if the districts exchange arrival forecasts through gateways. */
-  readonly isTold: boolean;
+  readonly hasGateways: boolean;
 }
 
 interface Member {
   readonly district: District;
-  readonly city: City;
+  readonly simulation: Simulation;
   readonly forecasts: BorderForecasts;
   readonly gateway: GreenwaveNode | undefined;
 }
@@ -73,8 +73,8 @@ export class JoinedDistricts {
   readonly #delays = new Map<number, number>();
   #nowMs = 0;
 
-  constructor({ seed, perHour, isTold }: JoinedOptions) {
-    const file = bothIntersections();
+  constructor({ seed, perHour, hasGateways }: JoinedDistrictsOptions) {
+    const file = loadCombinedDistrict();
     const { districts } = splitCity(file, 1);
     const { intersections, links, plans } = withDefaults(file);
     this.#model = new QueueModel({
@@ -83,16 +83,16 @@ export class JoinedDistricts {
       plans,
       perHour,
       startMs: 0,
-      chance: (name) => random(seed, `traffic ${name}`).next,
+      random: (name) => createRandom(seed, `traffic ${name}`).next,
     });
     this.#sensors = new QueueSensors(this.#model, 'loops');
-    this.members = districts.map((one, k) => this.#join(withDefaults(one), { seed, k, isTold }));
+    this.members = districts.map((one, k) => this.#createMember(withDefaults(one), { seed, k, hasGateways }));
   }
 
   /** Returns the simulated node that controls an intersection. */
-  nodeAt(intersection: string): CityNode {
-    const { city, district } = this.#memberAt(intersection);
-    return city.place(district.intersections.find(({ id }) => id === intersection)?.node ?? '');
+  nodeAt(intersection: string): SimulatedNode {
+    const { simulation, district } = this.#memberAt(intersection);
+    return simulation.place(district.intersections.find(({ id }) => id === intersection)?.node ?? '');
   }
 
   /**
@@ -103,44 +103,44 @@ export class JoinedDistricts {
     const delays: number[] = [];
     const untilMs = this.#nowMs + seconds * 1_000;
     while (this.#nowMs < untilMs) {
-      this.#nowMs += TURN_MS;
-      for (const { city } of this.members) await city.run(this.#nowMs);
+      this.#nowMs += DELIVERY_INTERVAL_MS;
+      for (const { simulation } of this.members) await simulation.run(this.#nowMs);
       this.#deliver();
-      if (this.#nowMs % STEP_MS === 0) delays.push(...this.#drive());
+      if (this.#nowMs % STEP_MS === 0) delays.push(...this.#stepTraffic());
     }
     return delays;
   }
 
-  #join(
+  #createMember(
     district: District,
-    { seed, k, isTold }: { seed: number; k: number; isTold: boolean },
+    { seed, k, hasGateways }: { seed: number; k: number; hasGateways: boolean },
   ): Member {
-    const city = createCity({
+    const simulation = createSimulation({
       seed: seed * 10 + k,
       district,
-      shown: ({ t, intersection, lamps }) => this.#model.show(intersection, lamps, t),
+      shown: ({ t, intersection, lamps }) => this.#model.setLamps(intersection, lamps, t),
     });
-    city.start();
+    simulation.start();
     const forecasts = new BorderForecasts(district);
-    const gateway = isTold ? this.#observe(district, city, forecasts) : undefined;
-    return { district, city, forecasts, gateway };
+    const gateway = hasGateways ? this.#startGateway(district, simulation, forecasts) : undefined;
+    return { district, simulation, forecasts, gateway };
   }
 
-  #observe(district: District, city: City, forecasts: BorderForecasts): GreenwaveNode {
+  #startGateway(district: District, simulation: Simulation, forecasts: BorderForecasts): GreenwaveNode {
     const node = createNode({
       id: 'gateway',
       isObserver: true,
       district: { ...district, intersections: [], links: [], plans: [] },
       store: volatileStore({ id: 'gateway', incarnation: 1 }),
-      transport: city.network.transport('gateway'),
-      clock: city.place(city.ids[0] ?? '').clock,
+      transport: simulation.network.transport('gateway'),
+      clock: simulation.place(simulation.ids[0] ?? '').clock,
       lamps: () => ({ show: () => {}, leave: () => {}, close: () => {} }),
     });
     node.watch((emitted) => {
       const event = emitted as BusEvent;
       if (event.type !== 'arrivals.forecast') return;
-      for (const { district: to, message } of forecasts.tell(event, BEGIN_MS + this.#nowMs)) {
-        this.#messages.push({ from: district.name, to, bytes: bytesOf(message) });
+      for (const { district: to, message } of forecasts.exportForecast(event, START_TIME_MS + this.#nowMs)) {
+        this.#messages.push({ from: district.name, to, bytes: encodeJson(message) });
       }
     });
     node.start();
@@ -160,7 +160,7 @@ export class JoinedDistricts {
     this.#messages = [];
     for (const { from, to, bytes } of messages) {
       const member = this.members.find(({ district }) => district.name === to);
-      const forecast = member?.forecasts.hear(bytes, from, BEGIN_MS + this.#nowMs);
+      const forecast = member?.forecasts.importForecast(bytes, from, START_TIME_MS + this.#nowMs);
       if (forecast) member?.gateway?.tell(forecast);
     }
   }
@@ -169,10 +169,10 @@ export class JoinedDistricts {
    * Advances the traffic model by one second. Returns the delays of the vehicles that crossed a
    * stop line.
    */
-  #drive(): number[] {
+  #stepTraffic(): number[] {
     const passings = this.#model.step();
-    for (const [intersection, read] of this.#sensors.read(passings)) {
-      this.#memberAt(intersection).city.sense(intersection, read);
+    for (const [intersection, frame] of this.#sensors.read(passings)) {
+      this.#memberAt(intersection).simulation.sense(intersection, frame);
     }
     return passings.map(({ vehicle: { id, delayS } }) => {
       const before = this.#delays.get(id) ?? 0;
@@ -183,21 +183,21 @@ export class JoinedDistricts {
 }
 
 /** Warm-up time for the clusters to bootstrap and to estimate the traffic demand. */
-const BEFORE_S = 300;
+const WARM_UP_S = 300;
 const MEASURED_S = 3_600;
 
 /**
  * Measures the mean delay per vehicle and intersection, in seconds, with and without cross-border
  * forecasts. Both runs simulate one hour of identical demand.
  */
-export const borderDelays = async (
-  options: Pick<JoinedOptions, 'seed' | 'perHour'>,
-): Promise<{ readonly untold: number; readonly told: number }> => {
-  const mean = async (isTold: boolean) => {
-    const districts = new JoinedDistricts({ ...options, isTold });
-    await districts.run(BEFORE_S);
+export const measureBorderDelays = async (
+  options: Pick<JoinedDistrictsOptions, 'seed' | 'perHour'>,
+): Promise<{ readonly withoutForecastsS: number; readonly withForecastsS: number }> => {
+  const measureMeanDelay = async (hasGateways: boolean) => {
+    const districts = new JoinedDistricts({ ...options, hasGateways });
+    await districts.run(WARM_UP_S);
     const delays = await districts.run(MEASURED_S);
     return delays.reduce((sum, one) => sum + one, 0) / delays.length;
   };
-  return { untold: await mean(false), told: await mean(true) };
+  return { withoutForecastsS: await measureMeanDelay(false), withForecastsS: await measureMeanDelay(true) };
 };

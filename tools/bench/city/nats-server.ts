@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { MeasuredProcess } from '../processes/measured-process.ts';
 
-const START_MS_MAX = 30_000;
+const START_TIMEOUT_MS = 30_000;
 
 export class NatsServer {
   readonly url: string;
@@ -20,19 +20,19 @@ export class NatsServer {
    * `config` is the complete content of the configuration file. It must make the server listen on
    * `port`.
    */
-  constructor(port: number, folder: string, settings = simple(port, folder)) {
+  constructor(port: number, folder: string, config = defaultConfig(port, folder)) {
     this.#port = port;
     this.url = `nats://127.0.0.1:${port}`;
     this.#file = join(folder, `nats-${port}.conf`);
-    writeFileSync(this.#file, settings);
+    writeFileSync(this.#file, config);
   }
 
   /** Starts the server and resolves when it accepts connections. */
   async start(): Promise<MeasuredProcess> {
     this.#process = new MeasuredProcess('nats-server', ['-c', this.#file]);
-    const untilMs = Date.now() + START_MS_MAX;
-    while (!(await isOpen(this.#port))) {
-      if (Date.now() > untilMs) throw new Error(`nats-server is not reachable at ${this.url}`);
+    const deadlineMs = Date.now() + START_TIMEOUT_MS;
+    while (!(await isPortOpen(this.#port))) {
+      if (Date.now() > deadlineMs) throw new Error(`nats-server is not reachable at ${this.url}`);
       await wait(50);
     }
     return this.#process;
@@ -46,15 +46,15 @@ export class NatsServer {
 }
 
 /** Returns a server configuration without authentication and without a JetStream domain. */
-const simple = (port: number, folder: string): string =>
+const defaultConfig = (port: number, folder: string): string =>
   `listen: "127.0.0.1:${port}"\njetstream { store_dir: "${folder}" }\n`;
 
-const isOpen = (port: number): Promise<boolean> =>
+const isPortOpen = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
-    const done = (isThere: boolean) => {
+    const done = (isConnected: boolean) => {
       socket.destroy();
-      resolve(isThere);
+      resolve(isConnected);
     };
     socket.on('connect', () => done(true)).on('error', () => done(false));
   });

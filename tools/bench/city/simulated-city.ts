@@ -8,34 +8,34 @@ import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.t
 import type {
   CityEvent,
   DistrictMap,
-  LogPart,
+  LogChunk,
   Summary,
 } from '../../../integrations/nats/messages.ts';
 
 /** Interval between district summaries, the same as in a real gateway. */
-const SUMMARY_MS = 10_000;
-const LOGS_MS = 60_000;
+const SUMMARY_INTERVAL_MS = 10_000;
+const LOG_INTERVAL_MS = 60_000;
 /**
  * Interval between the events of a district (alarms, overrides, calls and plan changes). This rate
  * exceeds the peak rate of a real district.
  */
-const EVENT_MS = 30_000;
+const EVENT_INTERVAL_MS = 30_000;
 /**
  * Number of controller log events per minute: the lamp, phase and detector events of a busy
  * intersection.
  */
-const ROWS = 100;
-const BLOCK_M = 150;
-const KEPT_BYTES_MAX = 100_000_000;
+const LOG_ROWS_PER_MINUTE = 100;
+const BLOCK_LENGTH_M = 150;
+const RETAINED_BYTES_MAX = 100_000_000;
 
 export class SimulatedCity {
   readonly #districts: SimulatedDistrict[];
 
   constructor(connection: NatsConnection, districts: number, intersections: number) {
-    const each = Math.floor(intersections / districts);
+    const intersectionsPerDistrict = Math.floor(intersections / districts);
     this.#districts = Array.from(
       { length: districts },
-      (_, k) => new SimulatedDistrict(connection, k + 1, each),
+      (_, k) => new SimulatedDistrict(connection, k + 1, intersectionsPerDistrict),
     );
   }
 
@@ -66,9 +66,9 @@ class SimulatedDistrict {
     this.#engine = new StreamEngine({
       connection,
       district: this.#name,
-      keptBytesMax: KEPT_BYTES_MAX,
-      tell: (trouble) => {
-        if (trouble !== undefined) process.stderr.write(`${this.#name}: ${trouble}\n`);
+      retainedBytesMax: RETAINED_BYTES_MAX,
+      onError: (problem) => {
+        if (problem !== undefined) process.stderr.write(`${this.#name}: ${problem}\n`);
       },
     });
   }
@@ -77,20 +77,20 @@ class SimulatedDistrict {
    * Starts publishing. The first message of each kind is delayed by `offsetFraction` of its
    * interval.
    */
-  start(share: number): void {
-    const every = (ms: number, act: () => void) => {
+  start(offsetFraction: number): void {
+    const repeat = (ms: number, action: () => void) => {
       const begin = () => {
-        act();
-        this.#timers.push(setInterval(act, ms));
+        action();
+        this.#timers.push(setInterval(action, ms));
       };
-      this.#timers.push(setTimeout(begin, ms * share));
+      this.#timers.push(setTimeout(begin, ms * offsetFraction));
     };
-    this.#timers.push(setTimeout(() => this.#engine.replace(this.#map()), SUMMARY_MS * share));
-    every(SUMMARY_MS, () => this.#engine.replace(this.#summary()));
-    every(EVENT_MS, () => this.#happen());
+    this.#timers.push(setTimeout(() => this.#engine.replace(this.#map()), SUMMARY_INTERVAL_MS * offsetFraction));
+    repeat(SUMMARY_INTERVAL_MS, () => this.#engine.replace(this.#summary()));
+    repeat(EVENT_INTERVAL_MS, () => this.#publishEvent());
     for (const [k, intersection] of this.#intersections.entries()) {
-      const start = () => every(LOGS_MS, () => void this.#log(intersection));
-      this.#timers.push(setTimeout(start, (k / this.#intersections.length) * LOGS_MS));
+      const start = () => repeat(LOG_INTERVAL_MS, () => void this.#publishLog(intersection));
+      this.#timers.push(setTimeout(start, (k / this.#intersections.length) * LOG_INTERVAL_MS));
     }
   }
 
@@ -98,18 +98,18 @@ class SimulatedDistrict {
     for (const timer of this.#timers) clearInterval(timer);
   }
 
-  #told() {
+  #header() {
     return { district: this.#name, gateway: 'simulated', atMs: Date.now() };
   }
 
   #summary(): Summary {
     const intersections = this.#intersections.length;
-    const isHurt = this.#number % 10 === 3;
-    const isOrdered = this.#number % 10 === 7;
+    const hasAlarm = this.#number % 10 === 3;
+    const hasOverrides = this.#number % 10 === 7;
     const sinceMs = this.#startMs - 400_000;
-    const alarms = isHurt ? [{ node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs }] : [];
+    const alarms = hasAlarm ? [{ node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs }] : [];
     return {
-      ...this.#told(),
+      ...this.#header(),
       leader: 'n1',
       term: 3,
       commit: this.#events,
@@ -119,11 +119,11 @@ class SimulatedDistrict {
       intersections,
       plan: { id: this.#number % 3 === 0 ? 'evening' : 'day', cycleS: 80 },
       unserved: [],
-      latched: isHurt ? ['x2'] : [],
-      flashing: isOrdered ? ['x1', 'x3'] : [],
+      latched: hasAlarm ? ['x2'] : [],
+      flashing: hasOverrides ? ['x1', 'x3'] : [],
       dark: [],
       preempted: [],
-      orders: isOrdered ? 2 : 0,
+      orders: hasOverrides ? 2 : 0,
       alarms,
       alarmCount: alarms.length,
     };
@@ -131,23 +131,23 @@ class SimulatedDistrict {
 
   #map(): DistrictMap {
     const side = Math.ceil(Math.sqrt(this.#intersections.length));
-    const places = this.#intersections.map((id, k) => ({
+    const positions = this.#intersections.map((id, k) => ({
       id,
-      x: (k % side) * BLOCK_M,
-      y: Math.floor(k / side) * BLOCK_M,
+      x: (k % side) * BLOCK_LENGTH_M,
+      y: Math.floor(k / side) * BLOCK_LENGTH_M,
     }));
-    const links = places.flatMap((_, k): [number, number][] => [
-      ...((k + 1) % side > 0 && k + 1 < places.length ? [[k, k + 1] as [number, number]] : []),
-      ...(k + side < places.length ? [[k, k + side] as [number, number]] : []),
+    const links = positions.flatMap((_, k): [number, number][] => [
+      ...((k + 1) % side > 0 && k + 1 < positions.length ? [[k, k + 1] as [number, number]] : []),
+      ...(k + side < positions.length ? [[k, k + side] as [number, number]] : []),
     ]);
-    return { ...this.#told(), intersections: places, links };
+    return { ...this.#header(), intersections: positions, links };
   }
 
-  #happen(): void {
+  #publishEvent(): void {
     this.#events += 1;
     const id = `entry ${this.#startMs} ${this.#events}`;
     const event: CityEvent = {
-      ...this.#told(),
+      ...this.#header(),
       id,
       kind: 'agreed',
       text: 'preemption at x2 ended',
@@ -155,15 +155,15 @@ class SimulatedDistrict {
     this.#engine.keep(event, () => {});
   }
 
-  async #log(intersection: string): Promise<void> {
+  async #publishLog(intersection: string): Promise<void> {
     const untilMs = Date.now();
-    await this.#engine.append(intersection, async (last): Promise<LogPart> => {
-      const before = last && (JSON.parse(new TextDecoder().decode(last)) as LogPart);
-      const fromMs = before?.untilMs ?? untilMs - LOGS_MS;
-      const rows = Array.from({ length: ROWS }, (_, k): [number, number, number] => {
-        return [Math.floor((k * LOGS_MS) / ROWS), 82 - (k % 2), 1 + (k % 24)];
+    await this.#engine.append(intersection, async (last): Promise<LogChunk> => {
+      const previous = last && (JSON.parse(new TextDecoder().decode(last)) as LogChunk);
+      const fromMs = previous?.untilMs ?? untilMs - LOG_INTERVAL_MS;
+      const rows = Array.from({ length: LOG_ROWS_PER_MINUTE }, (_, k): [number, number, number] => {
+        return [Math.floor((k * LOG_INTERVAL_MS) / LOG_ROWS_PER_MINUTE), 82 - (k % 2), 1 + (k % 24)];
       });
-      return { ...this.#told(), intersection, fromMs, untilMs, rows };
+      return { ...this.#header(), intersection, fromMs, untilMs, rows };
     });
   }
 }

@@ -7,15 +7,15 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { CONTROLS } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
-import { spreadOf } from '../statistics.ts';
-import { isWithin, type JudgedForecast, judgeCity } from './judged-city.ts';
+import { summariseSamples } from '../statistics.ts';
+import { isWithinBounds, type ForecastOutcome, evaluateForecasts } from './judged-city.ts';
 
 /** A forecast counts as accurate if the lamp change occurs within this tolerance of `likelyMs`. */
-const RIGHT_MS = 2000;
+const TOLERANCE_MS = 2000;
 /** Upper limits of the forecast horizon buckets that `--ahead` prints. */
-const AHEAD_S = [3, 6, 10, 15, 25, 40, Number.POSITIVE_INFINITY];
+const HORIZON_BUCKETS_S = [3, 6, 10, 15, 25, 40, Number.POSITIVE_INFINITY];
 
-const whole = (text: string): number => {
+const parsePositiveInteger = (text: string): number => {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
   throw new InvalidArgumentError('It must be a positive integer.');
@@ -23,9 +23,9 @@ const whole = (text: string): number => {
 
 const program = new Command('figures')
   .argument('[districts...]', 'district files', [shippedDistrict])
-  .option('--seeds <n>', 'number of runs for each control mode', whole, 2)
-  .option('--from <seed>', 'first seed', whole, 1)
-  .option('--minutes <n>', 'duration of each run', whole, 15)
+  .option('--seeds <n>', 'number of runs for each control mode', parsePositiveInteger, 2)
+  .option('--from <seed>', 'first seed', parsePositiveInteger, 1)
+  .option('--minutes <n>', 'duration of each run', parsePositiveInteger, 15)
   .addOption(new Option('--control <kind>', 'measure only this control mode').choices(CONTROLS))
   .option('--calm', 'run without preemptions and faults')
   .option('--ahead', 'also break down the results by forecast horizon')
@@ -46,19 +46,19 @@ const {
   ahead?: true;
 }>();
 
-const KINDS = [
+const CONFIGURATIONS = [
   ...CONTROLS.map((control) => ({ control, isSensing: true })),
   { control: 'coordinated' as const, isSensing: false },
 ];
 
-const percent = (part: number, whole: number, digits = 1) =>
-  whole === 0 ? '' : `${((100 * part) / whole).toFixed(digits)} %`;
-const seconds = (values: readonly number[]) => {
-  const { n, median, p99 } = spreadOf(values);
+const formatPercent = (part: number, total: number, digits = 1) =>
+  total === 0 ? '' : `${((100 * part) / total).toFixed(digits)} %`;
+const formatSeconds = (values: readonly number[]) => {
+  const { n, median, p99 } = summariseSamples(values);
   return n === 0 ? '' : `${(median / 1000).toFixed(1)} (${(p99 / 1000).toFixed(1)})`;
 };
-const isRight = ({ expected, cameMs }: JudgedForecast) =>
-  Math.abs((expected.likelyMs ?? Number.NaN) - cameMs) <= RIGHT_MS;
+const isAccurate = ({ expected, actualMs }: ForecastOutcome) =>
+  Math.abs((expected.likelyMs ?? Number.NaN) - actualMs) <= TOLERANCE_MS;
 
 const table = new Table({
   head: [
@@ -78,50 +78,50 @@ const table = new Table({
   style: { head: [], border: [], compact: true },
 });
 
-const addRow = (name: string, change: string, all: readonly JudgedForecast[]) => {
-  const known = all.filter(({ isOvertaken }) => !isOvertaken);
-  const bounded = known.filter(({ expected }) => expected.latestMs !== undefined);
-  const likely = known.filter(({ expected }) => expected.likelyMs !== undefined);
-  const said = likely.reduce((sum, { expected }) => sum + (expected.confidence ?? 0), 0);
+const addRow = (name: string, change: string, all: readonly ForecastOutcome[]) => {
+  const undisturbed = all.filter(({ isDisturbed }) => !isDisturbed);
+  const bounded = undisturbed.filter(({ expected }) => expected.latestMs !== undefined);
+  const likely = undisturbed.filter(({ expected }) => expected.likelyMs !== undefined);
+  const confidenceSum = likely.reduce((sum, { expected }) => sum + (expected.confidence ?? 0), 0);
   table.push([
     name,
     change,
     all.length,
-    percent(all.filter(isWithin).length, all.length),
-    known.length,
-    percent(known.filter(isWithin).length, known.length, 2),
-    percent(bounded.length, known.length, 0),
-    seconds(bounded.map(({ expected }) => (expected.latestMs ?? 0) - expected.earliestMs)),
-    percent(likely.length, known.length, 0),
-    percent(likely.filter(isRight).length, likely.length, 0),
-    percent(said / 100, likely.length, 0),
-    seconds(known.map(({ cameMs }) => cameMs)),
+    formatPercent(all.filter(isWithinBounds).length, all.length),
+    undisturbed.length,
+    formatPercent(undisturbed.filter(isWithinBounds).length, undisturbed.length, 2),
+    formatPercent(bounded.length, undisturbed.length, 0),
+    formatSeconds(bounded.map(({ expected }) => (expected.latestMs ?? 0) - expected.earliestMs)),
+    formatPercent(likely.length, undisturbed.length, 0),
+    formatPercent(likely.filter(isAccurate).length, likely.length, 0),
+    formatPercent(confidenceSum / 100, likely.length, 0),
+    formatSeconds(undisturbed.map(({ actualMs }) => actualMs)),
   ]);
 };
 
-for (const { control, isSensing } of KINDS) {
+for (const { control, isSensing } of CONFIGURATIONS) {
   if (only !== undefined && control !== only) continue;
-  const judged: JudgedForecast[] = [];
+  const outcomes: ForecastOutcome[] = [];
   for (const file of program.processedArgs[0] as string[]) {
-    const read = readDistrict(file);
-    const intersections = read.intersections.map((one) => ({ ...one, control }));
-    const isAnyShared = read.intersections.some(isShared);
+    const original = readDistrict(file);
+    const intersections = original.intersections.map((one) => ({ ...one, control }));
+    const isAnyShared = original.intersections.some(isShared);
     if (isAnyShared && control !== 'coordinated') continue;
     for (let seed = from; seed < from + seeds; seed += 1) {
-      const district = { ...read, intersections };
-      const run = { district, seed, minutes, isSensing, isTroubled: !calm };
-      judged.push(...(await judgeCity(run)));
+      const district = { ...original, intersections };
+      const run = { district, seed, minutes, isSensing, hasDisturbances: !calm };
+      outcomes.push(...(await evaluateForecasts(run)));
     }
   }
   const name = `${control}${isSensing ? '' : ', no sensors'}`;
   for (const change of ['start', 'end'] as const) {
-    const all = judged.filter((one) => one.change === change);
+    const all = outcomes.filter((one) => one.change === change);
     addRow(name, change, all);
     if (!ahead) continue;
-    AHEAD_S.forEach((untilS, k) => {
-      const isIn = ({ expected: { likelyMs = -1 } }: JudgedForecast) =>
-        likelyMs >= (AHEAD_S[k - 1] ?? 0) * 1000 && likelyMs < untilS * 1000;
-      addRow('', `likely within ${untilS} s`, all.filter(isIn));
+    HORIZON_BUCKETS_S.forEach((untilS, k) => {
+      const isInBucket = ({ expected: { likelyMs = -1 } }: ForecastOutcome) =>
+        likelyMs >= (HORIZON_BUCKETS_S[k - 1] ?? 0) * 1000 && likelyMs < untilS * 1000;
+      addRow('', `likely within ${untilS} s`, all.filter(isInBucket));
     });
   }
 }

@@ -2,25 +2,25 @@
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import {
-  COMMIT_MS_MAX,
-  type Load,
+  COMMIT_TIMEOUT_MS,
+  type LoadResult,
   type MeasuredCluster,
-  type Rest,
-  type RestingCluster,
-  type Start,
+  type IdleUsage,
+  type IdleCluster,
+  type StartupCost,
 } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
-import { goProgram } from './go-program.ts';
+import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
+import { buildGoProgram } from './go-program.ts';
 
 /** Interval between attempts while the cluster has no leader. */
-const TRY_MS = 10;
+const RETRY_INTERVAL_MS = 10;
 
 /**
  * Parses the total number of bytes that a member has sent to its peers from the output of
  * `/metrics`.
  */
-export const bytesSentIn = (metrics: string): number =>
+export const parseEtcdBytesSent = (metrics: string): number =>
   [...metrics.matchAll(/^etcd_network_peer_sent_bytes_total\{.*\} (\S+)$/gm)].reduce(
     (sum, [, bytes]) => sum + Number(bytes),
     0,
@@ -32,22 +32,22 @@ interface Member {
   process: MeasuredProcess;
 }
 
-const membersIn = async (folder: string, count: number): Promise<Member[]> => {
-  const ports = await freePorts(2 * count);
-  const places = Array.from({ length: count }, (_, place) => ({
-    name: `e${place + 1}`,
-    url: `http://127.0.0.1:${ports[2 * place]}`,
-    peers: `http://127.0.0.1:${ports[2 * place + 1]}`,
+const startMembers = async (folder: string, count: number): Promise<Member[]> => {
+  const ports = await findFreePorts(2 * count);
+  const endpoints = Array.from({ length: count }, (_, index) => ({
+    name: `e${index + 1}`,
+    url: `http://127.0.0.1:${ports[2 * index]}`,
+    peers: `http://127.0.0.1:${ports[2 * index + 1]}`,
   }));
-  const all = places.map(({ name, peers }) => `${name}=${peers}`).join(',');
-  return places.map(({ name, url, peers }) => {
+  const initialCluster = endpoints.map(({ name, peers }) => `${name}=${peers}`).join(',');
+  return endpoints.map(({ name, url, peers }) => {
     const args = [
       '--name',
       name,
       '--data-dir',
       join(folder, name),
       '--initial-cluster',
-      all,
+      initialCluster,
       '--listen-client-urls',
       url,
       '--advertise-client-urls',
@@ -61,28 +61,28 @@ const membersIn = async (folder: string, count: number): Promise<Member[]> => {
   });
 };
 
-const PUT = { method: 'POST', body: JSON.stringify({ key: btoa('plan'), value: btoa('x') }) };
+const PUT_REQUEST = { method: 'POST', body: JSON.stringify({ key: btoa('plan'), value: btoa('x') }) };
 
 /** Resolves when a write that was issued after this call is committed. */
-const firstCommit = async ({ url }: Member): Promise<void> => {
-  const untilMs = performance.now() + COMMIT_MS_MAX;
+const waitForCommit = async ({ url }: Member): Promise<void> => {
+  const deadlineMs = performance.now() + COMMIT_TIMEOUT_MS;
   let isCommitted = false;
   while (!isCommitted) {
-    if (performance.now() > untilMs)
+    if (performance.now() > deadlineMs)
       throw new Error('timed out waiting for etcd to commit a write');
     // Without a leader, a write may block for a long time or be lost, so the next attempt does not
     // wait for the response.
-    fetch(`${url}/v3/kv/put`, PUT).then(
+    fetch(`${url}/v3/kv/put`, PUT_REQUEST).then(
       ({ ok }) => {
         isCommitted ||= ok;
       },
       () => {},
     );
-    await wait(TRY_MS);
+    await wait(RETRY_INTERVAL_MS);
   }
 };
 
-export class EtcdCluster implements MeasuredCluster, RestingCluster {
+export class EtcdCluster implements MeasuredCluster, IdleCluster {
   readonly #folder: string;
   readonly #members: readonly Member[];
 
@@ -93,20 +93,20 @@ export class EtcdCluster implements MeasuredCluster, RestingCluster {
 
   /** Starts a cluster and resolves when the first write is committed. */
   static async start(count: number, isDurable: boolean): Promise<EtcdCluster> {
-    const folder = newFolder(isDurable);
-    const members = await membersIn(folder, count);
-    await Promise.all(members.map(firstCommit));
+    const folder = createTempFolder(isDurable);
+    const members = await startMembers(folder, count);
+    await Promise.all(members.map(waitForCommit));
     return new EtcdCluster(folder, members);
   }
 
-  async load(count: number, inFlight: number): Promise<Load> {
-    const program = await goProgram('etcd-client');
-    const { url } = await this.#leader();
+  async load(count: number, inFlight: number): Promise<LoadResult> {
+    const program = await buildGoProgram('etcd-client');
+    const { url } = await this.#findLeader();
     return new Promise((resolve) => {
       const client = new MeasuredProcess(program, [new URL(url).host], (line) => {
-        if (line.startsWith('{')) client.kill().then(() => resolve(JSON.parse(line) as Load));
+        if (line.startsWith('{')) client.kill().then(() => resolve(JSON.parse(line) as LoadResult));
       });
-      client.order(`${count} ${inFlight}`);
+      client.writeLine(`${count} ${inFlight}`);
     });
   }
 
@@ -115,66 +115,66 @@ export class EtcdCluster implements MeasuredCluster, RestingCluster {
   }
 
   async replaceLeader(): Promise<number> {
-    const leader = await this.#leader();
+    const leader = await this.#findLeader();
     const survivors = this.#members.filter((member) => member !== leader);
     const startMs = performance.now();
     const killed = leader.process.kill();
-    await Promise.race(survivors.map(firstCommit));
+    await Promise.race(survivors.map(waitForCommit));
     const gapMs = performance.now() - startMs;
     await killed;
     leader.process = new MeasuredProcess('etcd', leader.args);
-    await firstCommit(leader);
+    await waitForCommit(leader);
     return gapMs;
   }
 
-  async rest(seconds: number): Promise<Rest[]> {
-    const leader = await this.#leader();
-    const backups = this.#members.filter((member) => member !== leader);
-    const sent = () => Promise.all(backups.map(async (one) => bytesSentIn(await metricsOf(one))));
-    const cpu = () => backups.map(({ process }) => process.cpuMs);
+  async measureIdle(seconds: number): Promise<IdleUsage[]> {
+    const leader = await this.#findLeader();
+    const followers = this.#members.filter((member) => member !== leader);
+    const readBytesSent = () => Promise.all(followers.map(async (one) => parseEtcdBytesSent(await fetchMetrics(one))));
+    const readCpuMs = () => followers.map(({ process }) => process.cpuMs);
     // Fetching the metrics consumes CPU time, so the CPU readings are taken between the two
     // fetches.
-    const sentBefore = await sent();
-    const cpuBefore = cpu();
+    const sentBefore = await readBytesSent();
+    const cpuBefore = readCpuMs();
     await wait(seconds * 1000);
-    const cpuAfter = cpu();
-    const sentAfter = await sent();
-    const rate = (after: readonly number[], before: readonly number[], place: number) =>
-      ((after[place] ?? 0) - (before[place] ?? 0)) / seconds;
-    return backups.map((_, place) => ({
-      bytesPerS: rate(sentAfter, sentBefore, place),
-      cpuMsPerS: rate(cpuAfter, cpuBefore, place),
+    const cpuAfter = readCpuMs();
+    const sentAfter = await readBytesSent();
+    const rate = (after: readonly number[], before: readonly number[], index: number) =>
+      ((after[index] ?? 0) - (before[index] ?? 0)) / seconds;
+    return followers.map((_, index) => ({
+      bytesPerS: rate(sentAfter, sentBefore, index),
+      cpuMsPerS: rate(cpuAfter, cpuBefore, index),
     }));
   }
 
   async close(): Promise<void> {
     await Promise.all(this.#members.map(({ process }) => process.kill()));
-    removeFolder(this.#folder);
+    removeTempFolder(this.#folder);
   }
 
-  async #leader(): Promise<Member> {
+  async #findLeader(): Promise<Member> {
     for (;;) {
       for (const member of this.#members) {
-        if (/^etcd_server_is_leader 1$/m.test(await metricsOf(member))) return member;
+        if (/^etcd_server_is_leader 1$/m.test(await fetchMetrics(member))) return member;
       }
-      await wait(TRY_MS);
+      await wait(RETRY_INTERVAL_MS);
     }
   }
 }
 
-const metricsOf = async ({ url }: Member): Promise<string> =>
+const fetchMetrics = async ({ url }: Member): Promise<string> =>
   (await fetch(`${url}/metrics`)).text();
 
 /** Measures the start-up of a single etcd member with its store on disk. */
-export const startEtcd = async (): Promise<Start> => {
-  const folder = newFolder(true);
+export const startEtcd = async (): Promise<StartupCost> => {
+  const folder = createTempFolder(true);
   const startMs = performance.now();
-  const [member] = await membersIn(folder, 1);
+  const [member] = await startMembers(folder, 1);
   if (!member) throw new Error('no etcd member was started');
-  await firstCommit(member);
+  await waitForCommit(member);
   const { cpuMs, residentMB } = member.process;
   const start = { ms: performance.now() - startMs, cpuMs, residentMB };
   await member.process.kill();
-  removeFolder(folder);
+  removeTempFolder(folder);
   return start;
 };

@@ -3,24 +3,24 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { newFolder } from '../processes/scratch.ts';
+import { createTempFolder } from '../processes/scratch.ts';
 
 /** Directory in which Debian packages install the sources of Go libraries. */
 export const GO_SOURCES = '/usr/share/gocode';
 
 /** Directory of the Go helper programs, resolved relative to `dist/tools/bench/peers/`. */
-const HERE = fileURLToPath(new URL('../../../../tools/bench/peers/', import.meta.url));
+const SOURCE_DIRECTORY = fileURLToPath(new URL('../../../../tools/bench/peers/', import.meta.url));
 
 /** Build directory. All programs share it, so that they share Go's build cache. */
 let folder: string | undefined;
 
 const compile = async (name: string): Promise<string> => {
-  folder ??= newFolder(true);
+  folder ??= createTempFolder(true);
   const program = join(folder, name);
   // With modules disabled, Go uses only installed sources and downloads nothing.
   const settings = { GO111MODULE: 'off', GOPATH: GO_SOURCES, GOCACHE: join(folder, 'cache') };
   const env = { PATH: process.env['PATH'], ...settings };
-  const sources = [join(HERE, `${name}.go`), join(HERE, 'load.go')];
+  const sources = [join(SOURCE_DIRECTORY, `${name}.go`), join(SOURCE_DIRECTORY, 'load.go')];
   await promisify(execFile)('go', ['build', '-o', program, ...sources], { env });
   return program;
 };
@@ -28,8 +28,8 @@ const compile = async (name: string): Promise<string> => {
 const compiled = new Map<string, Promise<string>>();
 
 /** Compiles a program on first use and returns the path of the executable. */
-export const goProgram = (name: 'raft-node' | 'etcd-client'): Promise<string> => {
-  const known = compiled.get(name) ?? compile(name);
-  compiled.set(name, known);
-  return known;
+export const buildGoProgram = (name: 'raft-node' | 'etcd-client'): Promise<string> => {
+  const build = compiled.get(name) ?? compile(name);
+  compiled.set(name, build);
+  return build;
 };

@@ -5,38 +5,38 @@
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import {
-  COMMIT_MS_MAX,
-  type Load,
+  COMMIT_TIMEOUT_MS,
+  type LoadResult,
   type MeasuredCluster,
-  type Start,
+  type StartupCost,
 } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { freePorts, newFolder, removeFolder } from '../processes/scratch.ts';
-import { goProgram } from './go-program.ts';
+import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
+import { buildGoProgram } from './go-program.ts';
 
 /** Time allowed for a restarted node to rejoin the cluster as a follower. */
 const REJOIN_MS = 1500;
 
-type Report = { readonly kind: 'committed' } | ({ readonly kind: 'loaded' } & Load);
+type Report = { readonly kind: 'committed' } | ({ readonly kind: 'loaded' } & LoadResult);
 
 class RaftNode {
   readonly #program: string;
   readonly #options: string;
-  readonly #heard: (report: Report) => void;
+  readonly #onReport: (report: Report) => void;
   process: MeasuredProcess;
 
-  constructor(program: string, options: object, heard: (report: Report) => void) {
+  constructor(program: string, options: object, onReport: (report: Report) => void) {
     this.#program = program;
     this.#options = JSON.stringify(options);
-    this.#heard = heard;
+    this.#onReport = onReport;
     this.process = this.start();
   }
 
   start(): MeasuredProcess {
-    const heard = (line: string) => {
-      if (line.startsWith('{')) this.#heard(JSON.parse(line) as Report);
+    const onLine = (line: string) => {
+      if (line.startsWith('{')) this.#onReport(JSON.parse(line) as Report);
     };
-    this.process = new MeasuredProcess(this.#program, [this.#options], heard);
+    this.process = new MeasuredProcess(this.#program, [this.#options], onLine);
     return this.process;
   }
 }
@@ -46,21 +46,21 @@ export class HashicorpRaftCluster implements MeasuredCluster {
   readonly #nodes: readonly RaftNode[];
   /** The node that most recently reported its first commit as leader. */
   #leader: RaftNode | undefined;
-  #committed = () => {};
-  #loaded = (_: Load) => {};
+  #onCommitted = () => {};
+  #onLoadFinished = (_: LoadResult) => {};
 
   private constructor(program: string, ports: readonly number[], isDurable: boolean) {
-    this.#folder = newFolder(isDurable);
+    this.#folder = createTempFolder(isDurable);
     const addresses = ports.map((port) => `127.0.0.1:${port}`);
-    this.#nodes = addresses.map((address, place) => {
-      const data = isDurable ? { data: join(this.#folder, `${place}`) } : {};
+    this.#nodes = addresses.map((address, index) => {
+      const data = isDurable ? { data: join(this.#folder, `${index}`) } : {};
       const node: RaftNode = new RaftNode(program, { address, addresses, ...data }, (report) => {
         if (report.kind === 'loaded') {
-          this.#loaded(report);
+          this.#onLoadFinished(report);
           return;
         }
         this.#leader = node;
-        this.#committed();
+        this.#onCommitted();
       });
       return node;
     });
@@ -68,17 +68,17 @@ export class HashicorpRaftCluster implements MeasuredCluster {
 
   /** Starts a cluster and resolves when the first command is committed. */
   static async start(count: number, isDurable: boolean): Promise<HashicorpRaftCluster> {
-    const program = await goProgram('raft-node');
-    const ports = await freePorts(count);
+    const program = await buildGoProgram('raft-node');
+    const ports = await findFreePorts(count);
     const cluster = new HashicorpRaftCluster(program, ports, isDurable);
     await cluster.#nextCommit();
     return cluster;
   }
 
-  load(count: number, inFlight: number): Promise<Load> {
+  load(count: number, inFlight: number): Promise<LoadResult> {
     return new Promise((resolve) => {
-      this.#loaded = resolve;
-      this.#leader?.process.order(`${count} ${inFlight}`);
+      this.#onLoadFinished = resolve;
+      this.#leader?.process.writeLine(`${count} ${inFlight}`);
     });
   }
 
@@ -101,15 +101,15 @@ export class HashicorpRaftCluster implements MeasuredCluster {
 
   async close(): Promise<void> {
     await Promise.all(this.#nodes.map(({ process }) => process.kill()));
-    removeFolder(this.#folder);
+    removeTempFolder(this.#folder);
   }
 
   #nextCommit(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const failed = new Error('timed out waiting for hashicorp/raft to commit a command');
-      const limit = setTimeout(() => reject(failed), COMMIT_MS_MAX);
-      this.#committed = () => {
-        clearTimeout(limit);
+      const error = new Error('timed out waiting for hashicorp/raft to commit a command');
+      const timeout = setTimeout(() => reject(error), COMMIT_TIMEOUT_MS);
+      this.#onCommitted = () => {
+        clearTimeout(timeout);
         resolve();
       };
     });
@@ -122,8 +122,8 @@ export class HashicorpRaftCluster implements MeasuredCluster {
 }
 
 /** Measures the start-up of a single hashicorp/raft node with its store on disk. */
-export const startRaftNode = async (): Promise<Start> => {
-  await goProgram('raft-node');
+export const startRaftNode = async (): Promise<StartupCost> => {
+  await buildGoProgram('raft-node');
   const startMs = performance.now();
   const cluster = await HashicorpRaftCluster.start(1, true);
   const ms = performance.now() - startMs;

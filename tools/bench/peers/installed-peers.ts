@@ -26,7 +26,7 @@ const PEERS = {
 
 export type PeerName = keyof typeof PEERS;
 
-const canRead = (path: string, mode: number): boolean => {
+const canAccess = (path: string, mode: number): boolean => {
   try {
     accessSync(path, mode);
     return true;
@@ -43,11 +43,11 @@ export const isInstalled = (name: PeerName, path = process.env['PATH'] ?? ''): b
   const { programs, libraries } = PEERS[name];
   const folders = path.split(delimiter).filter(Boolean);
   const hasProgram = (program: string) =>
-    folders.some((folder) => canRead(join(folder, program), constants.X_OK));
-  const hasLibrary = (library: string) => canRead(join(GO_SOURCES, 'src', library), constants.R_OK);
+    folders.some((folder) => canAccess(join(folder, program), constants.X_OK));
+  const hasLibrary = (library: string) => canAccess(join(GO_SOURCES, 'src', library), constants.R_OK);
   return programs.every(hasProgram) && libraries.every(hasLibrary);
 };
 
 /** Returns the note that is added to the results for a system that is not installed. */
-export const missingText = (name: PeerName): string =>
+export const formatInstallHint = (name: PeerName): string =>
   `${name} is not installed: apt-get install --no-install-recommends ${PEERS[name].packages}`;

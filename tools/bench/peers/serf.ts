@@ -3,9 +3,9 @@
  * like a Greenwave node, but no consensus.
  */
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Rest, RestingCluster } from '../processes/measured-cluster.ts';
+import type { IdleUsage, IdleCluster } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { freePorts } from '../processes/scratch.ts';
+import { findFreePorts } from '../processes/scratch.ts';
 
 /**
  * Length of the intervals in which Serf aggregates its metrics. Serf retains the intervals of the
@@ -13,17 +13,17 @@ import { freePorts } from '../processes/scratch.ts';
  */
 const INTERVAL_S = 10;
 /** Time allowed for an agent to print its metrics. */
-const TELLING_MS = 1000;
+const DUMP_WAIT_MS = 1000;
 
 /**
  * Sums the bytes that an agent sent in the intervals starting at or after `sinceMs`. `lines` is the
  * metrics dump that the agent prints on SIGUSR1.
  */
-export const bytesSentSince = (sinceMs: number, lines: readonly string[]): number => {
-  const sent = /^\[(\S+ \S+) .*\]\[C\] '\S+\.memberlist\.(?:udp|tcp)\.sent': .*\bSum: ([\d.]+)/;
+export const parseSerfBytesSent = (sinceMs: number, lines: readonly string[]): number => {
+  const pattern = /^\[(\S+ \S+) .*\]\[C\] '\S+\.memberlist\.(?:udp|tcp)\.sent': .*\bSum: ([\d.]+)/;
   let sum = 0;
   for (const line of lines) {
-    const [, time, bytes] = sent.exec(line) ?? [];
+    const [, time, bytes] = pattern.exec(line) ?? [];
     if (time !== undefined && Date.parse(`${time}Z`) >= sinceMs) sum += Number(bytes);
   }
   return sum;
@@ -34,7 +34,7 @@ interface Agent {
   readonly lines: string[];
 }
 
-export class SerfCluster implements RestingCluster {
+export class SerfCluster implements IdleCluster {
   readonly #agents: readonly Agent[];
 
   private constructor(agents: readonly Agent[]) {
@@ -42,20 +42,20 @@ export class SerfCluster implements RestingCluster {
   }
 
   static async start(count: number): Promise<SerfCluster> {
-    const ports = await freePorts(2 * count);
-    const agents = Array.from({ length: count }, (_, place) => {
-      const [bind, rpc] = ports.slice(2 * place).map((port) => `127.0.0.1:${port}`);
-      const args = [`-node=s${place + 1}`, `-bind=${bind}`, `-rpc-addr=${rpc}`];
+    const ports = await findFreePorts(2 * count);
+    const agents = Array.from({ length: count }, (_, index) => {
+      const [bind, rpc] = ports.slice(2 * index).map((port) => `127.0.0.1:${port}`);
+      const args = [`-node=s${index + 1}`, `-bind=${bind}`, `-rpc-addr=${rpc}`];
       const join = [`-retry-join=127.0.0.1:${ports[0]}`, '-retry-interval=1s'];
       const lines: string[] = [];
-      const heard = (line: string) => void lines.push(line);
-      return { process: new MeasuredProcess('serf', ['agent', ...args, ...join], heard), lines };
+      const onLine = (line: string) => void lines.push(line);
+      return { process: new MeasuredProcess('serf', ['agent', ...args, ...join], onLine), lines };
     });
     return new SerfCluster(agents);
   }
 
   /** Measures whole metrics intervals only, so it first waits for the next interval to start. */
-  async rest(seconds: number): Promise<Rest[]> {
+  async measureIdle(seconds: number): Promise<IdleUsage[]> {
     const intervalMs = INTERVAL_S * 1000;
     await wait(intervalMs - (Date.now() % intervalMs));
     const sinceMs = Math.round(Date.now() / intervalMs) * intervalMs;
@@ -64,10 +64,10 @@ export class SerfCluster implements RestingCluster {
     await wait(measuredS * 1000);
     const after = this.#agents.map(({ process }) => process.cpuMs);
     for (const { process } of this.#agents) process.signal('SIGUSR1');
-    await wait(TELLING_MS);
-    return this.#agents.map(({ lines }, place) => ({
-      bytesPerS: bytesSentSince(sinceMs, lines) / measuredS,
-      cpuMsPerS: ((after[place] ?? 0) - (before[place] ?? 0)) / measuredS,
+    await wait(DUMP_WAIT_MS);
+    return this.#agents.map(({ lines }, index) => ({
+      bytesPerS: parseSerfBytesSent(sinceMs, lines) / measuredS,
+      cpuMsPerS: ((after[index] ?? 0) - (before[index] ?? 0)) / measuredS,
     }));
   }
 

@@ -7,9 +7,9 @@
  * `stage-choice.ts`). The change completes, the new stage runs for its minimum green, and a second
  * change leads to the called group.
  */
-import { BACK_RED_MS } from '../../../machines/intersection-model/stage-sequence.ts';
-import { LATE_MS } from '../../../machines/signal-control/splits.ts';
-import { AT_ONCE_MS } from '../../../machines/signal-control/stage-choice.ts';
+import { RED_REVERT_MS } from '../../../machines/intersection-model/stage-sequence.ts';
+import { TIMER_MARGIN_MS } from '../../../machines/signal-control/splits.ts';
+import { COMMAND_LEAD_MS } from '../../../machines/signal-control/stage-choice.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 
 /**
@@ -19,8 +19,8 @@ import type { Group, Intersection } from '../../../protocol/district/district.ts
 export const preemptionBoundMs = ({ groups }: Pick<Intersection, 'groups'>): number => {
   const longestMs = (seconds: (group: Group) => number) => 1000 * Math.max(...groups.map(seconds));
   const changeMs =
-    longestMs(({ amberS, redClearanceS }) => amberS + Math.max(redClearanceS, BACK_RED_MS / 1000)) +
+    longestMs(({ amberS, redClearanceS }) => amberS + Math.max(redClearanceS, RED_REVERT_MS / 1000)) +
     longestMs(({ redAmberS = 0 }) => redAmberS);
-  const minGreenMs = longestMs(({ minGreenS }) => minGreenS) + LATE_MS;
-  return AT_ONCE_MS + changeMs + minGreenMs + changeMs;
+  const minGreenMs = longestMs(({ minGreenS }) => minGreenS) + TIMER_MARGIN_MS;
+  return COMMAND_LEAD_MS + changeMs + minGreenMs + changeMs;
 };

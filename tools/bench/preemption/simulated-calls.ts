@@ -4,7 +4,7 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/whole-district.ts';
-import { createCity } from '../../../simulation/district/city.ts';
+import { createSimulation } from '../../../simulation/district/city.ts';
 import { preemptionBoundMs } from './bound.ts';
 
 /** Time for the cluster to bootstrap and for all signals to leave their start-up red. */
@@ -47,7 +47,7 @@ export const simulatePreemptions = async (
   const greenSinceMs = new Map<string, number>();
   /** Time at which each node committed each call, keyed by `node/call id`. */
   const committedMs = new Map<string, number>();
-  const simulation = createCity({
+  const simulation = createSimulation({
     seed,
     district,
     shown: ({ intersection, lamps }) => {

@@ -1,7 +1,7 @@
 /** Generates a minimal district for which the benchmark nodes can commit a plan. */
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 
-const group = (id: string) => ({
+const createGroup = (id: string) => ({
   id,
   kind: 'vehicle' as const,
   minGreenS: 5,
@@ -11,14 +11,14 @@ const group = (id: string) => ({
 });
 
 /** Creates a district of `count` nodes with one intersection each. `port` is the discovery port. */
-export const benchDistrict = (count: number, port: number): DistrictFile => ({
+export const createBenchDistrict = (count: number, port: number): DistrictFile => ({
   name: 'bench',
   expect: count,
   intersections: Array.from({ length: count }, (_, k) => ({
     id: `x${k + 1}`,
     node: `n${k + 1}`,
     position: [k * 300, 0] as [number, number],
-    groups: [group('a'), group('b')],
+    groups: [createGroup('a'), createGroup('b')],
     conflicts: [['a', 'b'] as [string, string]],
     yields: [],
     stages: [

@@ -8,7 +8,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
-import { CITY_FLAGS } from '../../../cli/commands/simulate.ts';
+import { SIMULATION_V8_FLAGS } from '../../../cli/commands/simulate.ts';
 
 type Library = typeof import('../../../index.ts');
 
@@ -16,18 +16,18 @@ type Library = typeof import('../../../index.ts');
  * Virtual time by which 100 nodes have bootstrapped their cluster and committed all pending
  * commands.
  */
-const FOUNDED_MS = 20_000;
+const BOOTSTRAP_MS = 20_000;
 /** Duration of each idle run, in virtual time. */
-const REST_MS = 10_000;
-const FAULTS_MS = 120_000;
+const IDLE_RUN_MS = 10_000;
+const FAULT_RUN_MS = 120_000;
 const RUNS = 5;
 
-export type CityKind = 'rest' | 'faults';
+export type SimulationKind = 'rest' | 'faults';
 
 /** Returns simulated seconds per CPU second. `library` is the path of a revision's entry module. */
-export const citySpeeds = async (library: string, kind: CityKind): Promise<number[]> => {
+export const measureSimulationSpeeds = async (library: string, kind: SimulationKind): Promise<number[]> => {
   const program = new URL(import.meta.url);
-  const child = fork(program, [library, kind], { execArgv: CITY_FLAGS });
+  const child = fork(program, [library, kind], { execArgv: SIMULATION_V8_FLAGS });
   const speeds = once(child, 'message');
   const failed = once(child, 'exit').then(() => {
     throw new Error(`the simulation of ${library} failed`);
@@ -42,15 +42,15 @@ const cpuSeconds = () => {
 };
 
 /** Measures the simulation speed of 100 idle nodes. */
-const atRest = async ({ createCity, town }: Library): Promise<number[]> => {
-  const city = createCity({ seed: 1, district: town(100) });
-  city.start();
-  await city.run(FOUNDED_MS);
+const measureIdle = async ({ createCity, town }: Library): Promise<number[]> => {
+  const simulation = createCity({ seed: 1, district: town(100) });
+  simulation.start();
+  await simulation.run(BOOTSTRAP_MS);
   const speeds: number[] = [];
   for (let run = 1; run <= RUNS; run += 1) {
     const start = cpuSeconds();
-    await city.run(FOUNDED_MS + run * REST_MS);
-    speeds.push(REST_MS / 1000 / (cpuSeconds() - start));
+    await simulation.run(BOOTSTRAP_MS + run * IDLE_RUN_MS);
+    speeds.push(IDLE_RUN_MS / 1000 / (cpuSeconds() - start));
   }
   return speeds;
 };
@@ -58,12 +58,12 @@ const atRest = async ({ createCity, town }: Library): Promise<number[]> => {
 /**
  * Measures the simulation speed of nine nodes at the highest fault level of `greenwave simulate`.
  */
-const withFaults = async ({ simulate }: Library): Promise<number[]> => {
+const measureWithFaults = async ({ simulate }: Library): Promise<number[]> => {
   const speeds: number[] = [];
   // The first run warms up the JIT compiler and is not recorded.
   for (let seed = 0; seed <= RUNS; seed += 1) {
     const start = cpuSeconds();
-    const options = { seed, nodes: 9, durationMs: FAULTS_MS, faults: 'heavy' } as const;
+    const options = { seed, nodes: 9, durationMs: FAULT_RUN_MS, faults: 'heavy' } as const;
     const { virtualSeconds } = await simulate(options);
     if (seed > 0) speeds.push(virtualSeconds / (cpuSeconds() - start));
   }
@@ -73,6 +73,6 @@ const withFaults = async ({ simulate }: Library): Promise<number[]> => {
 const [, , library, kind] = process.argv;
 if (process.send && library !== undefined && (kind === 'rest' || kind === 'faults')) {
   const loaded = (await import(pathToFileURL(library).href)) as Library;
-  process.send(await (kind === 'rest' ? atRest(loaded) : withFaults(loaded)));
+  process.send(await (kind === 'rest' ? measureIdle(loaded) : measureWithFaults(loaded)));
   process.disconnect();
 }

@@ -1,15 +1,15 @@
 /** Interfaces that the benchmark uses to measure a cluster of Greenwave or of another system. */
 
 /** Maximum time to wait for a commit before the benchmark fails. */
-export const COMMIT_MS_MAX = 60_000;
+export const COMMIT_TIMEOUT_MS = 60_000;
 
-export interface Load {
+export interface LoadResult {
   readonly seconds: number;
   readonly latenciesMs: readonly number[];
 }
 
 /** Resource usage of an idle node. */
-export interface Rest {
+export interface IdleUsage {
   /** Message bytes sent per second, excluding network headers. */
   readonly bytesPerS: number;
   readonly cpuMsPerS: number;
@@ -18,7 +18,7 @@ export interface Rest {
 /** A cluster whose consensus performance is measured. */
 export interface MeasuredCluster {
   /** Keeps `inFlight` commands outstanding at the leader until `count` commands are committed. */
-  load(count: number, inFlight: number): Promise<Load>;
+  load(count: number, inFlight: number): Promise<LoadResult>;
   /** Returns the total CPU time of all nodes since they started. */
   cpuMicros(): Promise<number>;
   /**
@@ -30,14 +30,14 @@ export interface MeasuredCluster {
 }
 
 /** A cluster whose idle resource usage is measured. */
-export interface RestingCluster {
+export interface IdleCluster {
   /** Measures the idle resource usage of each node except the leader, if there is one. */
-  rest(seconds: number): Promise<Rest[]>;
+  measureIdle(seconds: number): Promise<IdleUsage[]>;
   close(): Promise<void>;
 }
 
 /** Time and resources that a node used from process start to its first commit. */
-export interface Start {
+export interface StartupCost {
   readonly ms: number;
   readonly cpuMs: number;
   readonly residentMB: number;

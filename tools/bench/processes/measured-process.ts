@@ -10,14 +10,14 @@ const TICK_MS = 10;
 const LAST_LINES_MAX = 5;
 
 /** Parses the sum of user and system CPU time, in milliseconds, from `/proc/PID/stat`. */
-export const cpuMsIn = (stat: string): number => {
+export const parseCpuMs = (stat: string): number => {
   // The program name is enclosed in parentheses and may contain any character.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 };
 
 /** Parses the resident memory, in MB, from `/proc/PID/status`. */
-export const residentMBIn = (status: string): number =>
+export const parseResidentMB = (status: string): number =>
   (Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1]) * 1024) / 1e6;
 
 const running = new Set<ChildProcess>();
@@ -27,50 +27,50 @@ process.on('exit', () => {
 
 export class MeasuredProcess {
   readonly #child: ChildProcess;
-  #isEnding = false;
+  #isExitExpected = false;
 
   /**
    * `onLine` is called for every line of output. The environment contains only `PATH` and `TZ`,
    * because the user's settings and proxies would affect the measurement.
    */
-  constructor(program: string, args: readonly string[], heard: (line: string) => void = () => {}) {
+  constructor(program: string, args: readonly string[], onLine: (line: string) => void = () => {}) {
     const env = { PATH: process.env['PATH'], TZ: 'UTC' };
     // The child gets its own process group, so that Ctrl-C reaches only the benchmark, which then
     // kills its children.
     const child = spawn(program, args, { env, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
     this.#child = child;
     running.add(child);
-    const last: string[] = [];
+    const lastLines: string[] = [];
     for (const input of [child.stdout, child.stderr]) {
       createInterface({ input }).on('line', (line) => {
-        last.push(line);
-        if (last.length > LAST_LINES_MAX) last.shift();
-        heard(line);
+        lastLines.push(line);
+        if (lastLines.length > LAST_LINES_MAX) lastLines.shift();
+        onLine(line);
       });
     }
     child.on('close', () => {
       running.delete(child);
       // No caller waits for a server to exit, so an unexpected exit has to abort the benchmark.
-      if (!this.#isEnding) throw new Error([`${program} exited unexpectedly:`, ...last].join('\n'));
+      if (!this.#isExitExpected) throw new Error([`${program} exited unexpectedly:`, ...lastLines].join('\n'));
     });
   }
 
   /** CPU time since the process started. `cpuMs` and `residentMB` are available only on Linux. */
   get cpuMs(): number {
-    return cpuMsIn(this.#told('stat'));
+    return parseCpuMs(this.#readProcFile('stat'));
   }
 
   get residentMB(): number {
-    return residentMBIn(this.#told('status'));
+    return parseResidentMB(this.#readProcFile('status'));
   }
 
-  #told(file: string): string {
+  #readProcFile(file: string): string {
     if (process.platform !== 'linux') return '';
     return readFileSync(`/proc/${this.#child.pid}/${file}`, 'utf8');
   }
 
   /** Writes a line to the standard input of the process. */
-  order(line: string): void {
+  writeLine(line: string): void {
     this.#child.stdin?.write(`${line}\n`);
   }
 
@@ -80,7 +80,7 @@ export class MeasuredProcess {
 
   /** Kills the process with SIGKILL and resolves when it has exited. */
   async kill(): Promise<void> {
-    this.#isEnding = true;
+    this.#isExitExpected = true;
     const closed = once(this.#child, 'close');
     this.#child.kill('SIGKILL');
     await closed;

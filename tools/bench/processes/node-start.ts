@@ -2,37 +2,37 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { benchDistrict } from './bench-district.ts';
-import type { Start } from './measured-cluster.ts';
+import { createBenchDistrict } from './bench-district.ts';
+import type { StartupCost } from './measured-cluster.ts';
 import { MeasuredProcess } from './measured-process.ts';
-import { freePorts, newFolder, removeFolder } from './scratch.ts';
+import { findFreePorts, createTempFolder, removeTempFolder } from './scratch.ts';
 
 /**
  * Measures the start-up of `greenwave node` with a store on disk. `cli` is the path of a revision's
  * CLI entry point.
  */
-export const startNode = async (cli: string): Promise<Start> => {
-  const folder = newFolder(true);
-  const [port = 0, discovery = 0] = await freePorts(2);
+export const startNode = async (cli: string): Promise<StartupCost> => {
+  const folder = createTempFolder(true);
+  const [port = 0, discovery = 0] = await findFreePorts(2);
   const file = join(folder, 'district.json');
-  writeFileSync(file, JSON.stringify(benchDistrict(1, discovery)));
+  writeFileSync(file, JSON.stringify(createBenchDistrict(1, discovery)));
   const options = ['--data', join(folder, 'store'), '--port', `${port}`];
   // No external lamp driver is running, and the node does not need one to commit.
   const args = [cli, 'node', file, 'n1', '--json', '--lamps', 'own', ...options];
-  let committed = () => {};
+  let onCommitted = () => {};
   const hasCommitted = new Promise<void>((resolve) => {
-    committed = resolve;
+    onCommitted = resolve;
   });
   const startMs = performance.now();
   const node = new MeasuredProcess(process.execPath, args, (text) => {
     if (!text.startsWith('{')) return;
     const line = JSON.parse(text) as JournalLine;
-    if (line.kind === 'fact' && line.event.type === 'replica.committed') committed();
+    if (line.kind === 'fact' && line.event.type === 'replica.committed') onCommitted();
   });
   await hasCommitted;
   const ms = performance.now() - startMs;
   const { cpuMs, residentMB } = node;
   await node.kill();
-  removeFolder(folder);
+  removeTempFolder(folder);
   return { ms, cpuMs, residentMB };
 };

@@ -1,6 +1,6 @@
 /** The `centre` and `borders` benchmarks, which measure a city of several districts. */
-import { centreCost } from '../city/centre-cost.ts';
-import { borderDelays } from '../city/joined-districts.ts';
+import { measureCentreCost } from '../city/centre-cost.ts';
+import { measureBorderDelays } from '../city/joined-districts.ts';
 import { type BenchRun, log } from './run.ts';
 
 /** Number of ten-second samples of the control centre. */
@@ -13,7 +13,7 @@ export const benchCentre = async ({ current, table }: BenchRun): Promise<void> =
     const name = `control centre, ${districts} districts`;
     log(`${name} …`);
     const size = { districts, intersections: 3000, samples: CENTRE_SAMPLES };
-    const cost = await centreCost(current.dist, size);
+    const cost = await measureCentreCost(current.dist, size);
     table.add({ label: `${name}: CPU`, unit: '% of a core', limit: '100' }, cost.cpuPercent);
     table.add({ label: `${name}: NATS server CPU`, unit: '% of a core' }, cost.serverCpuPercent);
     table.add({ label: `${name}: memory`, unit: 'MB' }, cost.memoryMB);
@@ -28,10 +28,10 @@ export const benchBorders = async ({ table }: BenchRun): Promise<void> => {
     const withoutForecasts: number[] = [];
     const withForecasts: number[] = [];
     for (let seed = 1; seed <= BORDER_SEEDS; seed += 1) {
-      const { untold, told } = await borderDelays({ seed, perHour });
-      log(`${label}, seed ${seed}: ${untold.toFixed(2)} s, with forecasts ${told.toFixed(2)} s`);
-      withoutForecasts.push(untold);
-      withForecasts.push(told);
+      const { withoutForecastsS, withForecastsS } = await measureBorderDelays({ seed, perHour });
+      log(`${label}, seed ${seed}: ${withoutForecastsS.toFixed(2)} s, with forecasts ${withForecastsS.toFixed(2)} s`);
+      withoutForecasts.push(withoutForecastsS);
+      withForecasts.push(withForecastsS);
     }
     table.add({ label: `${label}, without forecasts`, unit: 's' }, withoutForecasts);
     table.add({ label: `${label}, with forecasts`, unit: 's' }, withForecasts);

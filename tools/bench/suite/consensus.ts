@@ -30,7 +30,7 @@ export const withVoters = async <Result>(
   const clusters: NamedCluster[] = [];
   for (const [index, revision] of run.revisions.entries()) {
     const cluster = new Cluster(VOTERS, { port: run.port + index, isDurable, revision });
-    await cluster.agreed();
+    await cluster.waitForFullPlan();
     clusters.push({ name: revision.name, cluster });
   }
   for (const name of selectPeers(run, 'etcd', 'hashicorp/raft')) {

@@ -7,7 +7,7 @@ import { Cluster } from '../cluster.ts';
 import { mapSamples, type Samples } from '../figure-table.ts';
 import { EtcdCluster } from '../peers/etcd.ts';
 import { SerfCluster } from '../peers/serf.ts';
-import type { Rest, RestingCluster } from '../processes/measured-cluster.ts';
+import type { IdleUsage, IdleCluster } from '../processes/measured-cluster.ts';
 import { type BenchRun, log, selectPeers } from './run.ts';
 
 const SETTLE_MS = 5000;
@@ -19,12 +19,12 @@ export const measureIdle = async (
   run: BenchRun,
   nodes: number,
   peers: readonly ('etcd' | 'Serf')[],
-): Promise<Samples<Rest>> => {
+): Promise<Samples<IdleUsage>> => {
   log(`${nodes} idle nodes …`);
-  const clusters = new Map<string, RestingCluster>();
+  const clusters = new Map<string, IdleCluster>();
   for (const [index, revision] of run.revisions.entries()) {
     const cluster = new Cluster(nodes, { port: run.port + 10 + index, isDurable: false, revision });
-    await cluster.agreed();
+    await cluster.waitForFullPlan();
     clusters.set(revision.name, cluster);
   }
   for (const name of selectPeers(run, ...peers)) {
@@ -33,7 +33,7 @@ export const measureIdle = async (
   }
   await wait(SETTLE_MS);
   const samples = await Promise.all(
-    [...clusters].map(async ([name, cluster]) => [name, await cluster.rest(IDLE_S)] as const),
+    [...clusters].map(async ([name, cluster]) => [name, await cluster.measureIdle(IDLE_S)] as const),
   );
   await Promise.all([...clusters.values()].map((cluster) => cluster.close()));
   return new Map(samples);

@@ -5,7 +5,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { InspectorServer } from '../../../integrations/inspector/server.ts';
 import { Cluster } from '../cluster.ts';
-import { spreadOf, twoDigits } from '../statistics.ts';
+import { summariseSamples, formatTwoDigits } from '../statistics.ts';
 import { type BenchRun, log } from './run.ts';
 
 const WORKLOADS: Readonly<Record<string, (cluster: Cluster) => Promise<unknown>>> = {
@@ -32,12 +32,12 @@ export const benchInspection = async (run: BenchRun): Promise<void> => {
   const server = new InspectorServer({
     bytesMax: 64 * 2 ** 20,
     frame: new URL('http://127.0.0.1'),
-    tell: () => {},
+    onEvent: () => {},
   });
   const inspect = `ws://127.0.0.1:${await server.listen(0)}`;
   const plain = new Cluster(5, { port: port + 40, isDurable: false, revision });
   const inspected = new Cluster(5, { port: port + 41, isDurable: false, revision, inspect });
-  await Promise.all([plain.agreed(), inspected.agreed()]);
+  await Promise.all([plain.waitForFullPlan(), inspected.waitForFullPlan()]);
   for (const [name, workload] of Object.entries(WORKLOADS)) {
     const plainCosts: number[] = [];
     const inspectedCosts: number[] = [];
@@ -50,7 +50,7 @@ export const benchInspection = async (run: BenchRun): Promise<void> => {
       inspectedCosts.push(...costs[1]);
     }
     const label = `CPU time per event, ${name}`;
-    const limit = `${twoDigits(2 * spreadOf(plainCosts).median)} (2 × not inspected)`;
+    const limit = `${formatTwoDigits(2 * summariseSamples(plainCosts).median)} (2 × not inspected)`;
     table.add({ label, unit: 'µs' }, plainCosts);
     table.add({ label: `${label}, inspected`, unit: 'µs', limit }, inspectedCosts);
   }

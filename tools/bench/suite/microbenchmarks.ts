@@ -1,24 +1,24 @@
 /** The `admission` and `steps` benchmarks, which time single operations inside this process. */
-import { admissionCosts } from '../admission-cost.ts';
-import { spreadOf, twoDigits } from '../statistics.ts';
-import { stepCosts } from '../step-cost.ts';
+import { measureAdmissionCosts } from '../admission-cost.ts';
+import { summariseSamples, formatTwoDigits } from '../statistics.ts';
+import { measureStepCosts } from '../step-cost.ts';
 import { type BenchRun, log } from './run.ts';
 
 /** Rejecting a datagram may cost at most twice as much as accepting one (`docs/security.md`). */
 export const benchAdmission = ({ table }: BenchRun): void => {
   log('message admission …');
-  const costs = admissionCosts();
-  for (const { what, isRejected, hasKeys, values, ratioMax } of costs) {
+  const costs = measureAdmissionCosts();
+  for (const { description, isRejected, hasKeys, values, ratioMax } of costs) {
     const accepted = costs.find((cost) => !cost.isRejected && cost.hasKeys === hasKeys);
-    const limit = `${twoDigits(ratioMax * spreadOf(accepted?.values ?? []).median)} (${ratioMax} × accepted)`;
-    const label = `datagram ${hasKeys ? 'with' : 'without'} keys, ${what}`;
+    const limit = `${formatTwoDigits(ratioMax * summariseSamples(accepted?.values ?? []).median)} (${ratioMax} × accepted)`;
+    const label = `datagram ${hasKeys ? 'with' : 'without'} keys, ${description}`;
     table.add({ label, unit: 'µs', limit: isRejected ? limit : undefined }, values);
   }
 };
 
 export const benchSteps = async ({ table }: BenchRun): Promise<void> => {
   log('machine transitions …');
-  for (const { machine, ratios } of await stepCosts()) {
+  for (const { machine, ratios } of await measureStepCosts()) {
     table.add({ label: `speed-up of the compiled ${machine} machine`, unit: '×' }, ratios);
   }
 };

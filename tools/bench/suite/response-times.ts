@@ -4,7 +4,7 @@
  */
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { measureLampLatency } from '../lamp-latency.ts';
-import { KINDS, samplesOf } from '../lamp-samples.ts';
+import { LATENCY_KINDS, selectLatencies } from '../lamp-samples.ts';
 import { preemptionBoundMs } from '../preemption/bound.ts';
 import {
   exceedsBound,
@@ -51,9 +51,9 @@ export const benchPreemption = async ({ options, table }: BenchRun): Promise<voi
  * intersections.
  */
 export const benchLamps = async ({ options, port, table }: BenchRun): Promise<void> => {
-  const samples = await measureLampLatency({ port: port + 80, count: options.calls, note: log });
-  for (const kind of KINDS) {
-    const { values, missed } = samplesOf(samples, kind);
+  const samples = await measureLampLatency({ port: port + 80, count: options.calls, log });
+  for (const kind of LATENCY_KINDS) {
+    const { values, missed } = selectLatencies(samples, kind);
     table.add(
       { label: kind, unit: 's' },
       values.map((ms) => ms / 1000),

@@ -1,7 +1,7 @@
 /** The state and helper functions that all parts of a benchmark run share. */
 import type { FigureTable, Samples } from '../figure-table.ts';
 import type { GuardResult } from '../guards.ts';
-import { isInstalled, missingText, type PeerName } from '../peers/installed-peers.ts';
+import { isInstalled, formatInstallHint, type PeerName } from '../peers/installed-peers.ts';
 import type { Revision } from '../revision.ts';
 
 /** Command-line options; `bench.ts` describes them. */
@@ -33,7 +33,7 @@ export const log = (text: string): void => void process.stderr.write(`${text}\n`
  */
 export const selectPeers = <Name extends PeerName>(run: BenchRun, ...names: Name[]): Name[] => {
   if (!run.options.peers) return [];
-  for (const name of names) if (!isInstalled(name)) run.table.note(missingText(name));
+  for (const name of names) if (!isInstalled(name)) run.table.note(formatInstallHint(name));
   return names.filter((name) => isInstalled(name));
 };
 

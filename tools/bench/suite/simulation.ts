@@ -1,5 +1,5 @@
 /** The `simulation` benchmark: measures simulated seconds per second of CPU time. */
-import { citySpeeds } from '../processes/city-speed.ts';
+import { measureSimulationSpeeds } from '../processes/city-speed.ts';
 import { type BenchRun, log } from './run.ts';
 
 export const benchSimulation = async ({ revisions, table }: BenchRun): Promise<void> => {
@@ -9,7 +9,7 @@ export const benchSimulation = async ({ revisions, table }: BenchRun): Promise<v
     ['faults', 'simulation of 9 nodes with heavy faults'],
   ] as const) {
     const speeds = new Map<string, number[]>();
-    for (const { name, library } of revisions) speeds.set(name, await citySpeeds(library, kind));
+    for (const { name, library } of revisions) speeds.set(name, await measureSimulationSpeeds(library, kind));
     table.addEach({ label, unit: '× real time' }, speeds);
   }
 };

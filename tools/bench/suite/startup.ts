@@ -6,12 +6,12 @@ import { mapSamples, type Samples } from '../figure-table.ts';
 import { startEtcd } from '../peers/etcd.ts';
 import { startRaftNode } from '../peers/hashicorp-raft.ts';
 import { startDistrict } from '../processes/district-start.ts';
-import type { Start } from '../processes/measured-cluster.ts';
+import type { StartupCost } from '../processes/measured-cluster.ts';
 import { startNode } from '../processes/node-start.ts';
 import { type BenchRun, log, sampleAlternately, selectPeers } from './run.ts';
 
 /** Measures a single-node cluster from the start of its process to its first commit. */
-export const measureNodeStart = (run: BenchRun): Promise<Samples<Start>> => {
+export const measureNodeStart = (run: BenchRun): Promise<Samples<StartupCost>> => {
   log('start-up of one node …');
   const startPeer = { etcd: startEtcd, 'hashicorp/raft': startRaftNode };
   const systems = [

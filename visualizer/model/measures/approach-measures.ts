@@ -2,7 +2,7 @@
  * Performance measures of an approach: arrivals on green, green duration and delay (Day et al.
  * 2014). An approach's cycle starts at the end of its green.
  */
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { EndReason } from './green-ends.ts';
 import type { Passage } from './passages.ts';
 
@@ -12,7 +12,7 @@ const MINUTE_MS = 60_000;
  * A cycle runs from the end of one green to the end of the next, or to the end of the available
  * data.
  */
-export interface Cycle extends Span {
+export interface Cycle extends TimeRange {
   /** Start time of the cycle's green. Undefined if the green has not started yet. */
   readonly greenMs: number | undefined;
 }
@@ -40,7 +40,7 @@ export interface ApproachMeasures {
   readonly meanDelayS: number | undefined;
 }
 
-export interface Green extends Span {
+export interface Green extends TimeRange {
   readonly endedBy?: EndReason | undefined;
 }
 
@@ -48,23 +48,23 @@ export interface Green extends Span {
  * Computes the measures of an approach. `greens` lists the green intervals within `span`, in
  * chronological order.
  */
-export const measuresOf = (
+export const computeApproachMeasures = (
   greens: readonly Green[],
   passages: readonly Passage[],
-  span: Span,
+  span: TimeRange,
 ): ApproachMeasures => {
-  const cycles = cyclesOf(greens, span);
+  const cycles = splitIntoCycles(greens, span);
   const arrivals = passages.flatMap(({ arrivalMs: atMs }): Arrival[] => {
     const cycle = cycles.find(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs);
     if (!cycle) return [];
     const isOnGreen = cycle.greenMs !== undefined && atMs >= cycle.greenMs;
     return [{ atMs, inCycleMs: atMs - cycle.fromMs, isOnGreen }];
   });
-  const waits = passages.flatMap(({ arrivalMs, leftMs }) =>
+  const vehicleDelays = passages.flatMap(({ arrivalMs, leftMs }) =>
     leftMs === undefined ? [] : [{ atMs: arrivalMs, s: Math.max(0, leftMs - arrivalMs) / 1000 }],
   );
   const minutes = new Map<number, number[]>();
-  for (const { atMs, s } of waits) {
+  for (const { atMs, s } of vehicleDelays) {
     const minute = Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
     minutes.set(minute, [...(minutes.get(minute) ?? []), s]);
   }
@@ -72,18 +72,18 @@ export const measuresOf = (
     cycles,
     arrivals,
     greens,
-    onGreen: meanOf(arrivals.map(({ isOnGreen }) => (isOnGreen ? 1 : 0))),
-    delays: [...minutes].map(([atMs, some]) => ({ atMs, meanS: meanOf(some) ?? 0 })),
-    meanDelayS: meanOf(waits.map(({ s }) => s)),
+    onGreen: computeMean(arrivals.map(({ isOnGreen }) => (isOnGreen ? 1 : 0))),
+    delays: [...minutes].map(([atMs, delaysS]) => ({ atMs, meanS: computeMean(delaysS) ?? 0 })),
+    meanDelayS: computeMean(vehicleDelays.map(({ s }) => s)),
   };
 };
 
-const cyclesOf = (greens: readonly Span[], { toMs: endMs }: Span): Cycle[] =>
+const splitIntoCycles = (greens: readonly TimeRange[], { toMs: endMs }: TimeRange): Cycle[] =>
   greens.flatMap(({ toMs: fromMs }, k): Cycle[] => {
     const next = greens[k + 1];
     if (fromMs >= endMs) return [];
     return [{ fromMs, greenMs: next?.fromMs, toMs: next?.toMs ?? endMs }];
   });
 
-export const meanOf = (values: readonly number[]): number | undefined =>
-  values.length === 0 ? undefined : values.reduce((sum, one) => sum + one, 0) / values.length;
+export const computeMean = (values: readonly number[]): number | undefined =>
+  values.length === 0 ? undefined : values.reduce((sum, value) => sum + value, 0) / values.length;

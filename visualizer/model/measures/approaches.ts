@@ -5,13 +5,13 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Streets } from '../district-view.ts';
-import { crossingsOf, direction, type Vector } from '../geometry.ts';
+import { layOutIntersections, direction, type Vector } from '../geometry.ts';
 import type { TrafficView } from '../traffic-view.ts';
 
 /** Cosine of the maximum angle between a signal head and the street that it is assigned to. */
-const ALONG = Math.cos((50 * Math.PI) / 180);
+const ALIGNED_COSINE_MIN = Math.cos((50 * Math.PI) / 180);
 /** Speed limit used if no link specifies one: 50 km/h, in metres per second. */
-const SPEED_MPS = 13.9;
+const DEFAULT_SPEED_MPS = 13.9;
 
 export interface Approach {
   readonly name: string;
@@ -25,33 +25,33 @@ export interface Approach {
   readonly speedMps: number;
 }
 
-export const approachesOf = (
+export const findApproaches = (
   { intersections, links }: Streets,
   roads: TrafficView['roads'] | undefined,
   intersection: Intersection,
 ): Approach[] => {
   const { id } = intersection;
-  const crossing = crossingsOf(intersections, links).find((one) => one.id === id);
+  const layout = layOutIntersections(intersections, links).find((candidate) => candidate.id === id);
   const groupsFrom = (towards: Vector): string[] => {
-    const heads = (crossing?.heads ?? []).filter(
-      (head) => head.kind !== 'pedestrian' && !head.isLost && dot(head.towards, towards) > ALONG,
+    const heads = (layout?.heads ?? []).filter(
+      (head) => head.kind !== 'pedestrian' && !head.hasUnknownApproach && dot(head.towards, towards) > ALIGNED_COSINE_MIN,
     );
     const straight = heads.filter(({ turns }) => /^$|s/.test(turns));
     return [...new Set((straight.length > 0 ? straight : heads).map(({ group }) => group))];
   };
   const found = (roads ?? []).flatMap((road) => {
     if (road.to !== id) return [];
-    const towards = originOf(road, intersections, intersection);
+    const towards = computeUpstreamDirection(road, intersections, intersection);
     const groups = groupsFrom(towards);
     if (groups.length === 0) return [];
     const link = links.find(({ from, to }) => from === road.from && to === id);
-    const name = `from the ${compassOf(towards)}${road.from === undefined ? '' : ` (${road.from})`}`;
+    const name = `from the ${formatCompassPoint(towards)}${road.from === undefined ? '' : ` (${road.from})`}`;
     const { lanes, lengthM } = road;
-    return [{ towards, name, groups, lanes, lengthM, speedMps: link?.speedMps ?? SPEED_MPS }];
+    return [{ towards, name, groups, lanes, lengthM, speedMps: link?.speedMps ?? DEFAULT_SPEED_MPS }];
   });
   if (found.length > 0) {
     return found
-      .sort((a, b) => clockwise(a.towards) - clockwise(b.towards))
+      .sort((a, b) => computeBearing(a.towards) - computeBearing(b.towards))
       .map(({ towards: _, ...approach }) => approach);
   }
   return intersection.groups
@@ -61,12 +61,12 @@ export const approachesOf = (
       groups: [group.id],
       lanes: [],
       lengthM: 0,
-      speedMps: SPEED_MPS,
+      speedMps: DEFAULT_SPEED_MPS,
     }));
 };
 
 /** Returns the unit vector from the intersection towards the upstream end of the road. */
-const originOf = (
+const computeUpstreamDirection = (
   { from, towards: [x, y] = [0, 0] }: TrafficView['roads'][number],
   intersections: readonly Intersection[],
   { position: [atX, atY] }: Intersection,
@@ -79,8 +79,8 @@ const originOf = (
 const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
 /** Returns the bearing of a vector: the clockwise angle from north, from 0 to 2π. */
-const clockwise = ({ x, y }: Vector): number => (Math.atan2(x, y) + 2 * Math.PI) % (2 * Math.PI);
+const computeBearing = ({ x, y }: Vector): number => (Math.atan2(x, y) + 2 * Math.PI) % (2 * Math.PI);
 
-const WINDS = ['north', 'north-east', 'east', 'south-east', 'south', 'south-west', 'west'];
-const compassOf = (towards: Vector): string =>
-  WINDS[Math.round((clockwise(towards) * 4) / Math.PI) % 8] ?? 'north-west';
+const COMPASS_POINTS = ['north', 'north-east', 'east', 'south-east', 'south', 'south-west', 'west'];
+const formatCompassPoint = (towards: Vector): string =>
+  COMPASS_POINTS[Math.round((computeBearing(towards) * 4) / Math.PI) % 8] ?? 'north-west';

@@ -5,8 +5,8 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
-import { FurtherLines } from '../further-lines.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { IncrementalReader } from '../further-lines.ts';
 import type { History } from '../history.ts';
 
 export type EndReason = 'gapOut' | 'maxOut' | 'forceOff';
@@ -21,20 +21,20 @@ export interface GreenEnd {
  * Maximum delay between the end of a green and the report of its termination reason. A node reports
  * the reason when the next green starts.
  */
-const REPORT_MS_MAX = 30_000;
+const REPORT_DELAY_MS_MAX = 30_000;
 
-export class GreenEnds {
-  readonly #further = new FurtherLines();
+export class GreenEndReader {
+  readonly #reader = new IncrementalReader();
   #ends: GreenEnd[] = [];
 
   /**
    * Returns the green terminations reported by the nodes of an intersection, in chronological
    * order.
    */
-  read(history: History, intersection: Intersection, span: Span): readonly GreenEnd[] {
-    const { isAnew, lines } = this.#further.read(history, [intersection], span);
+  read(history: History, intersection: Intersection, span: TimeRange): readonly GreenEnd[] {
+    const { isReset, lines } = this.#reader.read(history, [intersection], span);
     const nodes = nodesOf(intersection);
-    const ends = isAnew ? [] : this.#ends.filter(({ atMs }) => atMs >= span.fromMs);
+    const ends = isReset ? [] : this.#ends.filter(({ atMs }) => atMs >= span.fromMs);
     for (const line of lines) {
       if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
       // A right of way at a shared intersection has a fixed end time, which counts as a force-off.
@@ -49,7 +49,7 @@ export class GreenEnds {
 /**
  * Returns the termination reason of the green that ended at `endMs`, taken from the next report.
  */
-export const reasonOf = (ends: readonly GreenEnd[], endMs: number): EndReason | undefined => {
+export const findEndReason = (ends: readonly GreenEnd[], endMs: number): EndReason | undefined => {
   const next = ends.find(({ atMs }) => atMs >= endMs);
-  return next && next.atMs - endMs <= REPORT_MS_MAX ? next.reason : undefined;
+  return next && next.atMs - endMs <= REPORT_DELAY_MS_MAX ? next.reason : undefined;
 };

@@ -3,9 +3,9 @@
  * is when a vehicle would reach the stop line in free flow, as estimated from an advance detector
  * and the speed limit (Day et al. 2014). The journal is read incrementally.
  */
-import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
-import { FurtherLines } from '../further-lines.ts';
+import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { IncrementalReader } from '../further-lines.ts';
 import type { History } from '../history.ts';
 import type { Approach } from './approaches.ts';
 
@@ -23,69 +23,69 @@ export interface Passage {
   readonly leftMs: number | undefined;
 }
 
-interface Open {
+interface TrackedVehicle {
   readonly approach: number;
   passage: { readonly arrivalMs: number; leftMs: number | undefined } | undefined;
   lastMs: number;
 }
 
-export class Passages {
-  readonly #further = new FurtherLines();
+export class PassageReader {
+  readonly #reader = new IncrementalReader();
   #approaches: readonly Approach[] = [];
-  #approachOf: number[] = [];
-  #all: Passage[][] = [];
-  #open = new Map<number, Open>();
+  #approachByLane: number[] = [];
+  #passages: Passage[][] = [];
+  #tracked = new Map<number, TrackedVehicle>();
 
   /** Returns, for each approach, the passages of the vehicles that arrived within `span`. */
-  read(history: History, approaches: readonly Approach[], span: Span): Passage[][] {
-    const { isAnew, lines } = this.#further.read(history, [approaches], span);
-    if (isAnew) {
+  read(history: History, approaches: readonly Approach[], span: TimeRange): Passage[][] {
+    const { isReset, lines } = this.#reader.read(history, [approaches], span);
+    if (isReset) {
       this.#approaches = approaches;
-      this.#approachOf = [];
+      this.#approachByLane = [];
       approaches.forEach(({ lanes }, k) => {
-        for (const lane of lanes) this.#approachOf[lane] = k;
+        for (const lane of lanes) this.#approachByLane[lane] = k;
       });
-      this.#all = approaches.map(() => []);
-      this.#open.clear();
+      this.#passages = approaches.map(() => []);
+      this.#tracked.clear();
     }
     for (const line of lines) {
       if (line.kind === 'traffic' && line.vehicles) this.#add(line.t, line.vehicles);
     }
-    this.#all = this.#all.map((all) => all.filter(({ arrivalMs }) => arrivalMs >= span.fromMs));
-    return this.#all;
+    this.#passages = this.#passages.map((all) => all.filter(({ arrivalMs }) => arrivalMs >= span.fromMs));
+    return this.#passages;
   }
 
   #add(ms: number, vehicles: readonly number[]): void {
-    for (let k = 0; k < vehicles.length; k += VEHICLE_NUMBERS) {
-      const approach = this.#approachOf[vehicles[k + 1] as number];
+    for (let k = 0; k < vehicles.length; k += VALUES_PER_VEHICLE) {
+      const approach = this.#approachByLane[vehicles[k + 1] as number];
       if (approach === undefined) continue;
       const { lengthM, speedMps } = this.#approaches[approach] as Approach;
       const id = vehicles[k] as number;
-      const known = this.#open.get(id);
+      const previous = this.#tracked.get(id);
       // A vehicle that reappears on a different approach must have left the previous one between
       // two reports.
-      if (known && known.approach !== approach) this.#end(id, known, ms);
-      const one = known?.approach === approach ? known : this.#begin(id, approach);
-      one.lastMs = ms;
-      const leftM = Math.max(0, lengthM - (vehicles[k + 2] as number) / 10);
-      if (one.passage || leftM > SETBACK_M) continue;
-      one.passage = { arrivalMs: ms + (leftM / speedMps) * 1000, leftMs: undefined };
-      this.#all[approach]?.push(one.passage);
+      if (previous && previous.approach !== approach) this.#recordDeparture(id, previous, ms);
+      const vehicle = previous?.approach === approach ? previous : this.#startTracking(id, approach);
+      vehicle.lastMs = ms;
+      const remainingM = Math.max(0, lengthM - (vehicles[k + 2] as number) / 10);
+      if (vehicle.passage || remainingM > SETBACK_M) continue;
+      vehicle.passage = { arrivalMs: ms + (remainingM / speedMps) * 1000, leftMs: undefined };
+      this.#passages[approach]?.push(vehicle.passage);
     }
-    for (const [id, one] of this.#open) {
-      if (one.lastMs !== ms) this.#end(id, one, ms);
+    for (const [id, vehicle] of this.#tracked) {
+      if (vehicle.lastMs !== ms) this.#recordDeparture(id, vehicle, ms);
     }
   }
 
   /** Records a vehicle's departure at the midpoint between its last report and the current one. */
-  #end(id: number, { passage, lastMs }: Open, ms: number): void {
+  #recordDeparture(id: number, { passage, lastMs }: TrackedVehicle, ms: number): void {
     if (passage) passage.leftMs = (lastMs + ms) / 2;
-    this.#open.delete(id);
+    this.#tracked.delete(id);
   }
 
-  #begin(id: number, approach: number): Open {
-    const fresh: Open = { approach, passage: undefined, lastMs: 0 };
-    this.#open.set(id, fresh);
-    return fresh;
+  #startTracking(id: number, approach: number): TrackedVehicle {
+    const vehicle: TrackedVehicle = { approach, passage: undefined, lastMs: 0 };
+    this.#tracked.set(id, vehicle);
+    return vehicle;
   }
 }

@@ -4,10 +4,10 @@
  */
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { Streets } from '../district-view.ts';
-import { crossingsOf, direction, type Vector } from '../geometry.ts';
+import { layOutIntersections, direction, type Vector } from '../geometry.ts';
 
 /** Cosine of the maximum bend at which a street still counts as straight. */
-const STRAIGHT = Math.cos((50 * Math.PI) / 180);
+const STRAIGHT_COSINE_MIN = Math.cos((50 * Math.PI) / 180);
 
 /** A stop line on the path of through traffic. */
 export interface Stop {
@@ -21,7 +21,7 @@ export interface Stop {
 }
 
 /** One direction of travel along a corridor. */
-export interface Way {
+export interface CorridorDirection {
   /** Compass direction of travel, such as `eastbound`. */
   readonly name: string;
   readonly stops: readonly Stop[];
@@ -35,29 +35,29 @@ export interface Corridor {
   /**
    * The directions of travel, up and down the time-space diagram. A one-way street has only one.
    */
-  readonly ways: readonly Way[];
+  readonly ways: readonly CorridorDirection[];
 }
 
 /**
  * Returns the corridors of a district, sorted by number of intersections and then by length, both
  * descending.
  */
-export const corridorsOf = ({ intersections, links }: Streets): Corridor[] => {
-  const known = new Map(intersections.map((one) => [one.id, one]));
-  const map: Web = { known, links: linksBetween(known, links) };
+export const findCorridors = ({ intersections, links }: Streets): Corridor[] => {
+  const byId = new Map(intersections.map((one) => [one.id, one]));
+  const graph: StreetGraph = { byId, links: indexLinks(byId, links) };
   const found = new Map<string, string[]>();
-  for (const { from, to } of map.links.values()) {
-    const path = ordered(extended(map, extended(map, [from, to]).toReversed()), known);
+  for (const { from, to } of graph.links.values()) {
+    const path = orientPath(extendPath(graph, extendPath(graph, [from, to]).toReversed()), byId);
     found.set(path.join(' '), path);
   }
-  const crossings = new Map(crossingsOf(intersections, links).map((one) => [one.id, one]));
-  const straightOf = (id: string, towards: Vector) =>
-    (crossings.get(id)?.heads ?? [])
-      .filter((head) => head.kind !== 'pedestrian' && !head.isLost)
-      .filter((head) => dot(head.towards, towards) > STRAIGHT && /^$|s/.test(head.turns))
+  const layouts = new Map(layOutIntersections(intersections, links).map((one) => [one.id, one]));
+  const findStraightGroups = (id: string, towards: Vector) =>
+    (layouts.get(id)?.heads ?? [])
+      .filter((head) => head.kind !== 'pedestrian' && !head.hasUnknownApproach)
+      .filter((head) => dot(head.towards, towards) > STRAIGHT_COSINE_MIN && /^$|s/.test(head.turns))
       .map(({ group }) => group);
   return [...found.entries()]
-    .map(([id, path]) => corridorAlong(id, path, map, straightOf))
+    .map(([id, path]) => buildCorridor(id, path, graph, findStraightGroups))
     .filter(({ ways }) => ways.length > 0)
     .sort(
       (a, b) =>
@@ -67,113 +67,113 @@ export const corridorsOf = ({ intersections, links }: Streets): Corridor[] => {
     );
 };
 
-interface Web {
-  readonly known: ReadonlyMap<string, Intersection>;
+interface StreetGraph {
+  readonly byId: ReadonlyMap<string, Intersection>;
   readonly links: ReadonlyMap<string, Link>;
 }
 
-const key = (from: string, to: string) => `${from} ${to}`;
+const linkKey = (from: string, to: string) => `${from} ${to}`;
 
-const linksBetween = (known: ReadonlyMap<string, Intersection>, links: readonly Link[]) =>
+const indexLinks = (byId: ReadonlyMap<string, Intersection>, links: readonly Link[]) =>
   new Map(
     links
-      .filter(({ from, to }) => from !== to && known.has(from) && known.has(to))
-      .map((link) => [key(link.from, link.to), link]),
+      .filter(({ from, to }) => from !== to && byId.has(from) && byId.has(to))
+      .map((link) => [linkKey(link.from, link.to), link]),
   );
 
-const placeOf = ({ known }: Web, id: string): Vector => {
-  const [x, y] = known.get(id)?.position ?? [0, 0];
+const positionOf = ({ byId }: StreetGraph, id: string): Vector => {
+  const [x, y] = byId.get(id)?.position ?? [0, 0];
   return { x, y };
 };
 
 const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
 /** Extends a path for as long as the street continues straight ahead. */
-const extended = (map: Web, path: readonly string[]): string[] => {
-  const [before = '', last = ''] = path.slice(-2);
-  const heading = direction(placeOf(map, before), placeOf(map, last));
+const extendPath = (graph: StreetGraph, path: readonly string[]): string[] => {
+  const [previous = '', last = ''] = path.slice(-2);
+  const heading = direction(positionOf(graph, previous), positionOf(graph, last));
   let best: { id: string; cosine: number } | undefined;
-  for (const { from, to } of map.links.values()) {
+  for (const { from, to } of graph.links.values()) {
     const id = from === last ? to : to === last ? from : undefined;
     if (id === undefined || path.includes(id)) continue;
-    const cosine = dot(heading, direction(placeOf(map, last), placeOf(map, id)));
-    if (cosine > (best?.cosine ?? STRAIGHT)) best = { id, cosine };
+    const cosine = dot(heading, direction(positionOf(graph, last), positionOf(graph, id)));
+    if (cosine > (best?.cosine ?? STRAIGHT_COSINE_MIN)) best = { id, cosine };
   }
-  return best ? extended(map, [...path, best.id]) : [...path];
+  return best ? extendPath(graph, [...path, best.id]) : [...path];
 };
 
 /**
  * Orients a path from west to east or from south to north, so that each corridor is found only
  * once.
  */
-const ordered = (path: string[], known: ReadonlyMap<string, Intersection>): string[] => {
-  const { x, y } = headingOf(path, known);
+const orientPath = (path: string[], byId: ReadonlyMap<string, Intersection>): string[] => {
+  const { x, y } = computeHeading(path, byId);
   const isForward = Math.abs(x) >= Math.abs(y) ? x > 0 : y > 0;
-  const isLevel = x === 0 && y === 0;
-  const keeps = isLevel ? (path[0] ?? '') < (path.at(-1) ?? '') : isForward;
-  return keeps ? path : path.toReversed();
+  const hasNoHeading = x === 0 && y === 0;
+  const isOriented = hasNoHeading ? (path[0] ?? '') < (path.at(-1) ?? '') : isForward;
+  return isOriented ? path : path.toReversed();
 };
 
-const headingOf = (path: readonly string[], known: ReadonlyMap<string, Intersection>): Vector => {
+const computeHeading = (path: readonly string[], byId: ReadonlyMap<string, Intersection>): Vector => {
   const [a = [0, 0], b = [0, 0]] = [path[0], path.at(-1)].map(
-    (id) => known.get(id ?? '')?.position,
+    (id) => byId.get(id ?? '')?.position,
   );
   return { x: b[0] - a[0], y: b[1] - a[1] };
 };
 
-type StraightOf = (id: string, towards: Vector) => readonly string[];
+type StraightGroupFinder = (id: string, towards: Vector) => readonly string[];
 
-const corridorAlong = (
+const buildCorridor = (
   id: string,
   path: readonly string[],
-  map: Web,
-  straightOf: StraightOf,
+  graph: StreetGraph,
+  findStraightGroups: StraightGroupFinder,
 ): Corridor => {
   let distanceM = 0;
   const stops = path.map((one, k) => {
-    const before = path[k - 1];
-    if (before !== undefined) {
-      const link = map.links.get(key(before, one)) ?? map.links.get(key(one, before));
+    const previous = path[k - 1];
+    if (previous !== undefined) {
+      const link = graph.links.get(linkKey(previous, one)) ?? graph.links.get(linkKey(one, previous));
       distanceM += link?.lengthM ?? 0;
     }
-    return { intersection: map.known.get(one) as Intersection, distanceM };
+    return { intersection: graph.byId.get(one) as Intersection, distanceM };
   });
-  const ways = [stops, stops.toReversed()].flatMap((some) => wayAlong(some, map, straightOf) ?? []);
+  const ways = [stops, stops.toReversed()].flatMap((orderedStops) => buildDirection(orderedStops, graph, findStraightGroups) ?? []);
   return { id, stops, ways };
 };
 
-const wayAlong = (stops: Corridor['stops'], map: Web, straightOf: StraightOf): Way | undefined => {
+const buildDirection = (stops: Corridor['stops'], graph: StreetGraph, findStraightGroups: StraightGroupFinder): CorridorDirection | undefined => {
   const ids = stops.map(({ intersection }) => intersection.id);
-  const links = ids.slice(1).map((to, k) => map.links.get(key(ids[k] as string, to)));
+  const links = ids.slice(1).map((to, k) => graph.links.get(linkKey(ids[k] as string, to)));
   if (links.some((link) => link === undefined)) return undefined;
-  const travels = (links as Link[]).map(({ lengthM, speedMps }) => (lengthM / speedMps) * 1000);
-  const placed = stops.map((stop, k) => ({
+  const travelTimesMs = (links as Link[]).map(({ lengthM, speedMps }) => (lengthM / speedMps) * 1000);
+  const timedStops = stops.map((stop, k) => ({
     ...stop,
-    travelMs: travels.slice(0, k).reduce((sum, ms) => sum + ms, 0),
-    groups: throughGroups(stop.intersection, {
+    travelMs: travelTimesMs.slice(0, k).reduce((sum, ms) => sum + ms, 0),
+    groups: findThroughGroups(stop.intersection, {
       into: links[k - 1],
       out: links[k],
-      straight: straightOf(stop.intersection.id, comingFrom(map, ids, k)),
+      straight: findStraightGroups(stop.intersection.id, computeUpstreamDirection(graph, ids, k)),
     }),
   }));
   const lengthM = (links as Link[]).reduce((sum, link) => sum + link.lengthM, 0);
-  const travelMs = travels.reduce((sum, ms) => sum + ms, 0);
+  const travelMs = travelTimesMs.reduce((sum, ms) => sum + ms, 0);
   const speedMps = (lengthM / travelMs) * 1000;
-  return { name: nameOf(headingOf(ids, map.known)), stops: placed, speedMps };
+  return { name: formatHeading(computeHeading(ids, graph.byId)), stops: timedStops, speedMps };
 };
 
 /**
  * Returns the direction from which traffic approaches the `k`-th intersection. For the first
  * intersection, the street is assumed to extend straight back.
  */
-const comingFrom = (map: Web, ids: readonly string[], k: number): Vector => {
-  const here = placeOf(map, ids[k] as string);
-  const before = ids[k - 1];
-  if (before !== undefined) return direction(here, placeOf(map, before));
-  return direction(placeOf(map, ids[k + 1] as string), here);
+const computeUpstreamDirection = (graph: StreetGraph, ids: readonly string[], k: number): Vector => {
+  const here = positionOf(graph, ids[k] as string);
+  const previous = ids[k - 1];
+  if (previous !== undefined) return direction(here, positionOf(graph, previous));
+  return direction(positionOf(graph, ids[k + 1] as string), here);
 };
 
-interface Passing {
+interface ThroughMovement {
   readonly into: Link | undefined;
   readonly out: Link | undefined;
   /** The signal groups for through traffic, as inferred from the map geometry. */
@@ -184,19 +184,19 @@ interface Passing {
  * Returns the signal groups that the incoming and outgoing links specify for through traffic. At
  * the ends of the corridor, falls back to the groups inferred from the map geometry.
  */
-const throughGroups = (intersection: Intersection, { into, out, straight }: Passing): string[] => {
-  const drains = into?.toGroups;
-  const feeds = out?.fromGroups;
-  const named = intersection.groups
-    .filter(({ kind, id }) => kind !== 'pedestrian' && (drains?.includes(id) ?? true))
-    .filter(({ id }) => feeds?.includes(id) ?? true)
+const findThroughGroups = (intersection: Intersection, { into, out, straight }: ThroughMovement): string[] => {
+  const incomingGroups = into?.toGroups;
+  const outgoingGroups = out?.fromGroups;
+  const specified = intersection.groups
+    .filter(({ kind, id }) => kind !== 'pedestrian' && (incomingGroups?.includes(id) ?? true))
+    .filter(({ id }) => outgoingGroups?.includes(id) ?? true)
     .map(({ id }) => id);
-  if (drains && feeds && named.length > 0) return named;
-  const onward = named.filter((id) => straight.includes(id));
+  if (incomingGroups && outgoingGroups && specified.length > 0) return specified;
+  const onward = specified.filter((id) => straight.includes(id));
   return onward.length > 0 ? onward : [...straight];
 };
 
-const nameOf = ({ x, y }: Vector): string => {
+const formatHeading = ({ x, y }: Vector): string => {
   if (Math.abs(x) >= Math.abs(y)) return x >= 0 ? 'eastbound' : 'westbound';
   return y > 0 ? 'northbound' : 'southbound';
 };

@@ -5,8 +5,8 @@
  * the overlap is the band's width.
  */
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { greensOf, plannedStrip, type Span } from '../../../simulation/traffic/lamp-strip.ts';
-import type { Way } from './corridor.ts';
+import { findGreenPeriods, buildPlannedStrip, type TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import type { CorridorDirection } from './corridor.ts';
 
 /**
  * Minimum width of a green band. A narrower band is unusable, because one vehicle needs about two
@@ -15,43 +15,43 @@ import type { Way } from './corridor.ts';
 export const BAND_MS_MIN = 1000;
 
 /** The green intervals of a stop line, and the travel time to that stop line. */
-export interface Passage {
-  readonly greens: readonly Span[];
+export interface StopLineGreens {
+  readonly greens: readonly TimeRange[];
   readonly travelMs: number;
 }
 
 /** Returns the departure intervals for which a vehicle arrives on green at every stop line. */
-export const bandsOf = (passages: readonly Passage[], leastMs = BAND_MS_MIN): Span[] => {
-  const [first, ...others] = passages.map(({ greens, travelMs }) =>
+export const computeBands = (stopLines: readonly StopLineGreens[], widthMsMin = BAND_MS_MIN): TimeRange[] => {
+  const [first, ...others] = stopLines.map(({ greens, travelMs }) =>
     greens.map(({ fromMs, toMs }) => ({ fromMs: fromMs - travelMs, toMs: toMs - travelMs })),
   );
-  const common = others.reduce(overlaps, first ?? []);
-  return common.filter(({ fromMs, toMs }) => toMs - fromMs >= leastMs);
+  const common = others.reduce(intersectSpans, first ?? []);
+  return common.filter(({ fromMs, toMs }) => toMs - fromMs >= widthMsMin);
 };
 
-const overlaps = (some: readonly Span[], others: readonly Span[]): Span[] =>
-  some.flatMap((a) =>
+const intersectSpans = (spans: readonly TimeRange[], others: readonly TimeRange[]): TimeRange[] =>
+  spans.flatMap((a) =>
     others
       .map((b) => ({ fromMs: Math.max(a.fromMs, b.fromMs), toMs: Math.min(a.toMs, b.toMs) }))
       .filter(({ fromMs, toMs }) => toMs > fromMs),
   );
 
-export interface Reach {
+export interface BandExtent {
   /**
    * Number of stop lines that the bands pass through. Covers every stop line if a full-length band
    * exists.
    */
   readonly stops: number;
-  readonly bands: readonly Span[];
+  readonly bands: readonly TimeRange[];
 }
 
 /**
  * Returns the bands through all stop lines. If there are none, returns the bands through the
  * longest initial run of stop lines that has one.
  */
-export const reachOf = (passages: readonly Passage[]): Reach => {
-  for (let stops = passages.length; stops > 1; stops -= 1) {
-    const bands = bandsOf(passages.slice(0, stops));
+export const findLongestBands = (stopLines: readonly StopLineGreens[]): BandExtent => {
+  for (let stops = stopLines.length; stops > 1; stops -= 1) {
+    const bands = computeBands(stopLines.slice(0, stops));
     if (bands.length > 0) return { stops, bands };
   }
   return { stops: 1, bands: [] };
@@ -68,15 +68,15 @@ export interface PlannedBand {
 }
 
 /** Computes the green band that a plan provides in each cycle for one direction of a corridor. */
-export const plannedBand = (way: Way, plan: Plan): PlannedBand => {
+export const computePlannedBand = (way: CorridorDirection, plan: Plan): PlannedBand => {
   const cycleMs = plan.cycleS * 1000;
   const longestMs = way.stops.at(-1)?.travelMs ?? 0;
   const span = { fromMs: -cycleMs, toMs: 2 * cycleMs + longestMs };
-  const passages = way.stops.map(({ intersection, groups, travelMs }) => ({
-    greens: greensOf(plannedStrip(intersection, groups, { plan, aheadMs: 0 }, span)),
+  const stopLines = way.stops.map(({ intersection, groups, travelMs }) => ({
+    greens: findGreenPeriods(buildPlannedStrip(intersection, groups, { plan, aheadMs: 0 }, span)),
     travelMs,
   }));
-  const { stops, bands } = reachOf(passages);
+  const { stops, bands } = findLongestBands(stopLines);
   // Cap the width at one cycle. Otherwise a permanent green would span all three examined cycles.
   const widths = bands
     .filter(({ fromMs, toMs }) => fromMs < cycleMs && toMs > 0)

@@ -2,19 +2,19 @@
  * Builds the trajectories of vehicles along a corridor, for a time-space diagram. The journal is
  * read incrementally: each call resumes where the previous one stopped.
  */
-import { VEHICLE_NUMBERS } from '../../../protocol/journal/traffic-lines.ts';
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
-import { FurtherLines } from '../further-lines.ts';
+import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { IncrementalReader } from '../further-lines.ts';
 import type { History } from '../history.ts';
 import type { TrafficView } from '../traffic-view.ts';
 import type { Corridor } from './corridor.ts';
-import { extend, GONE_MS, type Point } from './vehicle-line.ts';
+import { appendPoint, TRAJECTORY_TIMEOUT_MS, type Point } from './vehicle-line.ts';
 
 /** One polyline for each vehicle trajectory. */
-export type Lines = readonly (readonly Point[])[];
+export type Polylines = readonly (readonly Point[])[];
 
 /** Position of a lane in the time-space diagram. */
-interface LanePlace {
+interface LanePosition {
   readonly way: number;
   /**
    * Distance along the corridor at which the lane's road starts. `sign` is 1 for travel up the
@@ -24,17 +24,17 @@ interface LanePlace {
   readonly sign: 1 | -1;
 }
 
-export class Trajectories {
-  readonly #further = new FurtherLines();
-  #lanes: (LanePlace | undefined)[] = [];
+export class TrajectoryReader {
+  readonly #reader = new IncrementalReader();
+  #lanes: (LanePosition | undefined)[] = [];
   /** For each direction: all trajectories, and the current trajectory of each vehicle. */
   #lines: { readonly all: Point[][]; readonly open: Map<number, Point[]> }[] = [];
 
   /** Returns the trajectories within `span` for each direction of the corridor. */
-  read(history: History, corridor: Corridor, traffic: TrafficView, span: Span): Lines[] {
-    const { isAnew, lines } = this.#further.read(history, [corridor, traffic.roads], span);
-    if (isAnew) {
-      this.#lanes = lanesOf(corridor, traffic.roads);
+  read(history: History, corridor: Corridor, traffic: TrafficView, span: TimeRange): Polylines[] {
+    const { isReset, lines } = this.#reader.read(history, [corridor, traffic.roads], span);
+    if (isReset) {
+      this.#lanes = locateLanes(corridor, traffic.roads);
       this.#lines = corridor.ways.map(() => ({ all: [], open: new Map() }));
     }
     for (const line of lines) {
@@ -49,34 +49,34 @@ export class Trajectories {
   }
 
   #add(ms: number, vehicles: readonly number[]): void {
-    for (let k = 0; k < vehicles.length; k += VEHICLE_NUMBERS) {
-      const place = this.#lanes[vehicles[k + 1] as number];
-      const lines = place && this.#lines[place.way];
+    for (let k = 0; k < vehicles.length; k += VALUES_PER_VEHICLE) {
+      const position = this.#lanes[vehicles[k + 1] as number];
+      const lines = position && this.#lines[position.way];
       if (!lines) continue;
       const id = vehicles[k] as number;
-      const point = { ms, m: place.fromM + (place.sign * (vehicles[k + 2] as number)) / 10 };
+      const point = { ms, m: position.fromM + (position.sign * (vehicles[k + 2] as number)) / 10 };
       const line = lines.open.get(id);
-      if (line && ms - (line.at(-1)?.ms ?? 0) < GONE_MS) extend(line, point);
+      if (line && ms - (line.at(-1)?.ms ?? 0) < TRAJECTORY_TIMEOUT_MS) appendPoint(line, point);
       else {
-        const fresh = [point];
-        lines.open.set(id, fresh);
-        lines.all.push(fresh);
+        const newLine = [point];
+        lines.open.set(id, newLine);
+        lines.all.push(newLine);
       }
     }
   }
 }
 
-const lanesOf = ({ ways }: Corridor, roads: TrafficView['roads']): LanePlace[] => {
-  const found: LanePlace[] = [];
+const locateLanes = ({ ways }: Corridor, roads: TrafficView['roads']): LanePosition[] => {
+  const found: LanePosition[] = [];
   ways.forEach(({ stops }, way) => {
     stops.slice(1).forEach((stop, k) => {
-      const before = stops[k];
-      if (!before) return;
+      const previous = stops[k];
+      if (!previous) return;
       const road = roads.find(
-        ({ from, to }) => from === before.intersection.id && to === stop.intersection.id,
+        ({ from, to }) => from === previous.intersection.id && to === stop.intersection.id,
       );
-      const sign = stop.distanceM >= before.distanceM ? 1 : -1;
-      for (const lane of road?.lanes ?? []) found[lane] = { way, fromM: before.distanceM, sign };
+      const sign = stop.distanceM >= previous.distanceM ? 1 : -1;
+      for (const lane of road?.lanes ?? []) found[lane] = { way, fromM: previous.distanceM, sign };
     });
   });
   return found;

@@ -10,18 +10,18 @@ import { NodeTable } from './node-table.tsx';
 import { NoteList } from './note-list.tsx';
 
 export const ClusterPane = ({ model }: PaneProps) => {
-  const moment = model.slow.value;
-  if (!moment) return <p class="empty">No data yet.</p>;
+  const playback = model.throttledFrame.value;
+  if (!playback) return <p class="empty">No data yet.</p>;
   return (
     <div class="cluster">
-      <NodeTable model={model} moment={moment} />
+      <NodeTable model={model} playback={playback} />
       <div class="standing">
-        <AlarmList model={model} moment={moment} />
-        <OrderList district={moment.district} />
+        <AlarmList model={model} playback={playback} />
+        <OrderList district={playback.district} />
       </div>
       <div class="cluster-lists">
-        <NoteList model={model} moment={moment} />
-        <LogTable moment={moment} />
+        <NoteList model={model} playback={playback} />
+        <LogTable playback={playback} />
       </div>
     </div>
   );

@@ -1,13 +1,13 @@
 /** Table of the replicated log, newest entry first. */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { timeText } from '../../view-model/format.ts';
-import type { Moment } from '../../view-model/view-model.ts';
+import { formatTimestamp } from '../../view-model/format.ts';
+import type { PlaybackFrame } from '../../view-model/view-model.ts';
 
 /** Maximum number of log entries to display. */
-const SHOWN_MAX = 100;
+const MAX_DISPLAYED_ENTRIES = 100;
 
-export const LogTable = ({ moment }: { moment: Moment }) => {
-  const { district } = moment;
+export const LogTable = ({ playback }: { playback: PlaybackFrame }) => {
+  const { district } = playback;
   return (
     <section class="list" aria-label="Log">
       <header>
@@ -28,16 +28,16 @@ export const LogTable = ({ moment }: { moment: Moment }) => {
             </thead>
             <tbody>
               {district.log
-                .slice(-SHOWN_MAX)
+                .slice(-MAX_DISPLAYED_ENTRIES)
                 .toReversed()
                 .map(({ index, term, command, atMs }) => (
                   <tr key={index} title={JSON.stringify(command, null, 1).slice(0, 2000)}>
                     <td class="number">{index}</td>
                     <td class="number">{term}</td>
                     <td>
-                      <code>{command.kind}</code> <span class="faint">{subjectOf(command)}</span>
+                      <code>{command.kind}</code> <span class="faint">{describeSubject(command)}</span>
                     </td>
-                    <td class="number">{timeText(atMs)}</td>
+                    <td class="number">{formatTimestamp(atMs)}</td>
                   </tr>
                 ))}
             </tbody>
@@ -49,7 +49,7 @@ export const LogTable = ({ moment }: { moment: Moment }) => {
 };
 
 /** Returns a short description of the command's subject, such as a plan or a node. */
-const subjectOf = (command: Command): string => {
+const describeSubject = (command: Command): string => {
   if ('plan' in command) return `${command.plan.id}, cycle ${command.plan.cycleS} s`;
   if ('voters' in command) return command.voters.map(({ node }) => node).join(' ');
   if (command.kind === 'term.open') return command.leader;

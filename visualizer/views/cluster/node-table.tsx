@@ -1,17 +1,17 @@
 /** Table of nodes, showing each node's own state and its status as observed by its peers. */
 
-import { signOf } from '../../elements/badge.ts';
+import { roleSymbolOf } from '../../elements/badge.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from '../../model/district-view.ts';
-import { bytesText, milliseconds } from '../../view-model/format.ts';
-import type { Moment, ViewModel } from '../../view-model/view-model.ts';
-import { suspicionLevelsAt } from './suspicion-level.ts';
+import { formatByteRate, formatMilliseconds } from '../../view-model/format.ts';
+import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
+import { computeSuspicionLevels } from './suspicion-level.ts';
 
 interface Props {
   readonly model: ViewModel;
-  readonly moment: Moment;
+  readonly playback: PlaybackFrame;
 }
 
-const HEADS: readonly (readonly [string, string])[] = [
+const COLUMNS: readonly (readonly [string, string])[] = [
   ['Node', 'The node and the intersection that it controls'],
   ['Role', 'The node’s role in the cluster; V marks a voter'],
   ['Term', 'The latest election term known to the node'],
@@ -25,11 +25,11 @@ const HEADS: readonly (readonly [string, string])[] = [
   ['Stage', 'The stage that is currently green, and the control mode'],
 ];
 
-export const NodeTable = ({ model, moment }: Props) => {
-  const { district } = moment;
+export const NodeTable = ({ model, playback }: Props) => {
+  const { district } = playback;
   const { nodes } = district;
-  const silences = suspicionLevelsAt(moment);
-  const running = [...nodes.values()].filter((node) => isRunning(node)).length;
+  const phiByNode = computeSuspicionLevels(playback);
+  const runningCount = [...nodes.values()].filter((node) => isRunning(node)).length;
   const leader = leaderOf(district)?.node;
   const voters = new Set(district.voters.map(({ node }) => node));
   return (
@@ -38,8 +38,8 @@ export const NodeTable = ({ model, moment }: Props) => {
         <caption class="unseen">Nodes</caption>
         <thead>
           <tr>
-            {HEADS.map(([name, meaning]) => (
-              <th key={name} scope="col" title={meaning}>
+            {COLUMNS.map(([name, description]) => (
+              <th key={name} scope="col" title={description}>
                 {name}
               </th>
             ))}
@@ -52,10 +52,10 @@ export const NodeTable = ({ model, moment }: Props) => {
               model={model}
               node={node}
               district={district}
-              running={running}
+              runningCount={runningCount}
               isLeader={node.node === leader}
               isVoter={voters.has(node.node)}
-              silence={silences.get(node.node)}
+              leaderPhi={phiByNode.get(node.node)}
             />
           ))}
         </tbody>
@@ -70,23 +70,23 @@ interface RowProps {
   readonly model: ViewModel;
   readonly district: DistrictView;
   /** The node's suspicion level φ, as observed by the leader. */
-  readonly silence: number | undefined;
+  readonly leaderPhi: number | undefined;
   readonly node: NodeView;
-  readonly running: number;
+  readonly runningCount: number;
   readonly isLeader: boolean;
   readonly isVoter: boolean;
 }
 
-const Row = ({ model, node, district, running, isLeader, isVoter, silence }: RowProps) => {
-  const isChosen = model.selection.value.node === node.node;
+const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi }: RowProps) => {
+  const isSelected = model.selection.value.node === node.node;
   const role = node.standing === 'stalled' ? 'suspended' : roleOf(node);
-  const isThere = isRunning(node);
+  const isUp = isRunning(node);
   const select = () => {
     const { node: id, intersection } = node;
     model.selection.value = { node: id, ...(intersection !== undefined && { intersection }) };
   };
   return (
-    <tr class={isChosen ? 'chosen' : ''} data-node={node.node} data-role={role}>
+    <tr class={isSelected ? 'chosen' : ''} data-node={node.node} data-role={role}>
       <th scope="row">
         <button type="button" class="plain" onClick={select}>
           {node.node}
@@ -94,19 +94,19 @@ const Row = ({ model, node, district, running, isLeader, isVoter, silence }: Row
         <span class="faint">{node.intersection}</span>
       </th>
       <td class={`role ${isLeader ? 'leader' : role}`}>
-        <span aria-hidden="true">{signOf(node)}</span> {role}
+        <span aria-hidden="true">{roleSymbolOf(node)}</span> {role}
         {isVoter && <abbr title="voter"> V</abbr>}
       </td>
-      <td class="number">{isThere ? node.term : ''}</td>
-      <td class="number">{isThere ? node.commit : ''}</td>
-      <td class="number">{isThere ? viewText(node, running) : ''}</td>
-      <td>{suspicionText(node, district, silence)}</td>
+      <td class="number">{isUp ? node.term : ''}</td>
+      <td class="number">{isUp ? node.commit : ''}</td>
+      <td class="number">{isUp ? formatViewSize(node, runningCount) : ''}</td>
+      <td>{formatSuspicion(node, district, leaderPhi)}</td>
       <td class="number">{node.incarnation}</td>
-      <td class="number">{node.boundMs === undefined ? '' : `± ${milliseconds(node.boundMs)}`}</td>
-      <td class="number">{bytesText(node.said.perSecond)}</td>
-      <td class="number">{bytesText(node.heard.perSecond)}</td>
+      <td class="number">{node.boundMs === undefined ? '' : `± ${formatMilliseconds(node.boundMs)}`}</td>
+      <td class="number">{formatByteRate(node.said.perSecond)}</td>
+      <td class="number">{formatByteRate(node.heard.perSecond)}</td>
       <td>
-        {isThere && node.stage} <span class="faint">{isThere && node.mode}</span>
+        {isUp && node.stage} <span class="faint">{isUp && node.mode}</span>
       </td>
     </tr>
   );
@@ -116,18 +116,18 @@ const Row = ({ model, node, district, running, isLeader, isVoter, silence }: Row
  * Formats the size of a node's membership view. Returns a dash for an observer's journal, which
  * records neither membership views nor machine states.
  */
-const viewText = ({ view, machines }: NodeView, running: number): string => {
-  const isObserved = Object.keys(machines).length === 0 && running > 1;
-  return isObserved ? '–' : `${view.size} / ${running - 1}`;
+const formatViewSize = ({ view, machines }: NodeView, runningCount: number): string => {
+  const isObserverJournal = Object.keys(machines).length === 0 && runningCount > 1;
+  return isObserverJournal ? '–' : `${view.size} / ${runningCount - 1}`;
 };
 
-const suspicionText = (
+const formatSuspicion = (
   { node, phi, standing }: NodeView,
   { nodes }: DistrictView,
-  silence: number | undefined,
+  leaderPhi: number | undefined,
 ): string => {
   const phis = [...nodes.values()].flatMap(({ view }) => view.get(node)?.suspected?.phi ?? []);
   if (phis.length > 0) return `φ ${Math.max(...phis).toFixed(1)}, suspected by ${phis.length}`;
-  const heard = phi ?? (standing === 'down' ? undefined : silence);
-  return heard === undefined ? '' : `φ ${heard.toFixed(1)}`;
+  const level = phi ?? (standing === 'down' ? undefined : leaderPhi);
+  return level === undefined ? '' : `φ ${level.toFixed(1)}`;
 };

@@ -1,11 +1,11 @@
 /** Lists notable events up to the displayed time, newest first. Clicking an event seeks to it. */
 import { useState } from 'preact/hooks';
 import type { NoteKind } from '../../model/district-view.ts';
-import { timeText } from '../../view-model/format.ts';
-import type { Moment, ViewModel } from '../../view-model/view-model.ts';
+import { formatTimestamp } from '../../view-model/format.ts';
+import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 
 /** Maximum number of events to display. */
-const SHOWN_MAX = 120;
+const MAX_DISPLAYED_NOTES = 120;
 
 const KINDS: readonly (readonly [kind: NoteKind, symbol: string, label: string])[] = [
   ['election', '★', 'election'],
@@ -16,11 +16,11 @@ const KINDS: readonly (readonly [kind: NoteKind, symbol: string, label: string])
   ['trouble', '!', 'problem'],
 ];
 
-export const NoteList = ({ model, moment }: { model: ViewModel; moment: Moment }) => {
+export const NoteList = ({ model, playback }: { model: ViewModel; playback: PlaybackFrame }) => {
   const [hidden, setHidden] = useState<ReadonlySet<NoteKind>>(new Set());
-  const { t, district } = moment;
-  const notes = district.notes.filter(({ kind }) => !hidden.has(kind)).slice(-SHOWN_MAX);
-  const turn = (kind: NoteKind) => {
+  const { t, district } = playback;
+  const notes = district.notes.filter(({ kind }) => !hidden.has(kind)).slice(-MAX_DISPLAYED_NOTES);
+  const toggle = (kind: NoteKind) => {
     const next = new Set(hidden);
     if (!next.delete(kind)) next.add(kind);
     setHidden(next);
@@ -30,15 +30,15 @@ export const NoteList = ({ model, moment }: { model: ViewModel; moment: Moment }
       <header>
         <h2>History</h2>
         <div class="filters">
-          {KINDS.map(([kind, sign, label]) => (
+          {KINDS.map(([kind, symbol, label]) => (
             <button
               key={kind}
               type="button"
               class="filter"
               aria-pressed={!hidden.has(kind)}
-              onClick={() => turn(kind)}
+              onClick={() => toggle(kind)}
             >
-              <span aria-hidden="true">{sign}</span> {label}
+              <span aria-hidden="true">{symbol}</span> {label}
             </button>
           ))}
         </div>
@@ -51,7 +51,7 @@ export const NoteList = ({ model, moment }: { model: ViewModel; moment: Moment }
             <li key={`${note.t} ${note.text}`} class={`note ${note.kind}`}>
               <button type="button" class="plain" onClick={() => model.pause(note.t)}>
                 <time title={`${Math.round(t - note.t)} ms before the displayed time`}>
-                  {timeText(note.t)}
+                  {formatTimestamp(note.t)}
                 </time>
                 <span class="sign" aria-hidden="true">
                   {KINDS.find(([kind]) => kind === note.kind)?.[1]}

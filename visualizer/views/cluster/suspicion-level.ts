@@ -3,45 +3,45 @@
  * same formula as the nodes' failure detector (`machines/membership/phi-accrual.ts`).
  */
 
-import { arrivalsOf, phiAfter } from '../../../machines/membership/phi-accrual.ts';
+import { computeIntervalStats, phiAfter } from '../../../machines/membership/phi-accrual.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 
 /** Limits on how far back the journal is scanned for heartbeats, in time and in lines. */
 const WINDOW_MS = 15_000;
-const LINES_MAX = 20_000;
+const MAX_LINES = 20_000;
 /** Minimum number of heartbeats needed to estimate the heartbeat interval. */
-const BEATS_MIN = 4;
+const MIN_HEARTBEATS = 4;
 
 /** The fields of `PlaybackFrame` that are needed to compute suspicion levels. */
-interface Looked {
+interface SuspicionInput {
   readonly t: number;
   readonly district: DistrictView;
   readonly history: History;
 }
 
 /** Returns the suspicion level of each node except the leader, keyed by node id. */
-export const suspicionLevelsAt = ({
+export const computeSuspicionLevels = ({
   district,
   history,
   t,
-}: Looked): ReadonlyMap<string, number> => {
+}: SuspicionInput): ReadonlyMap<string, number> => {
   const leader = leaderOf(district)?.node;
   const arrivals = new Map<string, number[]>();
-  for (const line of history.between(t - WINDOW_MS, t, LINES_MAX)) {
+  for (const line of history.between(t - WINDOW_MS, t, MAX_LINES)) {
     if (line.kind !== 'heard' || line.node !== leader || line.type !== 'detector.beat') continue;
-    const known = arrivals.get(line.peer);
-    if (known) known.push(line.t);
+    const arrivalTimes = arrivals.get(line.peer);
+    if (arrivalTimes) arrivalTimes.push(line.t);
     else arrivals.set(line.peer, [line.t]);
   }
-  const silences = new Map<string, number>();
+  const levels = new Map<string, number>();
   for (const [node, times] of arrivals) {
-    if (times.length < BEATS_MIN) continue;
+    if (times.length < MIN_HEARTBEATS) continue;
     const intervalsMs = times.slice(1).map((at, k) => at - (times[k] ?? at));
     const sorted = intervalsMs.toSorted((a, b) => a - b);
-    const usualMs = sorted[sorted.length >> 1] ?? 0;
-    const usual = arrivalsOf(intervalsMs, { expectedMs: usualMs, floorMs: usualMs / 8 });
-    silences.set(node, Math.max(0, phiAfter(t - (times.at(-1) ?? t), usual)));
+    const medianMs = sorted[sorted.length >> 1] ?? 0;
+    const distribution = computeIntervalStats(intervalsMs, { expectedMs: medianMs, floorMs: medianMs / 8 });
+    levels.set(node, Math.max(0, phiAfter(t - (times.at(-1) ?? t), distribution)));
   }
-  return silences;
+  return levels;
 };

@@ -4,43 +4,43 @@
  */
 
 import { font, type Paint } from '../../elements/paint.ts';
-import { type Crossing, direction, toPane, type Vector } from '../../model/geometry.ts';
+import { type IntersectionLayout, direction, toPane, type Vector } from '../../model/geometry.ts';
 import { isCut } from '../../model/network-view.ts';
-import type { Moment } from '../../view-model/view-model.ts';
-import type { Look } from './draw.ts';
-import type { Scene } from './scene.ts';
+import type { PlaybackFrame } from '../../view-model/view-model.ts';
+import type { MapRenderState } from './draw.ts';
+import type { MapScene } from './scene.ts';
 
-type Faulty = Omit<Look, 'selection' | 'line' | 'nowMs'>;
+type FaultRenderState = Omit<MapRenderState, 'selection' | 'line' | 'nowMs'>;
 
 /** Draws all network faults. A cut link is a dashed line with a cross at its midpoint. */
-export const drawCuts = (
+export const drawNetworkFaults = (
   context: CanvasRenderingContext2D,
-  { scene, camera, size, paint, moment }: Faulty,
+  { scene, camera, size, paint, playback }: FaultRenderState,
   radius: number,
 ): void => {
-  const { network } = moment.district;
-  const cross = Math.max(4, radius * 0.22);
+  const { network } = playback.district;
+  const crossSize = Math.max(4, radius * 0.22);
   context.strokeStyle = paint.bad;
-  for (const { from, to } of pairsOf(scene, moment)) {
+  for (const { from, to } of findDisconnectedPairs(scene, playback)) {
     const [a, b] = [toPane(camera, size, from.at), toPane(camera, size, to.at)];
-    const away = direction(a, b);
+    const heading = direction(a, b);
     context.lineWidth = 2;
     context.setLineDash([5, 4]);
     context.beginPath();
-    context.moveTo(a.x + away.x * radius, a.y + away.y * radius);
-    context.lineTo(b.x - away.x * radius, b.y - away.y * radius);
+    context.moveTo(a.x + heading.x * radius, a.y + heading.y * radius);
+    context.lineTo(b.x - heading.x * radius, b.y - heading.y * radius);
     context.stroke();
     context.setLineDash([]);
     const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
     context.lineWidth = 3;
     context.beginPath();
-    context.moveTo(middle.x - cross, middle.y - cross);
-    context.lineTo(middle.x + cross, middle.y + cross);
-    context.moveTo(middle.x + cross, middle.y - cross);
-    context.lineTo(middle.x - cross, middle.y + cross);
+    context.moveTo(middle.x - crossSize, middle.y - crossSize);
+    context.lineTo(middle.x + crossSize, middle.y + crossSize);
+    context.moveTo(middle.x + crossSize, middle.y - crossSize);
+    context.lineTo(middle.x - crossSize, middle.y + crossSize);
     context.stroke();
   }
-  drawSlow(context, { scene, camera, size, paint, moment }, radius);
+  drawSlowLinks(context, { scene, camera, size, paint, playback }, radius);
   if (network.lossRatio <= 0) return;
   context.strokeStyle = paint.warn;
   context.lineWidth = 2;
@@ -56,26 +56,26 @@ export const drawCuts = (
 };
 
 /** Draws each slow link and labels it with its delay. */
-const drawSlow = (
+const drawSlowLinks = (
   context: CanvasRenderingContext2D,
-  { scene, camera, size, paint, moment }: Faulty,
+  { scene, camera, size, paint, playback }: FaultRenderState,
   radius: number,
 ): void => {
-  for (const [from, to, ms] of moment.district.network.slow) {
-    const [one, other] = [scene.crossingOf.get(from), scene.crossingOf.get(to)];
+  for (const [from, to, delayMs] of playback.district.network.slow) {
+    const [one, other] = [scene.layoutByNode.get(from), scene.layoutByNode.get(to)];
     // Both directions of a link have the same delay, so draw only one.
     if (!one || !other || one === other || from > to) continue;
     const [a, b] = [toPane(camera, size, one.at), toPane(camera, size, other.at)];
-    const away = direction(a, b);
+    const heading = direction(a, b);
     context.strokeStyle = paint.warn;
     context.lineWidth = 2;
     context.setLineDash([12, 4]);
     context.beginPath();
-    context.moveTo(a.x + away.x * radius, a.y + away.y * radius);
-    context.lineTo(b.x - away.x * radius, b.y - away.y * radius);
+    context.moveTo(a.x + heading.x * radius, a.y + heading.y * radius);
+    context.lineTo(b.x - heading.x * radius, b.y - heading.y * radius);
     context.stroke();
     context.setLineDash([]);
-    drawLabel(context, { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }, { text: `+${ms} ms`, paint });
+    drawLabel(context, { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }, { text: `+${delayMs} ms`, paint });
   }
 };
 
@@ -103,9 +103,9 @@ const drawLabel = (
  * Returns the pairs of intersections that cannot communicate: neighbours on different sides of a
  * partition, and the endpoints of every cut link.
  */
-const pairsOf = (scene: Scene, { district }: Moment): { from: Crossing; to: Crossing }[] => {
+const findDisconnectedPairs = (scene: MapScene, { district }: PlaybackFrame): { from: IntersectionLayout; to: IntersectionLayout }[] => {
   const { network } = district;
-  const pairs: { from: Crossing; to: Crossing }[] =
+  const pairs: { from: IntersectionLayout; to: IntersectionLayout }[] =
     network.sides.length === 0
       ? []
       : scene.streets.filter(({ from, to }) => {
@@ -113,7 +113,7 @@ const pairsOf = (scene: Scene, { district }: Moment): { from: Crossing; to: Cros
           return a.some((one) => b.some((other) => isCut(network, one, other)));
         });
   for (const [from, to] of network.cuts) {
-    const [a, b] = [scene.crossingOf.get(from), scene.crossingOf.get(to)];
+    const [a, b] = [scene.layoutByNode.get(from), scene.layoutByNode.get(to)];
     if (a && b && a !== b) pairs.push({ from: a, to: b });
   }
   return pairs;

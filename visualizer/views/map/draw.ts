@@ -8,24 +8,24 @@ import { font, type Paint } from '../../elements/paint.ts';
 import { leaderOf, type NodeView, roleOf } from '../../model/district-view.ts';
 import {
   type Camera,
-  type Crossing,
+  type IntersectionLayout,
   type Head,
   type Size,
   toPane,
   type Vector,
 } from '../../model/geometry.ts';
-import { lampsOf } from '../../model/inferred-lamps.ts';
-import type { Moment, Selection } from '../../view-model/view-model.ts';
-import { drawCuts } from './cuts.ts';
-import { drawLamp, isOn, lampColour } from './lamp-shape.ts';
+import { resolveLamps } from '../../model/inferred-lamps.ts';
+import type { PlaybackFrame, Selection } from '../../view-model/view-model.ts';
+import { drawNetworkFaults } from './cuts.ts';
+import { drawLamp, isFlashOn, lampColour } from './lamp-shape.ts';
 import { drawMessages } from './messages.ts';
-import type { Scene } from './scene.ts';
+import type { MapScene } from './scene.ts';
 import { drawStreets } from './streets.ts';
 import { drawTraffic } from './traffic.ts';
 
-export interface Look {
-  readonly scene: Scene;
-  readonly moment: Moment;
+export interface MapRenderState {
+  readonly scene: MapScene;
+  readonly playback: PlaybackFrame;
   readonly camera: Camera;
   readonly size: Size;
   readonly paint: Paint;
@@ -37,7 +37,7 @@ export interface Look {
 }
 
 /** Sizes of map elements at the current zoom level, in pixels. */
-interface Measures {
+interface MapDimensions {
   /** Distance from the centre of an intersection to its stop lines. */
   readonly radius: number;
   readonly lamp: number;
@@ -48,9 +48,9 @@ interface Measures {
  * Minimum intersection radius at which all nodes are labelled. Below it, only the selected node,
  * the leader and unhealthy nodes have a badge.
  */
-const NAMED_PX = 13;
+const MIN_LABELLED_RADIUS_PX = 13;
 
-export const measuresOf = ({ scene, camera }: { scene: Scene; camera: Camera }): Measures => {
+export const computeMapDimensions = ({ scene, camera }: { scene: MapScene; camera: Camera }): MapDimensions => {
   const block = scene.blockM * camera.scale;
   const radius = Math.min(88, Math.max(5, block * 0.21));
   return {
@@ -60,53 +60,53 @@ export const measuresOf = ({ scene, camera }: { scene: Scene; camera: Camera }):
   };
 };
 
-export const draw = (context: CanvasRenderingContext2D, look: Look): void => {
-  const { size, paint, scene, moment } = look;
-  const measures = measuresOf(look);
+export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState): void => {
+  const { size, paint, scene, playback } = state;
+  const dimensions = computeMapDimensions(state);
   context.fillStyle = paint.ground;
   context.fillRect(0, 0, size.width, size.height);
-  drawStreets(context, look, measures);
-  drawTraffic(context, look, measures);
-  drawMessages(context, look);
-  for (const crossing of scene.crossings) drawHeads(context, look, measures, crossing);
-  drawCuts(context, look, measures.radius);
-  const leader = leaderOf(moment.district)?.node;
-  for (const crossing of scene.crossings) drawNames(context, look, measures, { crossing, leader });
-  if (look.line) drawLine(context, look.line, paint);
+  drawStreets(context, state, dimensions);
+  drawTraffic(context, state, dimensions);
+  drawMessages(context, state);
+  for (const layout of scene.layouts) drawSignalHeads(context, state, dimensions, layout);
+  drawNetworkFaults(context, state, dimensions.radius);
+  const leader = leaderOf(playback.district)?.node;
+  for (const layout of scene.layouts) drawLabels(context, state, dimensions, { layout, leader });
+  if (state.line) drawPartitionLine(context, state.line, paint);
 };
 
 /** Returns true if a point is inside the viewport, extended by `margin` on each side. */
-const isSeen = ({ x, y }: Vector, { width, height }: Size, around: number): boolean =>
-  x > -around && y > -around && x < width + around && y < height + around;
+const isVisible = ({ x, y }: Vector, { width, height }: Size, margin: number): boolean =>
+  x > -margin && y > -margin && x < width + margin && y < height + margin;
 
-const drawHeads = (
+const drawSignalHeads = (
   context: CanvasRenderingContext2D,
-  look: Look,
-  measures: Measures,
-  crossing: Crossing,
+  state: MapRenderState,
+  dimensions: MapDimensions,
+  layout: IntersectionLayout,
 ): void => {
-  const { camera, size, paint, moment, nowMs, scene } = look;
-  const { radius, lamp: large } = measures;
-  const centre = toPane(camera, size, crossing.at);
-  if (!isSeen(centre, size, radius * 3)) return;
-  const intersection = scene.intersections.get(crossing.id);
+  const { camera, size, paint, playback, nowMs, scene } = state;
+  const { radius, lamp: lampRadius } = dimensions;
+  const centre = toPane(camera, size, layout.at);
+  if (!isVisible(centre, size, radius * 3)) return;
+  const intersection = scene.intersections.get(layout.id);
   if (!intersection) return;
-  const { lamps, isTold } = lampsOf(moment.district, intersection);
-  const isLit = isOn(nowMs);
-  for (const head of crossing.heads) {
+  const { lamps, isInferred } = resolveLamps(playback.district, intersection);
+  const isLit = isFlashOn(nowMs);
+  for (const head of layout.heads) {
     const lamp = lamps?.[head.group];
-    const place = placeOf(head, centre, measures);
-    if (head.kind === 'pedestrian' && !head.isLost) {
-      drawStripes(context, { head, centre, measures, colour: lampColour(lamp, paint) });
+    const position = computeHeadPosition(head, centre, dimensions);
+    if (head.kind === 'pedestrian' && !head.hasUnknownApproach) {
+      drawStripes(context, { head, centre, dimensions, colour: lampColour(lamp, paint) });
     }
-    const around = large * 1.55;
+    const housingRadius = lampRadius * 1.55;
     context.fillStyle = paint.head;
     context.beginPath();
-    context.roundRect(place.x - around, place.y - around, around * 2, around * 2, around * 0.5);
+    context.roundRect(position.x - housingRadius, position.y - housingRadius, housingRadius * 2, housingRadius * 2, housingRadius * 0.5);
     context.fill();
     // Inferred lamps are drawn smaller, because the real lamp may already be amber.
-    const lampSize = isTold ? large * 0.7 : large;
-    drawLamp(context, place, { lamp, radius: lampSize, paint, isLit });
+    const lampSize = isInferred ? lampRadius * 0.7 : lampRadius;
+    drawLamp(context, position, { lamp, radius: lampSize, paint, isLit });
   }
 };
 
@@ -114,39 +114,39 @@ const drawHeads = (
  * Returns the position of a signal head. Vehicle heads are arranged side by side at the stop line
  * of their approach, and pedestrian heads beside the pedestrian crossing.
  */
-const placeOf = (
-  { towards, lane, kind, isLost }: Head,
+const computeHeadPosition = (
+  { towards, lane, kind, hasUnknownApproach: isLost }: Head,
   centre: Vector,
-  { radius, lamp }: Measures,
+  { radius, lamp }: MapDimensions,
 ): Vector => {
   if (isLost) {
-    const out = radius * 1.42 + lane * lamp * 3.3;
-    return { x: centre.x + towards.x * out, y: centre.y - towards.y * out };
+    const distance = radius * 1.42 + lane * lamp * 3.3;
+    return { x: centre.x + towards.x * distance, y: centre.y - towards.y * distance };
   }
-  const isWalk = kind === 'pedestrian';
-  const out = isWalk ? radius * 0.72 : radius * 1.12;
-  const first = isWalk ? -lamp * 2.4 : lamp * 1.7;
-  const aside = first - (isWalk ? lane : -lane) * lamp * 3.3;
+  const isPedestrian = kind === 'pedestrian';
+  const distance = isPedestrian ? radius * 0.72 : radius * 1.12;
+  const firstOffset = isPedestrian ? -lamp * 2.4 : lamp * 1.7;
+  const lateralOffset = firstOffset - (isPedestrian ? lane : -lane) * lamp * 3.3;
   // Traffic drives on the right, so incoming lanes are on the left as seen from the centre.
   return {
-    x: centre.x + towards.x * out - towards.y * aside,
-    y: centre.y - towards.y * out - towards.x * aside,
+    x: centre.x + towards.x * distance - towards.y * lateralOffset,
+    y: centre.y - towards.y * distance - towards.x * lateralOffset,
   };
 };
 
-interface Stripes {
+interface StripeOptions {
   readonly head: Head;
   readonly centre: Vector;
-  readonly measures: Measures;
+  readonly dimensions: MapDimensions;
   readonly colour: string;
 }
 
 const drawStripes = (
   context: CanvasRenderingContext2D,
-  { head, centre, measures, colour }: Stripes,
+  { head, centre, dimensions, colour }: StripeOptions,
 ): void => {
-  const { radius, street } = measures;
-  if (radius < NAMED_PX) return;
+  const { radius, street } = dimensions;
+  if (radius < MIN_LABELLED_RADIUS_PX) return;
   const { x, y } = head.towards;
   const middle = { x: centre.x + x * radius * 0.72, y: centre.y - y * radius * 0.72 };
   const half = street * 0.45;
@@ -162,29 +162,29 @@ const drawStripes = (
   context.globalAlpha = 1;
 };
 
-const drawNames = (
+const drawLabels = (
   context: CanvasRenderingContext2D,
-  look: Look,
-  { radius }: Measures,
-  { crossing, leader }: { crossing: Crossing; leader: string | undefined },
+  state: MapRenderState,
+  { radius }: MapDimensions,
+  { layout, leader }: { layout: IntersectionLayout; leader: string | undefined },
 ): void => {
-  const { camera, size, paint, moment, selection, scene } = look;
-  const centre = toPane(camera, size, crossing.at);
-  if (!isSeen(centre, size, radius * 3)) return;
-  const nodes = scene.nodes.get(crossing.id) ?? [];
-  const isChosen =
-    selection.intersection === crossing.id ||
+  const { camera, size, paint, playback, selection, scene } = state;
+  const centre = toPane(camera, size, layout.at);
+  if (!isVisible(centre, size, radius * 3)) return;
+  const nodes = scene.nodes.get(layout.id) ?? [];
+  const isSelected =
+    selection.intersection === layout.id ||
     (selection.node !== undefined && nodes.includes(selection.node));
-  if (isChosen) drawRing(context, centre, radius, paint);
-  const pictures = nodes.flatMap((node) => moment.district.nodes.get(node) ?? []);
-  const isTold = (node: NodeView) =>
-    radius >= NAMED_PX || isChosen || node.node === leader || roleOf(node) !== 'backup';
+  if (isSelected) drawSelectionRing(context, centre, radius, paint);
+  const nodeViews = nodes.flatMap((node) => playback.district.nodes.get(node) ?? []);
+  const hasBadge = (node: NodeView) =>
+    radius >= MIN_LABELLED_RADIUS_PX || isSelected || node.node === leader || roleOf(node) !== 'backup';
   // Position the badges beside the street, where they do not overlap any signal heads.
-  const place = { x: centre.x + radius * 1.2, y: centre.y + radius * 0.62 };
-  const told = pictures.filter(isTold);
-  told.forEach((node, k) => {
-    const isSmall = radius < NAMED_PX && !isChosen && node.node !== leader;
-    const at = { x: place.x, y: place.y + 10 + k * 21 };
+  const position = { x: centre.x + radius * 1.2, y: centre.y + radius * 0.62 };
+  const badgedNodes = nodeViews.filter(hasBadge);
+  badgedNodes.forEach((node, k) => {
+    const isSmall = radius < MIN_LABELLED_RADIUS_PX && !isSelected && node.node !== leader;
+    const at = { x: position.x, y: position.y + 10 + k * 21 };
     drawBadge(context, at, { node, paint, isSmall, isLeader: node.node === leader });
   });
   if (radius < 24) return;
@@ -192,10 +192,10 @@ const drawNames = (
   context.fillStyle = paint.faint;
   context.textAlign = 'left';
   context.textBaseline = 'top';
-  context.fillText(crossing.id, place.x + 6, place.y + 2 + told.length * 21);
+  context.fillText(layout.id, position.x + 6, position.y + 2 + badgedNodes.length * 21);
 };
 
-const drawRing = (
+const drawSelectionRing = (
   context: CanvasRenderingContext2D,
   { x, y }: Vector,
   radius: number,
@@ -208,7 +208,7 @@ const drawRing = (
   context.stroke();
 };
 
-const drawLine = (
+const drawPartitionLine = (
   context: CanvasRenderingContext2D,
   [a, b]: readonly [Vector, Vector],
   paint: Paint,

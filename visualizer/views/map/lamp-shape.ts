@@ -8,10 +8,10 @@ import type { Paint } from '../../elements/paint.ts';
 import type { Vector } from '../../model/geometry.ts';
 
 /** Period of a flashing lamp. The lamp is lit for the first half of each period. */
-const FLASH_MS = 1000;
+const FLASH_PERIOD_MS = 1000;
 
 /** Returns true if flashing lamps are lit at the given time. */
-export const isOn = (nowMs: number): boolean => nowMs % FLASH_MS < FLASH_MS / 2;
+export const isFlashOn = (nowMs: number): boolean => nowMs % FLASH_PERIOD_MS < FLASH_PERIOD_MS / 2;
 
 export const lampColour = (lamp: Lamp | undefined, paint: Paint): string => {
   switch (lamp) {
@@ -34,7 +34,7 @@ export const lampColour = (lamp: Lamp | undefined, paint: Paint): string => {
 export const drawLamp = (
   context: CanvasRenderingContext2D,
   { x, y }: Vector,
-  { lamp, radius, paint, isLit }: LampLook,
+  { lamp, radius, paint, isLit }: LampOptions,
 ): void => {
   const colour = lampColour(lamp, paint);
   context.fillStyle = colour;
@@ -42,7 +42,7 @@ export const drawLamp = (
   context.lineWidth = Math.max(1, radius * 0.32);
   context.globalAlpha = isFlashing(lamp) && !isLit ? 0.3 : 1;
   context.beginPath();
-  outline(context, { x, y }, lamp, radius);
+  traceOutline(context, { x, y }, lamp, radius);
   const isHollow = lamp === 'greenPermissive' || isFlashing(lamp);
   if (isHollow) context.stroke();
   else context.fill();
@@ -53,14 +53,14 @@ export const drawLamp = (
   context.globalAlpha = 1;
 };
 
-interface LampLook {
+interface LampOptions {
   readonly lamp: Lamp | undefined;
   readonly radius: number;
   readonly paint: Paint;
   readonly isLit: boolean;
 }
 
-const outline = (
+const traceOutline = (
   context: CanvasRenderingContext2D,
   { x, y }: Vector,
   lamp: Lamp | undefined,

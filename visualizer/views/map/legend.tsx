@@ -10,14 +10,14 @@ const LAMPS = [
 ] as const;
 
 export const MapLegend = ({ model }: PaneProps) => {
-  const network = model.slow.value?.district.network;
-  const isParted = network && network.sides.length > 0;
+  const network = model.throttledFrame.value?.district.network;
+  const isPartitioned = network && network.sides.length > 0;
   return (
     <div class="map-legend">
       {network && network.lossRatio > 0 && (
         <p class="warn">··· {Math.round(network.lossRatio * 100)} % packet loss</p>
       )}
-      {isParted && (
+      {isPartitioned && (
         <p class="bad">✕ partitioned: {network.sides.map((side) => side.join(' ')).join(' | ')}</p>
       )}
       <ul>

@@ -6,38 +6,38 @@
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Paint } from '../../elements/paint.ts';
 import { toPane } from '../../model/geometry.ts';
-import type { Look } from './draw.ts';
+import type { MapRenderState } from './draw.ts';
 
 /** Duration for which a message stays visible on the map, in journal time. */
-const SEEN_MS = 450;
+const FADE_DURATION_MS = 450;
 /** Maximum number of messages to draw, to keep the map readable. */
-const DRAWN_MAX = 600;
+const MAX_DRAWN_MESSAGES = 600;
 
-export const drawMessages = (context: CanvasRenderingContext2D, look: Look): void => {
-  const { moment, scene, camera, size, paint } = look;
-  const { t, history } = moment;
-  const lines = history.between(t - SEEN_MS, t, 4 * DRAWN_MAX);
-  let drawn = 0;
+export const drawMessages = (context: CanvasRenderingContext2D, state: MapRenderState): void => {
+  const { playback, scene, camera, size, paint } = state;
+  const { t, history } = playback;
+  const lines = history.between(t - FADE_DURATION_MS, t, 4 * MAX_DRAWN_MESSAGES);
+  let drawnCount = 0;
   for (const line of lines) {
     const colour = colourOf(line, paint);
-    if (line.kind !== 'heard' || colour === undefined || drawn >= DRAWN_MAX) continue;
-    const [from, to] = [scene.crossingOf.get(line.peer), scene.crossingOf.get(line.node)];
+    if (line.kind !== 'heard' || colour === undefined || drawnCount >= MAX_DRAWN_MESSAGES) continue;
+    const [from, to] = [scene.layoutByNode.get(line.peer), scene.layoutByNode.get(line.node)];
     if (!from || !to || from === to) continue;
-    drawn += 1;
+    drawnCount += 1;
     const [a, b] = [toPane(camera, size, from.at), toPane(camera, size, to.at)];
-    const age = (t - line.t) / SEEN_MS;
+    const age = (t - line.t) / FADE_DURATION_MS;
     context.globalAlpha = 0.75 * (1 - age);
     context.strokeStyle = colour;
     context.fillStyle = colour;
     context.lineWidth = 1.5;
     // Curve the line to its right, so that messages in opposite directions do not overlap.
-    const bow = {
+    const controlPoint = {
       x: (a.x + b.x) / 2 - (b.y - a.y) * 0.12,
       y: (a.y + b.y) / 2 + (b.x - a.x) * 0.12,
     };
     context.beginPath();
     context.moveTo(a.x, a.y);
-    context.quadraticCurveTo(bow.x, bow.y, b.x, b.y);
+    context.quadraticCurveTo(controlPoint.x, controlPoint.y, b.x, b.y);
     context.stroke();
     context.beginPath();
     context.arc(b.x, b.y, 3, 0, 2 * Math.PI);

@@ -6,26 +6,26 @@
  * stop line to exit. The remainder is mapped linearly between that exit and the next stop line.
  */
 
-import type { RoadTold } from '../../../protocol/journal/traffic-lines.ts';
+import type { RoadRecord } from '../../../protocol/journal/traffic-lines.ts';
 import {
   type Camera,
   direction,
   type Size,
-  STOP,
+  STOP_LINE_RADII,
   toPane,
   type Vector,
 } from '../../model/geometry.ts';
-import { BEGINNING } from '../../model/traffic-view.ts';
-import type { Scene } from './scene.ts';
+import { ENTRY_SECTION_RATIO } from '../../model/traffic-view.ts';
+import type { MapScene } from './scene.ts';
 
 /** Distance from the centre of an intersection to its exits, in intersection radii. */
-const EXIT = 0.9;
+const EXIT_DISTANCE_RADII = 0.9;
 /** Road length assigned to the path across an intersection, as a fraction of its drawn length. */
-const CROSSING = 0.5;
-const CROSSING_M_MIN = 15;
+const CROSSING_LENGTH_RATIO = 0.5;
+const MIN_CROSSING_LENGTH_M = 15;
 
 /** A position in pixels and the direction of travel at that position. */
-export interface Seen extends Vector {
+export interface Pose extends Vector {
   readonly ahead: Vector;
 }
 
@@ -36,17 +36,17 @@ export interface RoadPath {
   readonly laneWidth: number;
   readonly crossingM: number;
   /** Returns the pose on the straight section at `m` metres from the start of the road. */
-  at(lane: number, m: number): Seen;
+  at(lane: number, m: number): Pose;
   /**
    * `stop` returns the pose at a lane's stop line, and `exit` the pose where the lane leaves the
    * upstream intersection.
    */
-  stop(lane: number): Seen;
-  exit(lane: number): Seen;
+  stop(lane: number): Pose;
+  exit(lane: number): Pose;
 }
 
-interface View {
-  readonly scene: Scene;
+interface RoadPathOptions {
+  readonly scene: MapScene;
   readonly camera: Camera;
   readonly size: Size;
   readonly radius: number;
@@ -54,68 +54,68 @@ interface View {
 }
 
 /** Computes the path of a road. Returns undefined if neither end is an intersection on the map. */
-export const pathOf = (road: RoadTold, view: View): RoadPath | undefined => {
-  const { scene, camera, size, radius, street } = view;
+export const computeRoadPath = (road: RoadRecord, options: RoadPathOptions): RoadPath | undefined => {
+  const { scene, camera, size, radius, street } = options;
   const centreOf = (id: string | undefined) => {
-    const crossing = id === undefined ? undefined : scene.byId.get(id);
-    return crossing && toPane(camera, size, crossing.at);
+    const layout = id === undefined ? undefined : scene.byId.get(id);
+    return layout && toPane(camera, size, layout.at);
   };
   const [from, to] = [centreOf(road.from), centreOf(road.to)];
   const [x = 0, y = 0] = road.towards ?? [];
-  const out: Vector = { x, y: -y };
-  const edge = road.lengthM * camera.scale;
-  const ahead = from && to ? direction(from, to) : to ? { x: -out.x, y: -out.y } : out;
+  const outward: Vector = { x, y: -y };
+  const lengthPx = road.lengthM * camera.scale;
+  const ahead = from && to ? direction(from, to) : to ? { x: -outward.x, y: -outward.y } : outward;
   const centre = from ?? to;
   if (!centre) return undefined;
   const first = from
-    ? moved(from, ahead, radius * EXIT)
-    : moved(centre, ahead, -radius * STOP - edge);
-  const last = to ? moved(to, ahead, -radius * STOP) : moved(centre, ahead, radius * EXIT + edge);
-  const pixels = Math.max(0, (last.x - first.x) * ahead.x + (last.y - first.y) * ahead.y);
-  const inside = ((STOP + EXIT) * radius * CROSSING) / camera.scale;
-  const crossingM = from ? Math.min(road.lengthM * BEGINNING, Math.max(CROSSING_M_MIN, inside)) : 0;
-  const scale = pixels / (road.lengthM - crossingM);
+    ? translate(from, ahead, radius * EXIT_DISTANCE_RADII)
+    : translate(centre, ahead, -radius * STOP_LINE_RADII - lengthPx);
+  const last = to ? translate(to, ahead, -radius * STOP_LINE_RADII) : translate(centre, ahead, radius * EXIT_DISTANCE_RADII + lengthPx);
+  const distancePx = Math.max(0, (last.x - first.x) * ahead.x + (last.y - first.y) * ahead.y);
+  const traversalM = ((STOP_LINE_RADII + EXIT_DISTANCE_RADII) * radius * CROSSING_LENGTH_RATIO) / camera.scale;
+  const crossingM = from ? Math.min(road.lengthM * ENTRY_SECTION_RATIO, Math.max(MIN_CROSSING_LENGTH_M, traversalM)) : 0;
+  const scale = distancePx / (road.lengthM - crossingM);
   const laneWidth = street / 2 / Math.max(1, road.lanes.length);
-  const aside = (at: Vector, lane: number): Seen => {
+  const offsetToLane = (at: Vector, lane: number): Pose => {
     // Traffic drives on the right.
-    const by = (lane + 0.5) * laneWidth;
-    return { x: at.x - ahead.y * by, y: at.y + ahead.x * by, ahead };
+    const offset = (lane + 0.5) * laneWidth;
+    return { x: at.x - ahead.y * offset, y: at.y + ahead.x * offset, ahead };
   };
   return {
     scale,
     laneWidth,
     crossingM,
-    at: (lane, m) => aside(moved(first, ahead, Math.max(0, m - crossingM) * scale), lane),
-    stop: (lane) => aside(last, lane),
-    exit: (lane) => aside(first, lane),
+    at: (lane, m) => offsetToLane(translate(first, ahead, Math.max(0, m - crossingM) * scale), lane),
+    stop: (lane) => offsetToLane(last, lane),
+    exit: (lane) => offsetToLane(first, lane),
   };
 };
 
-const moved = ({ x, y }: Vector, by: Vector, pixels: number): Vector => ({
-  x: x + by.x * pixels,
-  y: y + by.y * pixels,
+const translate = ({ x, y }: Vector, heading: Vector, distancePx: number): Vector => ({
+  x: x + heading.x * distancePx,
+  y: y + heading.y * distancePx,
 });
 
 /**
  * Interpolates the pose on the curve across an intersection, from a stop line to an exit.
  * `fraction` ranges from 0 to 1.
  */
-export const crossing = (from: Seen, to: Seen, part: number): Seen => {
-  const bend = bendOf(from, to);
-  const [a, b, c] = [(1 - part) ** 2, 2 * part * (1 - part), part ** 2];
-  const at = { x: a * from.x + b * bend.x + c * to.x, y: a * from.y + b * bend.y + c * to.y };
-  const towards = {
-    x: (1 - part) * (bend.x - from.x) + part * (to.x - bend.x),
-    y: (1 - part) * (bend.y - from.y) + part * (to.y - bend.y),
+export const interpolateTurn = (from: Pose, to: Pose, fraction: number): Pose => {
+  const controlPoint = findControlPoint(from, to);
+  const [a, b, c] = [(1 - fraction) ** 2, 2 * fraction * (1 - fraction), fraction ** 2];
+  const at = { x: a * from.x + b * controlPoint.x + c * to.x, y: a * from.y + b * controlPoint.y + c * to.y };
+  const tangent = {
+    x: (1 - fraction) * (controlPoint.x - from.x) + fraction * (to.x - controlPoint.x),
+    y: (1 - fraction) * (controlPoint.y - from.y) + fraction * (to.y - controlPoint.y),
   };
-  return { ...at, ahead: direction({ x: 0, y: 0 }, towards) };
+  return { ...at, ahead: direction({ x: 0, y: 0 }, tangent) };
 };
 
 /**
  * Returns the control point of the curve across an intersection: the point where the two directions
  * of travel meet, or the midpoint if they do not meet.
  */
-const bendOf = (from: Seen, to: Seen): Vector => {
+const findControlPoint = (from: Pose, to: Pose): Vector => {
   const cross = from.ahead.x * to.ahead.y - from.ahead.y * to.ahead.x;
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const along = (dx * to.ahead.y - dy * to.ahead.x) / cross;
@@ -123,5 +123,5 @@ const bendOf = (from: Seen, to: Seen): Vector => {
   if (Math.abs(cross) < 0.2 || along < 0 || back > 0) {
     return { x: from.x + dx / 2, y: from.y + dy / 2 };
   }
-  return moved(from, from.ahead, along);
+  return translate(from, from.ahead, along);
 };

@@ -2,119 +2,119 @@
 import { effect } from '@preact/signals';
 import { isFlashing } from '../../../protocol/cabinet/lamp.ts';
 import { Gestures } from '../../elements/gestures.ts';
-import { type Paint, paintOf } from '../../elements/paint.ts';
+import { type Paint, readPaint } from '../../elements/paint.ts';
 import type { Streets } from '../../model/district-view.ts';
 import {
   type Camera,
-  type Crossing,
+  type IntersectionLayout,
   type Size,
   toPane,
   type Vector,
 } from '../../model/geometry.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
-import { fitted, panned, zoomed } from './camera.ts';
-import { draw, measuresOf } from './draw.ts';
-import { isOn } from './lamp-shape.ts';
-import { sidesOf } from './partition-line.ts';
-import { type Scene, sceneOf } from './scene.ts';
-import { edgeOf } from './streets.ts';
+import { fitCamera, panCamera, zoomCamera } from './camera.ts';
+import { drawMap, computeMapDimensions } from './draw.ts';
+import { isFlashOn } from './lamp-shape.ts';
+import { splitNodesByLine } from './partition-line.ts';
+import { type MapScene, buildMapScene } from './scene.ts';
+import { findBoundaryRoadLengthM } from './streets.ts';
 
-const PAN_PX = 60;
+const PAN_STEP_PX = 60;
 /** Padding around the outermost intersections for their approaches and labels, in block lengths. */
-const AROUND = 0.45;
+const PADDING_BLOCKS = 0.45;
 
 export class MapSession {
   readonly #model: ViewModel;
   readonly #canvas: HTMLCanvasElement;
-  readonly #stops: (() => void)[] = [];
+  readonly #disposers: (() => void)[] = [];
   #streets: Streets | undefined;
-  #scene: Scene = sceneOf({ intersections: [], links: [] });
+  #scene: MapScene = buildMapScene({ intersections: [], links: [] });
   #camera: Camera = { at: { x: 0, y: 0 }, scale: 1 };
   #size: Size = { width: 1, height: 1 };
   #paint: Paint;
   /** True while the camera automatically fits the district, until the user pans or zooms. */
-  #isFitted = true;
-  #isStale = true;
-  #wasOn = true;
+  #isAutoFit = true;
+  #needsRedraw = true;
+  #wasFlashOn = true;
   #line: readonly [Vector, Vector] | undefined;
-  #isLining = false;
+  #isDrawingLine = false;
 
   constructor(model: ViewModel, canvas: HTMLCanvasElement) {
     this.#model = model;
     this.#canvas = canvas;
-    this.#paint = paintOf(canvas);
-    this.#listen();
-    this.#stops.push(
+    this.#paint = readPaint(canvas);
+    this.#addListeners();
+    this.#disposers.push(
       effect(() => {
         // Reading the signals subscribes this effect to them.
-        void model.moment.value;
+        void model.frame.value;
         void model.selection.value;
-        this.#isStale = true;
+        this.#needsRedraw = true;
       }),
     );
     let frame = 0;
-    const next = (nowMs: number) => {
-      frame = requestAnimationFrame(next);
+    const onFrame = (nowMs: number) => {
+      frame = requestAnimationFrame(onFrame);
       this.#draw(nowMs);
     };
-    frame = requestAnimationFrame(next);
-    this.#stops.push(() => cancelAnimationFrame(frame));
+    frame = requestAnimationFrame(onFrame);
+    this.#disposers.push(() => cancelAnimationFrame(frame));
   }
 
   close(): void {
-    for (const stop of this.#stops) stop();
+    for (const dispose of this.#disposers) dispose();
   }
 
-  zoom(times: number, at: Vector = { x: this.#size.width / 2, y: this.#size.height / 2 }): void {
-    this.#move(zoomed(this.#camera, this.#size, at, times));
+  zoom(factor: number, at: Vector = { x: this.#size.width / 2, y: this.#size.height / 2 }): void {
+    this.#setCamera(zoomCamera(this.#camera, this.#size, at, factor));
   }
 
   fit(): void {
-    this.#isFitted = true;
-    this.#isStale = true;
+    this.#isAutoFit = true;
+    this.#needsRedraw = true;
   }
 
   /** Enters the mode in which the user draws a line to partition the network. */
   beginLine(): void {
     if (!this.#model.source.can('partition')) return;
-    this.#isLining = true;
+    this.#isDrawingLine = true;
     this.#canvas.classList.add('lining');
     const text = 'Draw a line across the streets to partition the network. Press Escape to cancel.';
-    this.#model.notice.value = { text, isBad: false };
+    this.#model.notice.value = { text, isError: false };
   }
 
-  #listen(): void {
+  #addListeners(): void {
     const canvas = this.#canvas;
     const gestures = new Gestures(canvas, {
-      keys: this.#keys(),
-      isLining: () => this.#isLining,
-      pan: (dx, dy) => this.#move(panned(this.#camera, dx, dy)),
-      zoom: (times, at) => this.zoom(times, at),
-      click: (at) => this.#select(this.#crossingAt(at)),
-      line: (line, isDone) => this.#drawLine(line, isDone),
+      keys: this.#createKeyBindings(),
+      isDrawingLine: () => this.#isDrawingLine,
+      onPan: (dx, dy) => this.#setCamera(panCamera(this.#camera, dx, dy)),
+      onZoom: (factor, at) => this.zoom(factor, at),
+      onClick: (at) => this.#select(this.#findIntersectionAt(at)),
+      onLine: (line, isDone) => this.#onLine(line, isDone),
     });
-    this.#stops.push(() => gestures.close());
-    const resized = new ResizeObserver(() => this.#resize());
-    resized.observe(canvas);
-    const themed = new MutationObserver(() => this.#repaint());
-    themed.observe(document.documentElement, { attributes: true });
-    const dark = matchMedia('(prefers-color-scheme: dark)');
-    const repaint = () => this.#repaint();
-    dark.addEventListener('change', repaint);
-    this.#stops.push(() => {
-      resized.disconnect();
-      themed.disconnect();
-      dark.removeEventListener('change', repaint);
+    this.#disposers.push(() => gestures.close());
+    const resizeObserver = new ResizeObserver(() => this.#resize());
+    resizeObserver.observe(canvas);
+    const themeObserver = new MutationObserver(() => this.#reloadColours());
+    themeObserver.observe(document.documentElement, { attributes: true });
+    const darkModeQuery = matchMedia('(prefers-color-scheme: dark)');
+    const onThemeChange = () => this.#reloadColours();
+    darkModeQuery.addEventListener('change', onThemeChange);
+    this.#disposers.push(() => {
+      resizeObserver.disconnect();
+      themeObserver.disconnect();
+      darkModeQuery.removeEventListener('change', onThemeChange);
     });
     this.#resize();
   }
 
-  #keys(): Record<string, () => void> {
+  #createKeyBindings(): Record<string, () => void> {
     return {
-      ArrowLeft: () => this.#move(panned(this.#camera, PAN_PX, 0)),
-      ArrowRight: () => this.#move(panned(this.#camera, -PAN_PX, 0)),
-      ArrowUp: () => this.#move(panned(this.#camera, 0, PAN_PX)),
-      ArrowDown: () => this.#move(panned(this.#camera, 0, -PAN_PX)),
+      ArrowLeft: () => this.#setCamera(panCamera(this.#camera, PAN_STEP_PX, 0)),
+      ArrowRight: () => this.#setCamera(panCamera(this.#camera, -PAN_STEP_PX, 0)),
+      ArrowUp: () => this.#setCamera(panCamera(this.#camera, 0, PAN_STEP_PX)),
+      ArrowDown: () => this.#setCamera(panCamera(this.#camera, 0, -PAN_STEP_PX)),
       '+': () => this.zoom(1.4),
       '=': () => this.zoom(1.4),
       '-': () => this.zoom(1 / 1.4),
@@ -132,45 +132,45 @@ export class MapSession {
     this.#size = { width: Math.max(1, width), height: Math.max(1, height) };
     this.#canvas.width = Math.round(width * ratio);
     this.#canvas.height = Math.round(height * ratio);
-    this.#isStale = true;
+    this.#needsRedraw = true;
     // Resizing clears the canvas, so redraw immediately.
     this.#draw(performance.now());
   }
 
-  #repaint(): void {
-    this.#paint = paintOf(this.#canvas);
-    this.#isStale = true;
+  #reloadColours(): void {
+    this.#paint = readPaint(this.#canvas);
+    this.#needsRedraw = true;
   }
 
   #draw(nowMs: number): void {
-    const moment = this.#model.moment.value;
+    const playback = this.#model.frame.value;
     const context = this.#canvas.getContext('2d');
-    if (!moment || !context) return;
-    const { district } = moment;
-    const flashes = () =>
+    if (!playback || !context) return;
+    const { district } = playback;
+    const hasFlashingLamps = () =>
       district.intersections
         .values()
         .some(({ lamps }) => lamps !== undefined && Object.values(lamps).some(isFlashing));
-    const isTurned = isOn(nowMs) !== this.#wasOn;
-    if (!this.#isStale && !(isTurned && flashes())) return;
-    this.#isStale = false;
-    this.#wasOn = isOn(nowMs);
+    const hasFlashToggled = isFlashOn(nowMs) !== this.#wasFlashOn;
+    if (!this.#needsRedraw && !(hasFlashToggled && hasFlashingLamps())) return;
+    this.#needsRedraw = false;
+    this.#wasFlashOn = isFlashOn(nowMs);
     if (district.streets !== this.#streets) {
       this.#streets = district.streets;
-      this.#scene = sceneOf(district.streets);
+      this.#scene = buildMapScene(district.streets);
     }
-    if (this.#isFitted) {
-      this.#camera = fitted(
-        this.#scene.crossings.map(({ at }) => at),
+    if (this.#isAutoFit) {
+      this.#camera = fitCamera(
+        this.#scene.layouts.map(({ at }) => at),
         this.#size,
-        this.#scene.blockM * AROUND + edgeOf(district.traffic?.roads ?? []),
+        this.#scene.blockM * PADDING_BLOCKS + findBoundaryRoadLengthM(district.traffic?.roads ?? []),
       );
     }
     const ratio = this.#canvas.width / this.#size.width;
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
-    draw(context, {
+    drawMap(context, {
       scene: this.#scene,
-      moment,
+      playback,
       camera: this.#camera,
       size: this.#size,
       paint: this.#paint,
@@ -180,59 +180,59 @@ export class MapSession {
     });
   }
 
-  #move(camera: Camera): void {
+  #setCamera(camera: Camera): void {
     this.#camera = camera;
-    this.#isFitted = false;
-    this.#isStale = true;
+    this.#isAutoFit = false;
+    this.#needsRedraw = true;
   }
 
-  #drawLine(line: readonly [Vector, Vector], isDone: boolean): void {
+  #onLine(line: readonly [Vector, Vector], isDone: boolean): void {
     this.#line = line;
-    this.#isStale = true;
+    this.#needsRedraw = true;
     if (!isDone) return;
     this.#endLine();
-    const sides = sidesOf(this.#scene, { camera: this.#camera, size: this.#size }, line);
+    const sides = splitNodesByLine(this.#scene, { camera: this.#camera, size: this.#size }, line);
     if (sides.every((side) => side.length > 0)) {
       void this.#model.act({ kind: 'partition', sides }, 'The network is partitioned.');
     } else {
       const text = 'No partition was created, because all nodes are on the same side of the line.';
-      this.#model.notice.value = { text, isBad: true };
+      this.#model.notice.value = { text, isError: true };
     }
   }
 
   #endLine(): void {
     this.#line = undefined;
-    this.#isLining = false;
+    this.#isDrawingLine = false;
     this.#canvas.classList.remove('lining');
-    this.#isStale = true;
+    this.#needsRedraw = true;
   }
 
-  #crossingAt(pixel: Vector): Crossing | undefined {
-    const reach = Math.max(16, measuresOf({ scene: this.#scene, camera: this.#camera }).radius * 2);
-    const distance = ({ at }: Crossing) => {
+  #findIntersectionAt(pixel: Vector): IntersectionLayout | undefined {
+    const hitRadius = Math.max(16, computeMapDimensions({ scene: this.#scene, camera: this.#camera }).radius * 2);
+    const distance = ({ at }: IntersectionLayout) => {
       const { x, y } = toPane(this.#camera, this.#size, at);
       return Math.hypot(x - pixel.x, y - pixel.y);
     };
-    const [nearest] = [...this.#scene.crossings].sort((a, b) => distance(a) - distance(b));
-    return nearest && distance(nearest) <= reach ? nearest : undefined;
+    const [nearest] = [...this.#scene.layouts].sort((a, b) => distance(a) - distance(b));
+    return nearest && distance(nearest) <= hitRadius ? nearest : undefined;
   }
 
   /** Selects an intersection. Selecting it repeatedly cycles through its nodes. */
-  #select(crossing: Crossing | undefined): void {
-    const nodes = (crossing && this.#scene.nodes.get(crossing.id)) ?? [];
-    const { node: known = '' } = this.#model.selection.value;
-    const node = nodes[(nodes.indexOf(known) + 1) % nodes.length];
+  #select(layout: IntersectionLayout | undefined): void {
+    const nodes = (layout && this.#scene.nodes.get(layout.id)) ?? [];
+    const { node: selectedNode = '' } = this.#model.selection.value;
+    const node = nodes[(nodes.indexOf(selectedNode) + 1) % nodes.length];
     this.#model.selection.value = {
-      ...(crossing && { intersection: crossing.id }),
+      ...(layout && { intersection: layout.id }),
       ...(node !== undefined && { node }),
     };
   }
 
   #selectNext(step: number): void {
-    const { crossings } = this.#scene;
+    const { layouts } = this.#scene;
     const { intersection } = this.#model.selection.value;
-    const place = crossings.findIndex(({ id }) => id === intersection);
-    const next = place < 0 ? (step > 0 ? 0 : -1) : place + step;
-    this.#select(crossings.at(next % Math.max(1, crossings.length)));
+    const index = layouts.findIndex(({ id }) => id === intersection);
+    const nextIndex = index < 0 ? (step > 0 ? 0 : -1) : index + step;
+    this.#select(layouts.at(nextIndex % Math.max(1, layouts.length)));
   }
 }

@@ -18,12 +18,12 @@ export const StreetMapPane = ({ model }: PaneProps) => {
   // Use a layout effect, so that keyboard input works as soon as the map is visible.
   useLayoutEffect(() => {
     if (!canvas.current) return undefined;
-    const opened = new MapSession(model, canvas.current);
-    session.current = opened;
-    return () => opened.close();
+    const mapSession = new MapSession(model, canvas.current);
+    session.current = mapSession;
+    return () => mapSession.close();
   }, [model]);
-  const tool = (act: (session: MapSession) => void) => () =>
-    session.current && act(session.current);
+  const withSession = (action: (session: MapSession) => void) => () =>
+    session.current && action(session.current);
   return (
     <div class="map">
       <canvas
@@ -39,7 +39,7 @@ export const StreetMapPane = ({ model }: PaneProps) => {
           type="button"
           title="Zoom in (+)"
           aria-label="Zoom in (+)"
-          onClick={tool((map) => map.zoom(1.4))}
+          onClick={withSession((map) => map.zoom(1.4))}
         >
           <Icon name="plus" />
         </button>
@@ -47,7 +47,7 @@ export const StreetMapPane = ({ model }: PaneProps) => {
           type="button"
           title="Zoom out (−)"
           aria-label="Zoom out (−)"
-          onClick={tool((map) => map.zoom(1 / 1.4))}
+          onClick={withSession((map) => map.zoom(1 / 1.4))}
         >
           <Icon name="minus" />
         </button>
@@ -55,7 +55,7 @@ export const StreetMapPane = ({ model }: PaneProps) => {
           type="button"
           title="Fit to view (0)"
           aria-label="Fit to view (0)"
-          onClick={tool((map) => map.fit())}
+          onClick={withSession((map) => map.fit())}
         >
           <Icon name="fit" />
         </button>
@@ -64,7 +64,7 @@ export const StreetMapPane = ({ model }: PaneProps) => {
             type="button"
             title="Partition the network: draw a line across the streets (X)"
             aria-label="Partition the network"
-            onClick={tool((map) => map.beginLine())}
+            onClick={withSession((map) => map.beginLine())}
           >
             <Icon name="part" />
           </button>

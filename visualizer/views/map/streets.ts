@@ -1,32 +1,32 @@
 /** Draws the streets as grey bands, including the streets that lead out of the district. */
 
-import type { RoadTold } from '../../../protocol/journal/traffic-lines.ts';
-import { STOP, toPane } from '../../model/geometry.ts';
-import type { Look } from './draw.ts';
+import type { RoadRecord } from '../../../protocol/journal/traffic-lines.ts';
+import { STOP_LINE_RADII, toPane } from '../../model/geometry.ts';
+import type { MapRenderState } from './draw.ts';
 
 /** Returns the length of the longest boundary road in metres, or 0 if there is no traffic data. */
-export const edgeOf = (roads: readonly RoadTold[]): number =>
-  roads.reduce((most, { towards, lengthM }) => (towards ? Math.max(most, lengthM) : most), 0);
+export const findBoundaryRoadLengthM = (roads: readonly RoadRecord[]): number =>
+  roads.reduce((longestM, { towards, lengthM }) => (towards ? Math.max(longestM, lengthM) : longestM), 0);
 
 export const drawStreets = (
   context: CanvasRenderingContext2D,
-  { scene, camera, size, paint, moment }: Look,
+  { scene, camera, size, paint, playback }: MapRenderState,
   { radius, street }: { readonly radius: number; readonly street: number },
 ): void => {
   const path = new Path2D();
   // If there is traffic data, draw boundary roads with their length in the traffic model.
-  const edgeM = edgeOf(moment.district.traffic?.roads ?? []);
-  const out = Math.max(radius * 2, edgeM > 0 ? radius * STOP + edgeM * camera.scale : 0);
+  const boundaryRoadM = findBoundaryRoadLengthM(playback.district.traffic?.roads ?? []);
+  const stubLengthPx = Math.max(radius * 2, boundaryRoadM > 0 ? radius * STOP_LINE_RADII + boundaryRoadM * camera.scale : 0);
   for (const { from, to } of scene.streets) {
     const [a, b] = [toPane(camera, size, from.at), toPane(camera, size, to.at)];
     path.moveTo(a.x, a.y);
     path.lineTo(b.x, b.y);
   }
-  for (const { at, stubs } of scene.crossings) {
+  for (const { at, stubs } of scene.layouts) {
     const centre = toPane(camera, size, at);
     for (const { x, y } of stubs) {
       path.moveTo(centre.x, centre.y);
-      path.lineTo(centre.x + x * out, centre.y - y * out);
+      path.lineTo(centre.x + x * stubLengthPx, centre.y - y * stubLengthPx);
     }
   }
   context.lineCap = 'butt';
@@ -36,11 +36,11 @@ export const drawStreets = (
   context.strokeStyle = paint.street;
   context.lineWidth = street;
   context.stroke(path);
-  const squares = new Path2D();
-  for (const { at } of scene.crossings) {
+  const junctionAreas = new Path2D();
+  for (const { at } of scene.layouts) {
     const { x, y } = toPane(camera, size, at);
-    squares.moveTo(x, y);
-    squares.arc(x, y, radius * 0.86, 0, 2 * Math.PI);
+    junctionAreas.moveTo(x, y);
+    junctionAreas.arc(x, y, radius * 0.86, 0, 2 * Math.PI);
   }
   if (street >= 10) {
     context.strokeStyle = paint.kerb;
@@ -50,5 +50,5 @@ export const drawStreets = (
     context.setLineDash([]);
   }
   context.fillStyle = paint.street;
-  context.fill(squares);
+  context.fill(junctionAreas);
 };

@@ -3,23 +3,23 @@ import { useState } from 'preact/hooks';
 import type { PaneProps } from '../../view-model/view-model.ts';
 
 /** Maximum and step of the demand slider, as multiples of the baseline demand. */
-const MOST = 2;
-const STEP = 0.1;
+const MAX_DEMAND_FACTOR = 2;
+const DEMAND_STEP_FACTOR = 0.1;
 
 export const TrafficPanel = ({ model }: PaneProps) => {
-  const traffic = model.slow.value?.district.traffic;
-  const [wanted, want] = useState<number>();
+  const traffic = model.throttledFrame.value?.district.traffic;
+  const [pendingDemand, setPendingDemand] = useState<number>();
   if (!traffic?.figures) return null;
-  const { ordinaryPerHour: ordinary, figures } = traffic;
+  const { ordinaryPerHour: baselinePerHour, figures } = traffic;
   const { inside, queue, outside, delayS } = figures;
-  const perHour = wanted ?? figures.perHour;
+  const perHour = pendingDemand ?? figures.perHour;
   const round = (value: number) => Math.round(value / 10) * 10;
-  const change = async (value: number) => {
+  const applyDemand = async (value: number) => {
     await model.act(
       { kind: 'demand', perHour: value },
       `Demand set to ${value} vehicles per hour.`,
     );
-    want(undefined);
+    setPendingDemand(undefined);
   };
   return (
     <section
@@ -35,11 +35,11 @@ export const TrafficPanel = ({ model }: PaneProps) => {
             type="range"
             aria-label="Demand in vehicles per hour"
             min={0}
-            max={round(MOST * ordinary)}
-            step={round(STEP * ordinary)}
+            max={round(MAX_DEMAND_FACTOR * baselinePerHour)}
+            step={round(DEMAND_STEP_FACTOR * baselinePerHour)}
             value={perHour}
-            onInput={({ currentTarget }) => want(Number(currentTarget.value))}
-            onChange={({ currentTarget }) => void change(Number(currentTarget.value))}
+            onInput={({ currentTarget }) => setPendingDemand(Number(currentTarget.value))}
+            onChange={({ currentTarget }) => void applyDemand(Number(currentTarget.value))}
           />
         )}
         <output>

@@ -3,12 +3,12 @@
  * monitor and the delay. Clicking a chart seeks to that time.
  */
 import { useRef } from 'preact/hooks';
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { useSize } from '../../elements/use-size.ts';
-import { type ApproachMeasures, meanOf } from '../../model/measures/approach-measures.ts';
+import { type ApproachMeasures, computeMean } from '../../model/measures/approach-measures.ts';
 import type { Approach } from '../../model/measures/approaches.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
-import { type Frame, scaleOf, TimeAxis } from '../time-space/axis.tsx';
+import { type Frame, createTimeScale, TimeAxis } from '../time-space/axis.tsx';
 
 /** Heights of the cycle chart and the bar charts, and the gap between them. */
 const CYCLES_PX = 130;
@@ -17,29 +17,29 @@ const GAP_PX = 20;
 const FRAME = { left: 40, right: 8, top: 8, bottom: 24 } as const;
 const MINUTE_MS = 60_000;
 /** Minimum range of a bar chart's vertical axis, so that short bars do not fill the chart. */
-const SECONDS_SHOWN_MIN = 20;
+const MIN_AXIS_RANGE_S = 20;
 /** Cycles longer than this quantile are clipped, so that one outlier does not flatten the chart. */
-const SHOWN_QUANTILE = 0.95;
+const CLIP_QUANTILE = 0.95;
 
 interface Props {
   readonly model: ViewModel;
   readonly approach: Approach;
   readonly measures: ApproachMeasures;
-  readonly span: Span;
+  readonly span: TimeRange;
 }
 
 export const ApproachCard = ({ model, approach, measures, span }: Props) => {
-  const place = useRef<HTMLDivElement>(null);
-  const { width } = useSize(place);
+  const containerRef = useRef<HTMLDivElement>(null);
+  const { width } = useSize(containerRef);
   const hasTraffic = approach.lanes.length > 0;
   const greensTop = FRAME.top + CYCLES_PX + GAP_PX;
   const delayTop = greensTop + BARS_PX + GAP_PX;
   const bottom = (hasTraffic ? delayTop : greensTop) + BARS_PX;
   const frame: Frame = { ...FRAME, width, height: bottom + FRAME.bottom };
-  const x = scaleOf(frame, span);
-  const go = (event: MouseEvent) => {
-    const part = event.offsetX / (width - frame.left - frame.right);
-    model.pause(span.fromMs + part * (span.toMs - span.fromMs));
+  const x = createTimeScale(frame, span);
+  const seek = (event: MouseEvent) => {
+    const fraction = event.offsetX / (width - frame.left - frame.right);
+    model.pause(span.fromMs + fraction * (span.toMs - span.fromMs));
   };
   return (
     <article class="approach" data-approach={approach.name}>
@@ -47,8 +47,8 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
         {approach.name}{' '}
         {hasTraffic && <span class="faint">signal group {approach.groups.join(', ')}</span>}
       </h2>
-      <p>{figuresOf(measures)}</p>
-      <div class="drawings" ref={place}>
+      <p>{formatStatistics(measures)}</p>
+      <div class="drawings" ref={containerRef}>
         {width > 0 && span.toMs > span.fromMs && (
           <svg
             width={width}
@@ -68,31 +68,31 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
           tabIndex={-1}
           aria-label="Seek to the clicked time"
           style={{ left: `${frame.left}px`, right: `${frame.right}px` }}
-          onClick={go}
+          onClick={seek}
         />
       </div>
     </article>
   );
 };
 
-const figuresOf = ({ onGreen, meanDelayS, greens }: ApproachMeasures): string => {
+const formatStatistics = ({ onGreen, meanDelayS, greens }: ApproachMeasures): string => {
   const lengths = greens.map(({ fromMs, toMs }) => (toMs - fromMs) / 1000);
-  const mean = meanOf(lengths);
+  const mean = computeMean(lengths);
   return [
     onGreen === undefined ? '' : `${Math.round(100 * onGreen)} % arrivals on green`,
     meanDelayS === undefined ? '' : `mean delay ${meanDelayS.toFixed(0)} s`,
-    mean === undefined ? 'no green' : greensText(greens.length, mean),
+    mean === undefined ? 'no green' : formatGreens(greens.length, mean),
   ]
     .filter((text) => text !== '')
     .join(' · ');
 };
 
-const greensText = (count: number, meanS: number): string =>
+const formatGreens = (count: number, meanS: number): string =>
   count === 1
     ? `1 green of ${meanS.toFixed(0)} s`
     : `${count} greens of ${meanS.toFixed(0)} s on average`;
 
-interface Drawn {
+interface ChartProps {
   readonly measures: ApproachMeasures;
   readonly x: (ms: number) => number;
 }
@@ -101,15 +101,15 @@ interface Drawn {
  * The coordination diagram. The vertical axis is the time in cycle, the green interval is a shaded
  * area, and each arrival is a dot.
  */
-const Cycles = ({ measures: { cycles, arrivals }, x }: Drawn) => {
+const Cycles = ({ measures: { cycles, arrivals }, x }: ChartProps) => {
   const lengths = cycles.map(({ fromMs, toMs }) => toMs - fromMs).sort((a, b) => a - b);
-  const highestMs =
-    1.1 * Math.max(10_000, lengths[Math.floor(SHOWN_QUANTILE * lengths.length)] ?? 0);
-  const foot = FRAME.top + CYCLES_PX;
-  const y = (ms: number) => foot - (Math.min(ms, highestMs) / highestMs) * CYCLES_PX;
+  const axisMaxMs =
+    1.1 * Math.max(10_000, lengths[Math.floor(CLIP_QUANTILE * lengths.length)] ?? 0);
+  const baseline = FRAME.top + CYCLES_PX;
+  const y = (ms: number) => baseline - (Math.min(ms, axisMaxMs) / axisMaxMs) * CYCLES_PX;
   return (
     <g>
-      <Scale top={FRAME.top} bottom={foot} most={highestMs / 1000} />
+      <AxisLabels top={FRAME.top} bottom={baseline} maxS={axisMaxMs / 1000} />
       {cycles.map(({ fromMs, greenMs, toMs }) =>
         greenMs === undefined ? null : (
           <rect
@@ -136,21 +136,21 @@ const Cycles = ({ measures: { cycles, arrivals }, x }: Drawn) => {
 };
 
 /** The split monitor: a bar chart of the duration of each green. */
-const Greens = ({ measures: { greens }, x, top }: Drawn & { top: number }) => (
+const Greens = ({ measures: { greens }, x, top }: ChartProps & { top: number }) => (
   <Bars
     x={x}
     top={top}
     title="green duration"
     name="length"
-    bars={greens.map(({ endedBy, ...one }) => ({
-      ...one,
+    bars={greens.map(({ endedBy, ...green }) => ({
+      ...green,
       kind: endedBy,
-      seconds: (one.toMs - one.fromMs) / 1000,
+      seconds: (green.toMs - green.fromMs) / 1000,
     }))}
   />
 );
 
-const Delays = ({ measures: { delays }, x, top }: Drawn & { top: number }) => (
+const Delays = ({ measures: { delays }, x, top }: ChartProps & { top: number }) => (
   <Bars
     x={x}
     top={top}
@@ -164,31 +164,31 @@ const Delays = ({ measures: { delays }, x, top }: Drawn & { top: number }) => (
   />
 );
 
-interface BarsProps extends Pick<Drawn, 'x'> {
+interface BarsProps extends Pick<ChartProps, 'x'> {
   readonly title: string;
   readonly name: string;
   readonly top: number;
-  readonly bars: readonly (Span & {
+  readonly bars: readonly (TimeRange & {
     readonly seconds: number;
     readonly kind?: string | undefined;
   })[];
 }
 
 const Bars = ({ title, name, top, bars, x }: BarsProps) => {
-  const most = Math.max(SECONDS_SHOWN_MIN, ...bars.map(({ seconds }) => seconds));
-  const foot = top + BARS_PX;
+  const maxS = Math.max(MIN_AXIS_RANGE_S, ...bars.map(({ seconds }) => seconds));
+  const baseline = top + BARS_PX;
   const left = (ms: number) => Math.max(FRAME.left, x(ms));
   return (
     <g>
-      <Scale top={top} most={most} bottom={foot} />
+      <AxisLabels top={top} maxS={maxS} bottom={baseline} />
       {bars.map(({ fromMs, toMs, seconds, kind }) => (
         <rect
           key={fromMs}
           class={kind ? `${name} ${kind}` : name}
           x={left(fromMs)}
           width={Math.max(1, x(toMs) - left(fromMs) - 1)}
-          y={foot - (seconds / most) * BARS_PX}
-          height={(seconds / most) * BARS_PX}
+          y={baseline - (seconds / maxS) * BARS_PX}
+          height={(seconds / maxS) * BARS_PX}
         >
           <title>{`${seconds.toFixed(0)} s`}</title>
         </rect>
@@ -201,10 +201,10 @@ const Bars = ({ title, name, top, bars, x }: BarsProps) => {
 };
 
 /** Labels the vertical axis with zero and its maximum in seconds. */
-const Scale = ({ top, bottom, most }: { top: number; bottom: number; most: number }) => (
+const AxisLabels = ({ top, bottom, maxS }: { top: number; bottom: number; maxS: number }) => (
   <>
     <text x={FRAME.left - 5} y={top + 8} text-anchor="end">
-      {Math.round(most)} s
+      {Math.round(maxS)} s
     </text>
     <text x={FRAME.left - 5} y={bottom} text-anchor="end">
       0

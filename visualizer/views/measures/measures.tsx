@@ -5,36 +5,36 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { greensOf, type Span, shownStrip } from '../../../simulation/traffic/lamp-strip.ts';
-import { CountChoice } from '../../elements/count-choice.tsx';
-import { placeOf } from '../../model/district-view.ts';
-import { measuresOf } from '../../model/measures/approach-measures.ts';
-import { approachesOf } from '../../model/measures/approaches.ts';
-import { GreenEnds, reasonOf } from '../../model/measures/green-ends.ts';
-import { Passages } from '../../model/measures/passages.ts';
-import type { Moment, PaneProps } from '../../view-model/view-model.ts';
+import { findGreenPeriods, type TimeRange, buildShownStrip } from '../../../simulation/traffic/lamp-strip.ts';
+import { CountSelector } from '../../elements/count-choice.tsx';
+import { formatIntersection } from '../../model/district-view.ts';
+import { computeApproachMeasures } from '../../model/measures/approach-measures.ts';
+import { findApproaches } from '../../model/measures/approaches.ts';
+import { GreenEndReader, findEndReason } from '../../model/measures/green-ends.ts';
+import { PassageReader } from '../../model/measures/passages.ts';
+import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
 import { LampRecording } from '../time-space/lamp-recording.ts';
 import { ApproachCard } from './approach-card.tsx';
 import './measures.css';
 
 const MINUTES = [5, 15, 60] as const;
 /** Refresh interval of the charts, which matches the interval of traffic reports. */
-const STEP_MS = 1000;
+const REFRESH_INTERVAL_MS = 1000;
 /** An event log may timestamp the termination reason up to this long before the green ends. */
-const LOGGED_MS = 1000;
+const REASON_TOLERANCE_MS = 1000;
 
 export const MeasuresPane = ({ model }: PaneProps) => {
-  const moment = model.slow.value;
+  const playback = model.throttledFrame.value;
   const [minutes, setMinutes] = useState<number>(MINUTES[1]);
-  if (!moment) return <p class="empty">No data yet.</p>;
-  const { streets } = moment.district;
-  const { intersection: chosen } = model.selection.value;
+  if (!playback) return <p class="empty">No data yet.</p>;
+  const { streets } = playback.district;
+  const { intersection: selectedId } = model.selection.value;
   const intersection =
-    streets.intersections.find(({ id }) => id === chosen) ?? streets.intersections[0];
+    streets.intersections.find(({ id }) => id === selectedId) ?? streets.intersections[0];
   if (!intersection) return <p class="empty">This district has no intersections.</p>;
-  const choose = (id: string) => {
-    const wanted = streets.intersections.find((one) => one.id === id);
-    const [node] = wanted ? nodesOf(wanted) : [];
+  const selectIntersection = (id: string) => {
+    const selected = streets.intersections.find((candidate) => candidate.id === id);
+    const [node] = selected ? nodesOf(selected) : [];
     model.selection.value = { intersection: id, ...(node !== undefined && { node }) };
   };
   return (
@@ -44,74 +44,74 @@ export const MeasuresPane = ({ model }: PaneProps) => {
           <span class="unseen">Intersection</span>
           <select
             value={intersection.id}
-            onChange={({ currentTarget }) => choose(currentTarget.value)}
+            onChange={({ currentTarget }) => selectIntersection(currentTarget.value)}
           >
             {streets.intersections.map(({ id }) => (
               <option key={id} value={id}>
-                {placeOf(streets, id)}
+                {formatIntersection(streets, id)}
               </option>
             ))}
           </select>
         </label>
-        <CountChoice
+        <CountSelector
           label="Time range"
           unit="min"
           counts={MINUTES}
-          chosen={minutes}
-          choose={setMinutes}
+          selected={minutes}
+          onSelect={setMinutes}
         />
       </header>
-      <Approaches model={model} moment={moment} intersection={intersection} minutes={minutes} />
+      <Approaches model={model} playback={playback} intersection={intersection} minutes={minutes} />
     </section>
   );
 };
 
 interface ApproachesProps extends PaneProps {
-  readonly moment: Moment;
+  readonly playback: PlaybackFrame;
   readonly intersection: Intersection;
   readonly minutes: number;
 }
 
-const Approaches = ({ model, moment, intersection, minutes }: ApproachesProps) => {
+const Approaches = ({ model, playback, intersection, minutes }: ApproachesProps) => {
   const recording = useRef(new LampRecording());
-  const passages = useRef(new Passages());
-  const greenEnds = useRef(new GreenEnds());
-  const { district, history } = moment;
+  const passages = useRef(new PassageReader());
+  const greenEnds = useRef(new GreenEndReader());
+  const { district, history } = playback;
   const { streets, traffic } = district;
   const { logged } = model.source;
   const roads = traffic?.roads;
   const approaches = useMemo(
-    () => approachesOf(streets, roads, intersection),
+    () => findApproaches(streets, roads, intersection),
     [streets, roads, intersection],
   );
-  const toMs = Math.floor(moment.t / STEP_MS) * STEP_MS;
-  const span: Span = {
+  const toMs = Math.floor(playback.t / REFRESH_INTERVAL_MS) * REFRESH_INTERVAL_MS;
+  const span: TimeRange = {
     fromMs: Math.max(history.firstMs, toMs - minutes * 60_000),
     toMs: Math.min(toMs, history.lastMs),
   };
-  const measured = useMemo(() => {
+  const cards = useMemo(() => {
     const changes = recording.current.read(history, span).get(intersection.id) ?? [];
-    const passed = passages.current.read(history, approaches, span);
-    const reported = greenEnds.current.read(history, intersection, span);
+    const passagesByApproach = passages.current.read(history, approaches, span);
+    const reportedEnds = greenEnds.current.read(history, intersection, span);
     return approaches.map((approach, k) => {
       const log = logged?.get(intersection.id)?.get(approach.groups[0] ?? '');
-      const whyEnded = (ms: number) =>
-        log ? reasonOf(log.ends, ms - LOGGED_MS) : reasonOf(reported, ms);
-      const greens = greensOf(shownStrip(changes, approach.groups, span)).map((green) => ({
+      const endReasonAt = (ms: number) =>
+        log ? findEndReason(log.ends, ms - REASON_TOLERANCE_MS) : findEndReason(reportedEnds, ms);
+      const greens = findGreenPeriods(buildShownStrip(changes, approach.groups, span)).map((green) => ({
         ...green,
-        endedBy: green.toMs < span.toMs ? whyEnded(green.toMs) : undefined,
+        endedBy: green.toMs < span.toMs ? endReasonAt(green.toMs) : undefined,
       }));
-      const arrived = (log?.arrivals ?? [])
+      const loggedArrivals = (log?.arrivals ?? [])
         .filter((ms) => ms >= span.fromMs && ms <= span.toMs)
         .map((arrivalMs) => ({ arrivalMs, leftMs: undefined }));
-      return { approach, measures: measuresOf(greens, [...(passed[k] ?? []), ...arrived], span) };
+      return { approach, measures: computeApproachMeasures(greens, [...(passagesByApproach[k] ?? []), ...loggedArrivals], span) };
     });
   }, [history, approaches, span.fromMs, span.toMs]);
-  const hasArrivals = measured.some(({ measures }) => measures.arrivals.length > 0);
-  const isSilent = measured.every(({ measures }) => measures.greens.length === 0);
+  const hasArrivals = cards.some(({ measures }) => measures.arrivals.length > 0);
+  const hasNoGreens = cards.every(({ measures }) => measures.greens.length === 0);
   return (
     <>
-      {isSilent && (
+      {hasNoGreens && (
         <p class="warn">No green was reported for this intersection in this time range.</p>
       )}
       {!roads && !logged && (
@@ -128,8 +128,8 @@ const Approaches = ({ model, moment, intersection, minutes }: ApproachesProps) =
       )}
       <Legend hasTraffic={roads !== undefined || hasArrivals} />
       <div class="approaches">
-        {measured.map((one) => (
-          <ApproachCard key={one.approach.name} {...one} model={model} span={span} />
+        {cards.map((card) => (
+          <ApproachCard key={card.approach.name} {...card} model={model} span={span} />
         ))}
       </div>
     </>
@@ -137,7 +137,7 @@ const Approaches = ({ model, moment, intersection, minutes }: ApproachesProps) =
 };
 
 /** Legend labels for the reasons why a green ended. */
-const REASONS = {
+const END_REASON_LABELS = {
   gapOut: 'gap-out (no more vehicles)',
   maxOut: 'max-out (maximum green reached)',
   forceOff: 'force-off (by a plan, a call or competing demand)',
@@ -158,7 +158,7 @@ const Legend = ({ hasTraffic }: { hasTraffic: boolean }) => (
     <span>
       <i class="green" /> green, by time since the previous green ended
     </span>
-    {Object.entries(REASONS).map(([reason, text]) => (
+    {Object.entries(END_REASON_LABELS).map(([reason, text]) => (
       <span key={reason}>
         <i class={reason} /> {text}
       </span>

@@ -2,32 +2,32 @@
  * Draws one message in the sequence diagram: its type at the sender, and an arrow to each receiver.
  */
 import type { Exchange } from './exchange.ts';
-import { heardKey, type Rows } from './rows.ts';
+import { deliveryKey, type Rows } from './rows.ts';
 import type { Frame } from './sequence.tsx';
 
 interface Props {
   readonly exchange: Exchange;
   readonly rows: Rows;
   readonly frame: Frame;
-  readonly isChosen: boolean;
-  readonly isOfChain: boolean;
+  readonly isSelected: boolean;
+  readonly isInChain: boolean;
 }
 
 /** Vertical drop of the line for a lost message. */
-const LOST_PX = 14;
+const LOST_DROP_PX = 14;
 const CROSS_PX = 4.5;
 
-export const Arrow = ({ exchange, rows, frame, isChosen, isOfChain }: Props) => {
-  const { key, type, from, taken, repeated, missed, isOver } = exchange;
-  const y = rows.said.get(key) ?? 0;
+export const Arrow = ({ exchange, rows, frame, isSelected, isInChain }: Props) => {
+  const { key, type, from, deliveries, repeated, missed, isOver } = exchange;
+  const y = rows.sendY.get(key) ?? 0;
   const x = frame.x(from);
-  const again = new Set(repeated.map(({ node }) => node));
+  const duplicateReceivers = new Set(repeated.map(({ node }) => node));
   const classes = ['message', `of-${type.slice(0, type.indexOf('.'))}`];
-  if (isChosen) classes.push('chosen');
-  if (isOfChain) classes.push('of-chain');
-  const lines = taken.map(({ node }) => ({
+  if (isSelected) classes.push('chosen');
+  if (isInChain) classes.push('of-chain');
+  const lines = deliveries.map(({ node }) => ({
     node,
-    to: { x: frame.x(node), y: rows.heard.get(heardKey(key, node)) ?? y },
+    to: { x: frame.x(node), y: rows.receiveY.get(deliveryKey(key, node)) ?? y },
   }));
   return (
     <g class={classes.join(' ')} data-key={key}>
@@ -40,15 +40,15 @@ export const Arrow = ({ exchange, rows, frame, isChosen, isOfChain }: Props) => 
             y1={y}
             x2={to.x}
             y2={to.y}
-            marker-end={`url(#message-${again.has(node) ? 'again' : 'head'})`}
+            marker-end={`url(#message-${duplicateReceivers.has(node) ? 'again' : 'head'})`}
           />
         </g>
       ))}
       {missed.map((node) => (
-        <Lost
+        <UndeliveredLine
           key={node}
           from={{ x, y }}
-          to={{ x: frame.x(node), y: y + LOST_PX }}
+          to={{ x: frame.x(node), y: y + LOST_DROP_PX }}
           isOver={isOver}
         />
       ))}
@@ -70,10 +70,10 @@ interface Point {
  * The line is dotted while the message may still arrive, and ends in a cross once it counts as
  * lost.
  */
-const Lost = ({ from, to, isOver }: { from: Point; to: Point; isOver: boolean }) => {
-  const at = { x: from.x + (to.x - from.x) * 0.68, y: from.y + (to.y - from.y) * 0.68 };
-  if (!isOver) return <line class="under-way" x1={from.x} y1={from.y} x2={at.x} y2={at.y} />;
-  const { x, y } = at;
+const UndeliveredLine = ({ from, to, isOver }: { from: Point; to: Point; isOver: boolean }) => {
+  const end = { x: from.x + (to.x - from.x) * 0.68, y: from.y + (to.y - from.y) * 0.68 };
+  if (!isOver) return <line class="under-way" x1={from.x} y1={from.y} x2={end.x} y2={end.y} />;
+  const { x, y } = end;
   const cross = `M${x - CROSS_PX} ${y - CROSS_PX}l${2 * CROSS_PX} ${2 * CROSS_PX}m0 ${-2 * CROSS_PX}l${-2 * CROSS_PX} ${2 * CROSS_PX}`;
   return (
     <g class="lost">

@@ -1,24 +1,24 @@
 /** Follows causal chains of messages across nodes. */
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { keyOf } from './exchange.ts';
+import { messageKeyOf } from './exchange.ts';
 
 /** Maximum number of messages to follow in one causal chain. */
-const LINKS_MAX = 2000;
+const MAX_CHAIN_SIZE = 2000;
 
 /** Maps the key of each message to the keys of the messages that it caused. */
-export const effectsOf = (lines: readonly JournalLine[]): ReadonlyMap<string, string[]> => {
+export const indexEffects = (lines: readonly JournalLine[]): ReadonlyMap<string, string[]> => {
   const effects = new Map<string, string[]>();
   for (const line of lines) {
     if (line.kind !== 'said' || line.cause === undefined) continue;
-    const known = effects.get(line.cause);
-    if (known) known.push(keyOf(line));
-    else effects.set(line.cause, [keyOf(line)]);
+    const existing = effects.get(line.cause);
+    if (existing) existing.push(messageKeyOf(line));
+    else effects.set(line.cause, [messageKeyOf(line)]);
   }
   return effects;
 };
 
 /** Returns the keys of a message and of all its transitive causes and effects. */
-export const chainOf = (
+export const findCausalChain = (
   key: string,
   causes: ReadonlyMap<string, string | undefined>,
   effects: ReadonlyMap<string, readonly string[]>,
@@ -28,12 +28,12 @@ export const chainOf = (
     if (chain.has(cause)) break;
     chain.add(cause);
   }
-  const waiting = [key];
-  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+  const pending = [key];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     for (const effect of effects.get(next) ?? []) {
-      if (chain.has(effect) || chain.size >= LINKS_MAX) continue;
+      if (chain.has(effect) || chain.size >= MAX_CHAIN_SIZE) continue;
       chain.add(effect);
-      waiting.push(effect);
+      pending.push(effect);
     }
   }
   return chain;
@@ -42,5 +42,5 @@ export const chainOf = (
 export type Effect = Extract<JournalLine, { kind: 'said' | 'fact' | 'state' }>;
 
 /** Returns the journal lines that a message caused directly, in journal order. */
-export const cameOf = (key: string, lines: readonly JournalLine[]): Effect[] =>
+export const findDirectEffects = (key: string, lines: readonly JournalLine[]): Effect[] =>
   lines.filter((line): line is Effect => 'cause' in line && line.cause === key);

@@ -1,30 +1,30 @@
 /** The detail panel for the selected message: sender, receivers, cause, effects and contents. */
 import { useEffect, useState } from 'preact/hooks';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { timeText } from '../../view-model/format.ts';
-import type { Moment, ViewModel } from '../../view-model/view-model.ts';
-import { valueText } from '../statecharts/implementation-names.ts';
-import { cameOf, type Effect } from './chain.ts';
-import { type Exchange, exchangesOf } from './exchange.ts';
+import { formatTimestamp } from '../../view-model/format.ts';
+import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
+import { formatStateValue } from '../statecharts/implementation-names.ts';
+import { findDirectEffects, type Effect } from './chain.ts';
+import { type Exchange, collectExchanges } from './exchange.ts';
 
 /** Time window after a message in which to search for its effects. It allows for a slow disk. */
-const AFTER_MS = 5_000;
+const LOOKAHEAD_MS = 5_000;
 /** Time window before the displayed time in which to search for the selected message. */
-const BEFORE_MS = 60_000;
-const LINES_MAX = 30_000;
-const EFFECTS_MAX = 80;
+const LOOKBACK_MS = 60_000;
+const MAX_LINES = 30_000;
+const MAX_EFFECTS_PER_NODE = 80;
 
 interface Props {
   readonly model: ViewModel;
-  readonly moment: Moment;
+  readonly playback: PlaybackFrame;
   readonly exchange: Exchange;
-  readonly choose: (key: string | undefined) => void;
+  readonly onSelect: (key: string | undefined) => void;
 }
 
-export const Details = ({ model, moment, exchange, choose }: Props) => {
-  const { key, type, from, to, saidMs, bytes, taken, repeated, missed, isOver, cause } = exchange;
-  const { history } = moment;
-  const lines = history.between(saidMs - 1, saidMs + AFTER_MS, LINES_MAX);
+export const MessageDetails = ({ model, playback, exchange, onSelect }: Props) => {
+  const { key, type, from, to, sentAtMs, bytes, deliveries, repeated, missed, isOver, cause } = exchange;
+  const { history } = playback;
+  const lines = history.between(sentAtMs - 1, sentAtMs + LOOKAHEAD_MS, MAX_LINES);
   return (
     <div class="message-details" data-message={key}>
       <section aria-label="Message">
@@ -33,8 +33,8 @@ export const Details = ({ model, moment, exchange, choose }: Props) => {
           <b>{from}</b> → <b>{to}</b> <span class="faint">{bytes} bytes</span>
         </p>
         <p>
-          <button type="button" class="plain" onClick={() => model.pause(saidMs)}>
-            <time>{timeText(saidMs)}</time>
+          <button type="button" class="plain" onClick={() => model.pause(sentAtMs)}>
+            <time>{formatTimestamp(sentAtMs)}</time>
           </button>
         </p>
         <Arrivals exchange={exchange} />
@@ -46,23 +46,23 @@ export const Details = ({ model, moment, exchange, choose }: Props) => {
             {isOver ? '✕ Not received by' : 'In transit to'} {missed.join(', ')}.
           </p>
         )}
-        {taken.length === 0 && missed.length === 0 && (
+        {deliveries.length === 0 && missed.length === 0 && (
           <p class="faint">No node has received this message.</p>
         )}
       </section>
-      {exchange.isTold && (
+      {exchange.hasSendLine && (
         <>
           <section aria-label="Cause">
             <h2>Caused by</h2>
             <Cause
               cause={cause}
-              choose={choose}
-              lines={history.between(saidMs - AFTER_MS, saidMs, LINES_MAX)}
+              onSelect={onSelect}
+              lines={history.between(sentAtMs - LOOKAHEAD_MS, sentAtMs, MAX_LINES)}
             />
           </section>
           <section aria-label="Effects">
             <h2>Effects</h2>
-            <Effects choose={choose} saidMs={saidMs} effects={cameOf(key, lines)} />
+            <Effects onSelect={onSelect} sentAtMs={sentAtMs} effects={findDirectEffects(key, lines)} />
           </section>
         </>
       )}
@@ -71,11 +71,11 @@ export const Details = ({ model, moment, exchange, choose }: Props) => {
   );
 };
 
-const Arrivals = ({ exchange: { taken, saidMs } }: { exchange: Exchange }) => (
+const Arrivals = ({ exchange: { deliveries, sentAtMs } }: { exchange: Exchange }) => (
   <ul class="arrivals">
-    {taken.map(({ node, atMs }) => (
+    {deliveries.map(({ node, atMs }) => (
       <li key={node}>
-        {node} <span class="faint">+{Math.max(0, atMs - saidMs)} ms</span>
+        {node} <span class="faint">+{Math.max(0, atMs - sentAtMs)} ms</span>
       </li>
     ))}
   </ul>
@@ -83,17 +83,17 @@ const Arrivals = ({ exchange: { taken, saidMs } }: { exchange: Exchange }) => (
 
 interface CauseProps {
   readonly cause: string | undefined;
-  readonly choose: (key: string) => void;
+  readonly onSelect: (key: string) => void;
   readonly lines: readonly JournalLine[];
 }
 
-const Cause = ({ cause, choose, lines }: CauseProps) => {
+const Cause = ({ cause, onSelect, lines }: CauseProps) => {
   if (cause === undefined) return <p class="faint">A timer, an input or an operator.</p>;
-  const said = lines.find((line) => line.kind === 'said' && `${line.node} ${line.id}` === cause);
-  const text = said?.kind === 'said' ? said.type : 'a message';
+  const sendLine = lines.find((line) => line.kind === 'said' && `${line.node} ${line.id}` === cause);
+  const text = sendLine?.kind === 'said' ? sendLine.type : 'a message';
   return (
     <p>
-      <button type="button" class="plain link" onClick={() => choose(cause)}>
+      <button type="button" class="plain link" onClick={() => onSelect(cause)}>
         {text} from {cause.split(' ')[0]}
       </button>
     </p>
@@ -102,11 +102,11 @@ const Cause = ({ cause, choose, lines }: CauseProps) => {
 
 interface EffectsProps {
   readonly effects: readonly Effect[];
-  readonly saidMs: number;
-  readonly choose: (key: string) => void;
+  readonly sentAtMs: number;
+  readonly onSelect: (key: string) => void;
 }
 
-const Effects = ({ effects, saidMs, choose }: EffectsProps) => {
+const Effects = ({ effects, sentAtMs, onSelect }: EffectsProps) => {
   if (effects.length === 0) return <p class="faint">None in this journal.</p>;
   const nodes = [...new Set(effects.map(({ node }) => node))];
   return (
@@ -117,11 +117,11 @@ const Effects = ({ effects, saidMs, choose }: EffectsProps) => {
           <ul>
             {effects
               .filter((effect) => effect.node === node)
-              .slice(0, EFFECTS_MAX)
+              .slice(0, MAX_EFFECTS_PER_NODE)
               .map((effect, k) => (
                 <li key={k}>
-                  <span class="faint">+{Math.max(0, effect.t - saidMs)} ms</span>{' '}
-                  <EffectText effect={effect} choose={choose} />
+                  <span class="faint">+{Math.max(0, effect.t - sentAtMs)} ms</span>{' '}
+                  <EffectText effect={effect} onSelect={onSelect} />
                 </li>
               ))}
           </ul>
@@ -131,13 +131,13 @@ const Effects = ({ effects, saidMs, choose }: EffectsProps) => {
   );
 };
 
-const EffectText = ({ effect, choose }: { effect: Effect; choose: (key: string) => void }) => {
+const EffectText = ({ effect, onSelect }: { effect: Effect; onSelect: (key: string) => void }) => {
   if (effect.kind === 'said') {
     return (
       <button
         type="button"
         class="plain link"
-        onClick={() => choose(`${effect.node} ${effect.id}`)}
+        onClick={() => onSelect(`${effect.node} ${effect.id}`)}
       >
         sends {effect.type} to {effect.peer}
       </button>
@@ -147,7 +147,7 @@ const EffectText = ({ effect, choose }: { effect: Effect; choose: (key: string) 
     return <span title={JSON.stringify(effect.event)}>{effect.event.type}</span>;
   return (
     <span>
-      {effect.machine} enters <code>{valueText(effect.value)}</code>
+      {effect.machine} enters <code>{formatStateValue(effect.value)}</code>
     </span>
   );
 };
@@ -158,23 +158,23 @@ const EffectText = ({ effect, choose }: { effect: Effect; choose: (key: string) 
  */
 const Contents = ({ model, exchange }: { model: ViewModel; exchange: Exchange }) => {
   const { key, type, from, contents } = exchange;
-  const [found, setFound] = useState<unknown>();
-  const [isAsked, setAsked] = useState(false);
+  const [fetched, setFetched] = useState<unknown>();
+  const [hasFetched, setHasFetched] = useState(false);
   useEffect(() => {
     if (contents !== undefined) return;
-    void model.source.contentsOf?.(key).then((told) => {
-      setFound(told);
-      setAsked(true);
+    void model.source.contentsOf?.(key).then((result) => {
+      setFetched(result);
+      setHasFetched(true);
     });
   }, [model, key, contents]);
   const [incarnation, counter] = (key.split(' ')[1] ?? '').split('.').map(Number);
-  const payload = contents ?? found;
+  const payload = contents ?? fetched;
   const envelope = { type, sender_id: from, incarnation, counter, payload };
   return (
     <section aria-label="JSON">
       <h2>JSON</h2>
       <pre>{JSON.stringify(envelope, null, 2)}</pre>
-      {payload === undefined && isAsked && (
+      {payload === undefined && hasFetched && (
         <p class="faint">The contents of this message are no longer available.</p>
       )}
       {payload === undefined && !model.source.contentsOf && (
@@ -188,13 +188,13 @@ const Contents = ({ model, exchange }: { model: ViewModel; exchange: Exchange })
  * Finds a message by key, even if it is not in the diagram or was sent after the displayed time.
  * The latter happens when the user selects a later effect of another message.
  */
-export const exchangeNamed = (key: string, moment: Moment): Exchange | undefined => {
-  const { history, t } = moment;
-  const lines = history.between(t - BEFORE_MS, t + AFTER_MS, LINES_MAX);
-  const about = lines.filter(
+export const findExchange = (key: string, playback: PlaybackFrame): Exchange | undefined => {
+  const { history, t } = playback;
+  const lines = history.between(t - LOOKBACK_MS, t + LOOKAHEAD_MS, MAX_LINES);
+  const relevantLines = lines.filter(
     (line) =>
       !('id' in line) || `${line.kind === 'said' ? line.node : line.peer} ${line.id}` === key,
   );
   const district = history.at((lines[0]?.t ?? t) - 1);
-  return exchangesOf({ district, lines: about, untilMs: t, wants: () => true })[0];
+  return collectExchanges({ district, lines: relevantLines, untilMs: t, includesType: () => true })[0];
 };

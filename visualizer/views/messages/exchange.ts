@@ -5,13 +5,13 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
-import { type Presence, presenceOf } from './presence.ts';
+import { type PresenceTracker, createPresenceTracker } from './presence.ts';
 
 /**
  * A message that has not arrived within this time is displayed as lost, although a delayed message
  * may still arrive later.
  */
-export const LOST_MS = 1000;
+export const LOSS_TIMEOUT_MS = 1000;
 
 export interface Arrival {
   readonly node: string;
@@ -25,13 +25,13 @@ export interface Exchange {
   readonly from: string;
   /** The destination: `all`, a peer's id, or an address if the peer was unknown. */
   readonly to: string;
-  readonly saidMs: number;
+  readonly sentAtMs: number;
   /** True if the sender's journal records the message, false if only receivers' journals do. */
-  readonly isTold: boolean;
+  readonly hasSendLine: boolean;
   readonly bytes: number;
   readonly cause: string | undefined;
   readonly contents: object | undefined;
-  readonly taken: readonly Arrival[];
+  readonly deliveries: readonly Arrival[];
   /** Duplicate deliveries, which the receivers dropped. */
   readonly repeated: readonly Arrival[];
   /** The expected receivers that had not received the message by the last journal line. */
@@ -40,116 +40,116 @@ export interface Exchange {
   readonly isOver: boolean;
 }
 
-interface Growing extends Omit<Exchange, 'missed' | 'isOver'> {
+interface PartialExchange extends Omit<Exchange, 'missed' | 'isOver'> {
   to: string;
-  saidMs: number;
-  readonly taken: Arrival[];
+  sentAtMs: number;
+  readonly deliveries: Arrival[];
   readonly repeated: Arrival[];
   /** The nodes that are expected to receive the message. */
-  readonly wanted: Set<string>;
+  readonly expected: Set<string>;
 }
 
-type Carried = Extract<JournalLine, { kind: 'said' | 'heard' | 'repeated' }>;
+type MessageLine = Extract<JournalLine, { kind: 'said' | 'heard' | 'repeated' }>;
 
-const isCarried = (line: JournalLine): line is Carried =>
+const isMessageLine = (line: JournalLine): line is MessageLine =>
   line.kind === 'said' || line.kind === 'heard' || line.kind === 'repeated';
 
 /** Returns the key of the message that a journal line refers to. */
-export const keyOf = ({ kind, node, peer, id }: Carried): string =>
+export const messageKeyOf = ({ kind, node, peer, id }: MessageLine): string =>
   kind === 'said' ? `${node} ${id}` : `${peer} ${id}`;
 
-export interface Reading {
+export interface ExchangeQuery {
   /** The state of the district before the first line. */
   readonly district: DistrictView;
   readonly lines: readonly JournalLine[];
   /** The time of the last line. Messages sent shortly before this time may still arrive. */
   readonly untilMs: number;
-  readonly wants: (type: string) => boolean;
+  readonly includesType: (type: string) => boolean;
 }
 
 /** Returns the messages of the requested types in a range of journal lines, in send order. */
-export const exchangesOf = ({ district, lines, untilMs, wants }: Reading): Exchange[] => {
-  const growing = new Map<string, Growing>();
-  const presence = presenceOf(district);
+export const collectExchanges = ({ district, lines, untilMs, includesType }: ExchangeQuery): Exchange[] => {
+  const partials = new Map<string, PartialExchange>();
+  const presence = createPresenceTracker(district);
   for (const line of lines) {
-    if (!isCarried(line)) presence.see(line);
+    if (!isMessageLine(line)) presence.observe(line);
     // Journals written by earlier versions have no message ids.
-    else if (line.id !== undefined && wants(line.type)) grow(growing, line, presence);
+    else if (line.id !== undefined && includesType(line.type)) addLine(partials, line, presence);
   }
   // Drop messages that have no send line even though the sender is in this journal: they were sent
   // before the first line of the range.
-  const known = [...growing.values()].filter(
-    ({ isTold, from }) => isTold || !presence.keepsJournal(from),
+  const inRange = [...partials.values()].filter(
+    ({ hasSendLine, from }) => hasSendLine || !presence.hasJournal(from),
   );
-  return known.map(({ wanted, ...rest }) => {
-    const had = new Set(rest.taken.map(({ node }) => node));
-    const missed = [...wanted].filter((node) => !had.has(node));
-    return { ...rest, missed, isOver: untilMs - rest.saidMs > LOST_MS };
+  return inRange.map(({ expected, ...rest }) => {
+    const receivers = new Set(rest.deliveries.map(({ node }) => node));
+    const missed = [...expected].filter((node) => !receivers.has(node));
+    return { ...rest, missed, isOver: untilMs - rest.sentAtMs > LOSS_TIMEOUT_MS };
   });
 };
 
-const grow = (growing: Map<string, Growing>, line: Carried, presence: Presence): void => {
-  const key = keyOf(line);
-  const known = growing.get(key);
+const addLine = (partials: Map<string, PartialExchange>, line: MessageLine, presence: PresenceTracker): void => {
+  const key = messageKeyOf(line);
+  const existing = partials.get(key);
   if (line.kind !== 'said') {
-    const found = known ?? begun(line);
-    growing.set(key, found);
-    (line.kind === 'heard' ? found.taken : found.repeated).push({ node: line.node, atMs: line.t });
+    const partial = existing ?? createFromReceiveLine(line);
+    partials.set(key, partial);
+    (line.kind === 'heard' ? partial.deliveries : partial.repeated).push({ node: line.node, atMs: line.t });
     return;
   }
-  const wanted = presence.hearersOf(line);
-  if (known?.isTold) {
+  const expected = presence.expectedReceiversOf(line);
+  if (existing?.hasSendLine) {
     // A message too large for a datagram is sent to each peer separately, with the same id.
-    known.to = known.to === line.peer ? known.to : 'several';
-    for (const node of wanted) known.wanted.add(node);
+    existing.to = existing.to === line.peer ? existing.to : 'several';
+    for (const node of expected) existing.expected.add(node);
     return;
   }
   // Each node's journal uses its own pipe, so a receiver's line may precede the sender's.
-  const { taken, repeated } = known ?? begun(line);
-  const { type, node: from, peer: to, t: saidMs, bytes, cause, contents } = line;
-  growing.set(key, {
+  const { deliveries, repeated } = existing ?? createFromReceiveLine(line);
+  const { type, node: from, peer: to, t: sentAtMs, bytes, cause, contents } = line;
+  partials.set(key, {
     key,
     type,
     from,
     to,
-    saidMs,
-    isTold: true,
+    sentAtMs,
+    hasSendLine: true,
     bytes,
     cause,
     contents,
-    taken,
+    deliveries,
     repeated,
-    wanted: new Set(wanted),
+    expected: new Set(expected),
   });
 };
 
 /** Creates the record for a message that so far appears only in a receiver's journal. */
-const begun = (line: Carried): Growing => {
-  const { type, peer: from, node: to, t: saidMs, bytes } = line;
+const createFromReceiveLine = (line: MessageLine): PartialExchange => {
+  const { type, peer: from, node: to, t: sentAtMs, bytes } = line;
   return {
-    key: keyOf(line),
+    key: messageKeyOf(line),
     type,
     from,
     to,
-    saidMs,
+    sentAtMs,
     bytes,
     cause: undefined,
     contents: undefined,
-    isTold: false,
-    taken: [],
+    hasSendLine: false,
+    deliveries: [],
     repeated: [],
-    wanted: new Set(),
+    expected: new Set(),
   };
 };
 
 /**
  * Counts the sent messages by type. Counts received messages if the senders' journals are absent.
  */
-export const countsOf = (lines: readonly JournalLine[]): ReadonlyMap<string, number> => {
+export const countMessagesByType = (lines: readonly JournalLine[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();
-  const isWatched = lines.some(({ kind }) => kind === 'said');
+  const hasSendLines = lines.some(({ kind }) => kind === 'said');
   for (const line of lines) {
-    if (line.kind !== (isWatched ? 'said' : 'heard')) continue;
+    if (line.kind !== (hasSendLines ? 'said' : 'heard')) continue;
     counts.set(line.type, (counts.get(line.type) ?? 0) + 1);
   }
   return counts;

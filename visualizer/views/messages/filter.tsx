@@ -8,15 +8,15 @@ interface Props {
   readonly routine: readonly string[];
 }
 
-export const Filter = ({ counts, hidden, routine }: Props) => {
+export const MessageFilter = ({ counts, hidden, routine }: Props) => {
   const types = [...counts.keys()].sort();
   const isHidden = (type: string) => hidden.value.has(type);
-  const turn = (type: string) => {
+  const toggle = (type: string) => {
     const next = new Set(hidden.value);
     if (!next.delete(type)) next.add(type);
     hidden.value = next;
   };
-  const only = (type: string) => {
+  const showOnly = (type: string) => {
     hidden.value = new Set([...routine, ...types].filter((other) => other !== type));
   };
   return (
@@ -48,8 +48,8 @@ export const Filter = ({ counts, hidden, routine }: Props) => {
           class="filter"
           aria-pressed={!isHidden(type)}
           title="Double-click to show only this type"
-          onClick={() => turn(type)}
-          onDblClick={() => only(type)}
+          onClick={() => toggle(type)}
+          onDblClick={() => showOnly(type)}
         >
           {type} <span class="faint">{counts.get(type)}</span>
         </button>

@@ -2,43 +2,43 @@
  * Draws a node's lifeline in the sequence diagram: solid while the node is running, and dotted
  * while it is down.
  */
-import type { Scene } from './scene.ts';
+import type { SequenceScene } from './scene.ts';
 import type { Frame } from './sequence.tsx';
 
 interface Props {
   readonly node: string;
-  readonly scene: Scene;
+  readonly scene: SequenceScene;
   readonly frame: Frame;
 }
 
 export const Lifeline = ({ node, scene, frame }: Props) => {
   const x = frame.x(node);
-  const { rows, began } = scene;
-  const turns = scene.turns.filter((turn) => turn.node === node);
-  const stretches = [
-    { fromY: 0, isRunning: began.has(node) },
-    ...turns.map(({ atMs, isThere }) => ({ fromY: rows.at(atMs), isRunning: isThere })),
+  const { rows, initiallyRunning } = scene;
+  const changes = scene.presenceChanges.filter((change) => change.node === node);
+  const segments = [
+    { fromY: 0, isRunning: initiallyRunning.has(node) },
+    ...changes.map(({ atMs, isRunning }) => ({ fromY: rows.at(atMs), isRunning })),
   ];
   return (
     <g class="lifeline" data-node={node}>
-      {stretches.map(({ fromY, isRunning }, k) => (
+      {segments.map(({ fromY, isRunning }, k) => (
         <line
           key={`${fromY} ${k}`}
           class={isRunning ? 'there' : 'gone'}
           x1={x}
           x2={x}
           y1={fromY}
-          y2={stretches[k + 1]?.fromY ?? frame.height}
+          y2={segments[k + 1]?.fromY ?? frame.height}
         />
       ))}
-      {turns.map(({ atMs, isThere }) => (
+      {changes.map(({ atMs, isRunning }) => (
         <text
-          key={`${atMs} ${isThere}`}
-          class={isThere ? 'begins' : 'ends'}
+          key={`${atMs} ${isRunning}`}
+          class={isRunning ? 'begins' : 'ends'}
           x={x}
           y={rows.at(atMs)}
         >
-          {isThere ? '● starts' : '✕ stops'}
+          {isRunning ? '● starts' : '✕ stops'}
         </text>
       ))}
       {scene.marks

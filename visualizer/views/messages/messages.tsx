@@ -6,18 +6,18 @@ import { signal } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { useSize } from '../../elements/use-size.ts';
 import { leaderOf } from '../../model/district-view.ts';
-import { timeText } from '../../view-model/format.ts';
-import type { Moment, PaneProps } from '../../view-model/view-model.ts';
-import { Details, exchangeNamed } from './details.tsx';
-import { Filter } from './filter.tsx';
-import { NodeHeads } from './node-heads.tsx';
-import { type Scene, sceneOf } from './scene.ts';
-import { frameOf, Sequence } from './sequence.tsx';
+import { formatTimestamp } from '../../view-model/format.ts';
+import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
+import { MessageDetails, findExchange } from './details.tsx';
+import { MessageFilter } from './filter.tsx';
+import { NodeHeaders } from './node-heads.tsx';
+import { type SequenceScene, buildSequenceScene } from './scene.ts';
+import { computeSequenceFrame, Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import './messages.css';
 
 /** Heartbeat and clock synchronisation messages, which outnumber all others by hundreds to one. */
-const ROUTINE: readonly string[] = [
+const ROUTINE_TYPES: readonly string[] = [
   'detector.beat',
   'detector.pulse',
   'detector.probe',
@@ -30,98 +30,98 @@ const ROUTINE: readonly string[] = [
 ];
 
 /** This state is at module level so that it persists when the user switches views. */
-const hidden = signal<ReadonlySet<string>>(new Set(ROUTINE));
-const chosen = signal<string | undefined>(undefined);
+const hidden = signal<ReadonlySet<string>>(new Set(ROUTINE_TYPES));
+const selectedKey = signal<string | undefined>(undefined);
 
 export const MessagesPane = ({ model }: PaneProps) => {
-  const moment = model.slow.value;
-  if (!moment) return <p class="empty">No data yet.</p>;
-  const key = chosen.value;
-  const scene = sceneOf(moment, {
+  const playback = model.throttledFrame.value;
+  if (!playback) return <p class="empty">No data yet.</p>;
+  const key = selectedKey.value;
+  const scene = buildSequenceScene(playback, {
     hidden: hidden.value,
-    chosen: key,
+    selectedKey: key,
     node: model.selection.value.node,
   });
   const exchange =
     key === undefined
       ? undefined
-      : (scene.exchanges.find((one) => one.key === key) ?? exchangeNamed(key, moment));
-  const choose = (next: string | undefined) => {
-    chosen.value = next;
+      : (scene.exchanges.find((candidate) => candidate.key === key) ?? findExchange(key, playback));
+  const onSelect = (next: string | undefined) => {
+    selectedKey.value = next;
   };
   return (
     <div class="messages">
       <div class="messages-main">
-        <Filter counts={scene.counts} hidden={hidden} routine={ROUTINE} />
-        <Drawn model={model} moment={moment} scene={scene} choose={choose} chosen={key} />
+        <MessageFilter counts={scene.counts} hidden={hidden} routine={ROUTINE_TYPES} />
+        <DiagramArea model={model} playback={playback} scene={scene} onSelect={onSelect} selectedKey={key} />
         <Legend />
       </div>
       {exchange && (
         <aside class="messages-side" aria-label="Selected message">
-          <button type="button" class="close" onClick={() => choose(undefined)}>
+          <button type="button" class="close" onClick={() => onSelect(undefined)}>
             Close
           </button>
-          <Details model={model} moment={moment} exchange={exchange} choose={choose} />
+          <MessageDetails model={model} playback={playback} exchange={exchange} onSelect={onSelect} />
         </aside>
       )}
     </div>
   );
 };
 
-interface DrawnProps extends PaneProps {
-  readonly moment: Moment;
-  readonly scene: Scene;
-  readonly chosen: string | undefined;
-  readonly choose: (key: string | undefined) => void;
+interface DiagramAreaProps extends PaneProps {
+  readonly playback: PlaybackFrame;
+  readonly scene: SequenceScene;
+  readonly selectedKey: string | undefined;
+  readonly onSelect: (key: string | undefined) => void;
 }
 
-const Drawn = ({ model, moment, scene, chosen, choose }: DrawnProps) => {
-  const place = useRef<HTMLDivElement>(null);
-  const { width } = useSize(place);
-  useChoice(place, scene, { chosen, choose });
+const DiagramArea = ({ model, playback, scene, selectedKey, onSelect }: DiagramAreaProps) => {
+  const containerRef = useRef<HTMLDivElement>(null);
+  const { width } = useSize(containerRef);
+  useMessageSelection(containerRef, scene, { selectedKey, onSelect });
   const { exchanges } = scene;
-  const last = exchanges.at(-1)?.key;
+  const lastKey = exchanges.at(-1)?.key;
   // Scroll to the latest message, unless a message is selected.
   useLayoutEffect(() => {
-    const { current } = place;
-    if (last !== undefined && current && chosen === undefined)
+    const { current } = containerRef;
+    if (lastKey !== undefined && current && selectedKey === undefined)
       current.scrollTop = current.scrollHeight;
-  }, [last, chosen]);
-  const frame = frameOf(scene, width);
+  }, [lastKey, selectedKey]);
+  const frame = computeSequenceFrame(scene, width);
   return (
-    <div class="sequence-place" ref={place}>
+    <div class="sequence-place" ref={containerRef}>
       {width > 0 && (
         <>
-          <NodeHeads model={model} scene={scene} frame={frame} district={moment.district} />
+          <NodeHeaders model={model} scene={scene} frame={frame} district={playback.district} />
           {exchanges.length === 0 ? (
             <p class="empty">
-              No messages of the selected types in the minute before {timeText(moment.t)}.
+              No messages of the selected types in the minute before {formatTimestamp(playback.t)}.
             </p>
           ) : (
-            <Sequence scene={scene} frame={frame} chosen={chosen} timeText={timeText} />
+            <Sequence scene={scene} frame={frame} selectedKey={selectedKey} formatTime={formatTimestamp} />
           )}
         </>
       )}
-      <MessageText exchanges={exchanges} leader={leaderOf(moment.district)?.node} />
+      <MessageText exchanges={exchanges} leader={leaderOf(playback.district)?.node} />
     </div>
   );
 };
 
-interface Choice {
-  readonly chosen: string | undefined;
-  readonly choose: (key: string | undefined) => void;
+interface MessageSelection {
+  readonly selectedKey: string | undefined;
+  readonly onSelect: (key: string | undefined) => void;
 }
 
 /**
  * Lets the user select a message by clicking, or with the arrow keys while the diagram has focus.
  */
-const useChoice = (
-  place: { current: HTMLElement | null },
-  { exchanges }: Scene,
-  { chosen, choose }: Choice,
+const useMessageSelection = (
+  containerRef: { current: HTMLElement | null },
+  { exchanges }: SequenceScene,
+  { selectedKey, onSelect }: MessageSelection,
 ): void => {
   useEffect(() => {
-    const { current } = place;
+    const { current } = containerRef;
     if (!current) return undefined;
     // The diagram handles keyboard input, so it must be focusable.
     current.tabIndex = 0;
@@ -130,34 +130,34 @@ const useChoice = (
       'aria-label',
       'Messages. Use the up and down arrow keys to select a message.',
     );
-    const step = (by: number) => () => {
-      const at = exchanges.findIndex(({ key }) => key === chosen);
-      const next = at < 0 ? exchanges.at(-1) : exchanges[at + by];
-      if (next) choose(next.key);
+    const step = (offset: number) => () => {
+      const index = exchanges.findIndex(({ key }) => key === selectedKey);
+      const next = index < 0 ? exchanges.at(-1) : exchanges[index + offset];
+      if (next) onSelect(next.key);
     };
     const keys: Record<string, () => void> = {
       ArrowUp: step(-1),
       ArrowDown: step(1),
-      Escape: () => choose(undefined),
+      Escape: () => onSelect(undefined),
     };
-    const press = (event: KeyboardEvent) => {
-      const act = keys[event.key];
-      if (!act || event.target !== current) return;
+    const onKeyDown = (event: KeyboardEvent) => {
+      const handler = keys[event.key];
+      if (!handler || event.target !== current) return;
       event.preventDefault();
-      act();
+      handler();
     };
-    const click = ({ target }: MouseEvent) => {
-      const found = target instanceof Element ? target.closest('[data-key]') : null;
-      choose(found?.getAttribute('data-key') ?? undefined);
+    const onClick = ({ target }: MouseEvent) => {
+      const element = target instanceof Element ? target.closest('[data-key]') : null;
+      onSelect(element?.getAttribute('data-key') ?? undefined);
     };
-    const drawing = current;
-    drawing.addEventListener('keydown', press);
-    drawing.addEventListener('click', click);
+    const container = current;
+    container.addEventListener('keydown', onKeyDown);
+    container.addEventListener('click', onClick);
     return () => {
-      drawing.removeEventListener('keydown', press);
-      drawing.removeEventListener('click', click);
+      container.removeEventListener('keydown', onKeyDown);
+      container.removeEventListener('click', onClick);
     };
-  }, [place, exchanges, chosen, choose]);
+  }, [containerRef, exchanges, selectedKey, onSelect]);
 };
 
 const Legend = () => (

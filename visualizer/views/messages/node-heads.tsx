@@ -1,30 +1,30 @@
 /** The column headers of the sequence diagram: each node's name and role, above its lifeline. */
 
-import { signOf } from '../../elements/badge.ts';
+import { roleSymbolOf } from '../../elements/badge.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
-import type { Scene } from './scene.ts';
+import type { SequenceScene } from './scene.ts';
 import type { Frame } from './sequence.tsx';
 
 interface Props {
   readonly model: ViewModel;
-  readonly scene: Scene;
+  readonly scene: SequenceScene;
   readonly frame: Frame;
   readonly district: DistrictView;
 }
 
-export const NodeHeads = ({ model, scene: { columns, left }, frame, district }: Props) => {
+export const NodeHeaders = ({ model, scene: { columns, omittedCount }, frame, district }: Props) => {
   const leader = leaderOf(district)?.node;
   return (
     <div class="node-heads" style={{ width: `${frame.width}px` }}>
-      {left > 0 && <span class="faint">{left} more</span>}
+      {omittedCount > 0 && <span class="faint">{omittedCount} more</span>}
       {columns.map((id) => {
         const node = district.nodes.get(id);
-        const sign = node ? signOf(node) : '◎';
-        const isChosen = model.selection.value.node === id;
+        const symbol = node ? roleSymbolOf(node) : '◎';
+        const isSelected = model.selection.value.node === id;
         const select = () => {
           const intersection = node?.intersection;
-          model.selection.value = isChosen
+          model.selection.value = isSelected
             ? {}
             : { node: id, ...(intersection !== undefined && { intersection }) };
         };
@@ -33,11 +33,11 @@ export const NodeHeads = ({ model, scene: { columns, left }, frame, district }: 
             key={id}
             type="button"
             class={id === leader ? 'leader' : ''}
-            aria-pressed={isChosen}
+            aria-pressed={isSelected}
             style={{ left: `${frame.x(id)}px` }}
             onClick={select}
           >
-            {sign !== '' && <span aria-hidden="true">{sign} </span>}
+            {symbol !== '' && <span aria-hidden="true">{symbol} </span>}
             {id}
           </button>
         );

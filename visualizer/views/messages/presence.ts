@@ -5,63 +5,63 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
-import { readFaultNote } from '../../model/fault-notes.ts';
+import { parseFaultNote } from '../../model/fault-notes.ts';
 
-export interface Turn {
+export interface PresenceChange {
   readonly node: string;
   readonly atMs: number;
-  readonly isThere: boolean;
+  readonly isRunning: boolean;
 }
 
-export interface Presence {
+export interface PresenceTracker {
   /** Processes a journal line that is not a message line. */
-  see(line: JournalLine): void;
+  observe(line: JournalLine): void;
   /** Returns the nodes that are expected to receive a message sent at the current position. */
-  hearersOf(said: { readonly node: string; readonly peer: string }): string[];
+  expectedReceiversOf(message: { readonly node: string; readonly peer: string }): string[];
   /** Returns true if this journal records the messages that the node sends. */
-  keepsJournal(node: string): boolean;
+  hasJournal(node: string): boolean;
   /** The node starts and stops observed so far. */
-  readonly turns: readonly Turn[];
+  readonly changes: readonly PresenceChange[];
 }
 
-export const presenceOf = ({ nodes }: Pick<DistrictView, 'nodes'>): Presence => {
-  const there = new Set<string>();
+export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): PresenceTracker => {
+  const running = new Set<string>();
   for (const { node, standing } of nodes.values()) {
-    if (standing === 'up' || standing === 'stalled') there.add(node);
+    if (standing === 'up' || standing === 'stalled') running.add(node);
   }
   // An observer's journal records no machine states.
-  const silent = [...nodes.values()].every(({ machines }) => Object.keys(machines).length === 0);
-  const turns: Turn[] = [];
-  const turn = (node: string, isThere: boolean, atMs: number) => {
-    if (there.has(node) === isThere) return;
-    if (isThere) there.add(node);
-    else there.delete(node);
-    turns.push({ node, atMs, isThere });
+  const isObserverJournal = [...nodes.values()].every(({ machines }) => Object.keys(machines).length === 0);
+  const changes: PresenceChange[] = [];
+  const recordChange = (node: string, isRunning: boolean, atMs: number) => {
+    if (running.has(node) === isRunning) return;
+    if (isRunning) running.add(node);
+    else running.delete(node);
+    changes.push({ node, atMs, isRunning });
   };
   return {
-    turns,
-    see: (line) => {
-      const found = turnIn(line);
-      if (found && nodes.has(found.node)) turn(found.node, found.isThere, line.t);
+    changes,
+    observe: (line) => {
+      const status = readPresence(line);
+      if (status && nodes.has(status.node)) recordChange(status.node, status.isRunning, line.t);
     },
-    hearersOf: ({ node, peer }) => {
-      if (peer === 'all') return [...there].filter((other) => other !== node);
+    expectedReceiversOf: ({ node, peer }) => {
+      if (peer === 'all') return [...running].filter((other) => other !== node);
       return nodes.has(peer) ? [peer] : [];
     },
-    keepsJournal: (node) => nodes.has(node) && !silent,
+    hasJournal: (node) => nodes.has(node) && !isObserverJournal,
   };
 };
 
 /**
  * Returns the node and its running status if the journal line reveals them, otherwise undefined.
  */
-const turnIn = (line: JournalLine): Omit<Turn, 'atMs'> | undefined => {
+const readPresence = (line: JournalLine): Omit<PresenceChange, 'atMs'> | undefined => {
   const { node } = line;
-  if (line.kind === 'state') return { node, isThere: true };
-  if (line.kind === 'process') return { node, isThere: line.standing !== 'ended' };
-  if (line.kind === 'seen') return { node, isThere: line.standing === 'there' };
+  if (line.kind === 'state') return { node, isRunning: true };
+  if (line.kind === 'process') return { node, isRunning: line.standing !== 'ended' };
+  if (line.kind === 'seen') return { node, isRunning: line.standing === 'there' };
   if (line.kind !== 'error' || node !== 'city') return undefined;
-  const note = readFaultNote(line.message);
-  if (note?.kind === 'killed') return { node: note.node, isThere: false };
-  return note?.kind === 'started' ? { node: note.node, isThere: true } : undefined;
+  const note = parseFaultNote(line.message);
+  if (note?.kind === 'killed') return { node: note.node, isRunning: false };
+  return note?.kind === 'started' ? { node: note.node, isRunning: true } : undefined;
 };

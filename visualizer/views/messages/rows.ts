@@ -7,29 +7,29 @@
  */
 import type { Exchange } from './exchange.ts';
 
-export interface Place {
+export interface TimestampRow {
   readonly y: number;
   readonly atMs: number;
 }
 
 export interface Rows {
   /** The y coordinate of each send event, by message key. */
-  readonly said: ReadonlyMap<string, number>;
+  readonly sendY: ReadonlyMap<string, number>;
   /** The y coordinate of each receive event, including duplicates, by message key and node. */
-  readonly heard: ReadonlyMap<string, number>;
+  readonly receiveY: ReadonlyMap<string, number>;
   /** The first row of each distinct timestamp, used to label the time axis. */
-  readonly instants: readonly Place[];
+  readonly instants: readonly TimestampRow[];
   /** Returns the y coordinate for a time. */
   readonly at: (ms: number) => number;
   readonly height: number;
 }
 
-export const heardKey = (key: string, node: string): string => `${key} ${node}`;
+export const deliveryKey = (key: string, node: string): string => `${key} ${node}`;
 
 const ROW_PX = 20;
 const TOP_PX = 14;
 /** Extra spacing after idle periods, as pairs of minimum idle time (ms) and spacing (pixels). */
-const SILENCES: readonly (readonly [number, number])[] = [
+const IDLE_GAPS: readonly (readonly [number, number])[] = [
   [1000, 34],
   [100, 18],
   [10, 6],
@@ -39,37 +39,37 @@ interface Event {
   readonly atMs: number;
   readonly node: string;
   readonly exchange: Exchange;
-  readonly isSaid: boolean;
+  readonly isSend: boolean;
 }
 
-export const rowsOf = (exchanges: readonly Exchange[]): Rows => {
-  const events = exchanges.flatMap(eventsOf).sort((a, b) => a.atMs - b.atMs);
-  const said = new Map<string, number>();
-  const heard = new Map<string, number>();
-  const instants: Place[] = [];
+export const layOutRows = (exchanges: readonly Exchange[]): Rows => {
+  const events = exchanges.flatMap(listEvents).sort((a, b) => a.atMs - b.atMs);
+  const sendY = new Map<string, number>();
+  const receiveY = new Map<string, number>();
+  const instants: TimestampRow[] = [];
   let bottom = TOP_PX - ROW_PX;
-  for (const instant of byInstant(events)) {
+  for (const instant of groupByTimestamp(events)) {
     const atMs = instant[0]?.atMs ?? 0;
     const lastMs = instants.at(-1)?.atMs ?? atMs;
-    const silence = SILENCES.find(([ms]) => atMs - lastMs >= ms)?.[1] ?? 0;
-    const top = bottom + ROW_PX + silence;
+    const gapPx = IDLE_GAPS.find(([ms]) => atMs - lastMs >= ms)?.[1] ?? 0;
+    const top = bottom + ROW_PX + gapPx;
     instants.push({ y: top, atMs });
-    bottom = place(instant, top, { said, heard });
+    bottom = assignRows(instant, top, { sendY, receiveY });
   }
-  return { said, heard, instants, at: (ms) => yAt(instants, ms), height: bottom + ROW_PX + TOP_PX };
+  return { sendY, receiveY, instants, at: (ms) => yAt(instants, ms), height: bottom + ROW_PX + TOP_PX };
 };
 
-const eventsOf = (exchange: Exchange): Event[] => [
-  { atMs: exchange.saidMs, node: exchange.from, exchange, isSaid: true },
-  ...[...exchange.taken, ...exchange.repeated].map(({ node, atMs }) => ({
-    atMs: Math.max(atMs, exchange.saidMs),
+const listEvents = (exchange: Exchange): Event[] => [
+  { atMs: exchange.sentAtMs, node: exchange.from, exchange, isSend: true },
+  ...[...exchange.deliveries, ...exchange.repeated].map(({ node, atMs }) => ({
+    atMs: Math.max(atMs, exchange.sentAtMs),
     node,
     exchange,
-    isSaid: false,
+    isSend: false,
   })),
 ];
 
-const byInstant = (events: readonly Event[]): Event[][] => {
+const groupByTimestamp = (events: readonly Event[]): Event[][] => {
   const instants: Event[][] = [];
   for (const event of events) {
     const last = instants.at(-1);
@@ -79,34 +79,34 @@ const byInstant = (events: readonly Event[]): Event[][] => {
   return instants;
 };
 
-interface Known {
-  readonly said: Map<string, number>;
-  readonly heard: Map<string, number>;
+interface RowPositions {
+  readonly sendY: Map<string, number>;
+  readonly receiveY: Map<string, number>;
 }
 
 /**
  * Assigns rows to events that share a timestamp and returns the lowest row. The events are in send
  * order, so causes are positioned before their effects.
  */
-const place = (events: readonly Event[], top: number, { said, heard }: Known): number => {
+const assignRows = (events: readonly Event[], top: number, { sendY, receiveY }: RowPositions): number => {
   /** The next free row for a send event, by node. */
-  const free = new Map<string, number>();
+  const nextFreeY = new Map<string, number>();
   let lowest = top;
-  for (const { node, exchange, isSaid } of events) {
+  for (const { node, exchange, isSend } of events) {
     const { key, cause } = exchange;
-    const before = isSaid ? cause !== undefined && heard.get(heardKey(cause, node)) : said.get(key);
-    const after = typeof before === 'number' ? before + ROW_PX : top;
-    const y = Math.max(top, after, isSaid ? (free.get(node) ?? top) : top);
-    if (isSaid) {
-      said.set(key, y);
-      free.set(node, y + ROW_PX);
-    } else heard.set(heardKey(key, node), y);
+    const causeY = isSend ? cause !== undefined && receiveY.get(deliveryKey(cause, node)) : sendY.get(key);
+    const belowCauseY = typeof causeY === 'number' ? causeY + ROW_PX : top;
+    const y = Math.max(top, belowCauseY, isSend ? (nextFreeY.get(node) ?? top) : top);
+    if (isSend) {
+      sendY.set(key, y);
+      nextFreeY.set(node, y + ROW_PX);
+    } else receiveY.set(deliveryKey(key, node), y);
     lowest = Math.max(lowest, y);
   }
   return lowest;
 };
 
-const yAt = (instants: readonly Place[], ms: number): number => {
+const yAt = (instants: readonly TimestampRow[], ms: number): number => {
   let [low, high] = [0, instants.length];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -4,75 +4,75 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
-import type { Moment } from '../../view-model/view-model.ts';
-import { chainOf, effectsOf } from './chain.ts';
-import { countsOf, type Exchange, exchangesOf } from './exchange.ts';
-import { presenceOf, type Turn } from './presence.ts';
-import { type Rows, rowsOf } from './rows.ts';
+import type { PlaybackFrame } from '../../view-model/view-model.ts';
+import { findCausalChain, indexEffects } from './chain.ts';
+import { countMessagesByType, type Exchange, collectExchanges } from './exchange.ts';
+import { createPresenceTracker, type PresenceChange } from './presence.ts';
+import { type Rows, layOutRows } from './rows.ts';
 
 /** Limits on how far back the journal is scanned for messages, in time and in lines. */
 const WINDOW_MS = 60_000;
-const LINES_MAX = 20_000;
+const MAX_LINES = 20_000;
 /** Maximum number of messages to display. */
-const SHOWN_MAX = 80;
+const MAX_DISPLAYED_MESSAGES = 80;
 /** Maximum number of lifelines that fit in the diagram. */
-const COLUMNS_MAX = 12;
+const MAX_COLUMNS = 12;
 
 /** Marks the time at which a node became leader. */
-export interface Mark {
+export interface LeaderMark {
   readonly node: string;
   readonly atMs: number;
   readonly text: string;
 }
 
-export interface Scene {
+export interface SequenceScene {
   readonly columns: readonly string[];
   /** Number of nodes that are omitted because they do not fit. */
-  readonly left: number;
+  readonly omittedCount: number;
   readonly exchanges: readonly Exchange[];
   readonly rows: Rows;
-  readonly turns: readonly Turn[];
-  readonly marks: readonly Mark[];
+  readonly presenceChanges: readonly PresenceChange[];
+  readonly marks: readonly LeaderMark[];
   readonly counts: ReadonlyMap<string, number>;
   /** The causal chain of the selected message, or undefined if no message is selected. */
   readonly chain: ReadonlySet<string> | undefined;
   /** The nodes that were running when the first displayed message was sent. */
-  readonly began: ReadonlySet<string>;
+  readonly initiallyRunning: ReadonlySet<string>;
 }
 
-export interface Wanted {
+export interface SceneOptions {
   readonly hidden: ReadonlySet<string>;
-  readonly chosen: string | undefined;
+  readonly selectedKey: string | undefined;
   readonly node: string | undefined;
 }
 
-export const sceneOf = ({ history, t, district }: Moment, wanted: Wanted): Scene => {
-  const lines = history.between(t - WINDOW_MS, t, LINES_MAX);
+export const buildSequenceScene = ({ history, t, district }: PlaybackFrame, options: SceneOptions): SequenceScene => {
+  const lines = history.between(t - WINDOW_MS, t, MAX_LINES);
   const fromMs = (lines[0]?.t ?? t) - 1;
   const before = history.at(fromMs);
-  const { columns, left } = columnsOf(district, lines, wanted.node);
-  const isShown = new Set(columns);
-  const wants = (type: string) => !wanted.hidden.has(type);
-  const exchanges = exchangesOf({ district: before, lines, untilMs: t, wants })
-    .filter(({ from }) => isShown.has(from))
-    .slice(-SHOWN_MAX)
-    .map((exchange) => within(exchange, isShown));
-  const firstMs = exchanges[0]?.saidMs ?? t;
-  const presence = presenceOf(before);
-  for (const line of lines) presence.see(line);
-  const began = new Set(
-    columns.filter((node) => wasThere(node, firstMs, presence.turns, before.nodes)),
+  const { columns, omittedCount } = pickColumns(district, lines, options.node);
+  const visibleNodes = new Set(columns);
+  const includesType = (type: string) => !options.hidden.has(type);
+  const exchanges = collectExchanges({ district: before, lines, untilMs: t, includesType })
+    .filter(({ from }) => visibleNodes.has(from))
+    .slice(-MAX_DISPLAYED_MESSAGES)
+    .map((exchange) => restrictToNodes(exchange, visibleNodes));
+  const firstMs = exchanges[0]?.sentAtMs ?? t;
+  const presence = createPresenceTracker(before);
+  for (const line of lines) presence.observe(line);
+  const initiallyRunning = new Set(
+    columns.filter((node) => wasRunning(node, firstMs, presence.changes, before.nodes)),
   );
   return {
     columns,
-    left,
+    omittedCount,
     exchanges,
-    rows: rowsOf(exchanges),
-    turns: presence.turns.filter(({ atMs, node }) => atMs >= firstMs && isShown.has(node)),
-    marks: marksIn(lines, firstMs).filter(({ node }) => isShown.has(node)),
-    counts: countsOf(lines),
-    chain: wanted.chosen === undefined ? undefined : chainIn(lines, wanted.chosen),
-    began,
+    rows: layOutRows(exchanges),
+    presenceChanges: presence.changes.filter(({ atMs, node }) => atMs >= firstMs && visibleNodes.has(node)),
+    marks: findLeaderMarks(lines, firstMs).filter(({ node }) => visibleNodes.has(node)),
+    counts: countMessagesByType(lines),
+    chain: options.selectedKey === undefined ? undefined : findChain(lines, options.selectedKey),
+    initiallyRunning,
   };
 };
 
@@ -80,43 +80,43 @@ export const sceneOf = ({ history, t, district }: Moment, wanted: Wanted): Scene
  * Picks the nodes to display. If not all fit, the selected node, the leader and the voters have
  * priority.
  */
-const columnsOf = (
+const pickColumns = (
   district: DistrictView,
   lines: readonly JournalLine[],
-  chosen: string | undefined,
-): { columns: string[]; left: number } => {
+  selectedNode: string | undefined,
+): { columns: string[]; omittedCount: number } => {
   const all = [...district.nodes.keys()];
   // An observer also receives messages, although it is not a node of the district.
   for (const { kind, node } of lines) {
     if (kind === 'heard' && !all.includes(node)) all.push(node);
   }
-  if (all.length <= COLUMNS_MAX) return { columns: all, left: 0 };
+  if (all.length <= MAX_COLUMNS) return { columns: all, omittedCount: 0 };
   const voters = district.voters.map(({ node }) => node);
-  const first = [chosen, leaderOf(district)?.node, ...voters, ...all];
-  const picked = new Set(first.filter((node) => node !== undefined && all.includes(node)));
-  const columns = new Set([...picked].slice(0, COLUMNS_MAX));
-  return { columns: all.filter((node) => columns.has(node)), left: all.length - columns.size };
+  const byPriority = [selectedNode, leaderOf(district)?.node, ...voters, ...all];
+  const picked = new Set(byPriority.filter((node) => node !== undefined && all.includes(node)));
+  const columns = new Set([...picked].slice(0, MAX_COLUMNS));
+  return { columns: all.filter((node) => columns.has(node)), omittedCount: all.length - columns.size };
 };
 
-const within = (exchange: Exchange, isShown: ReadonlySet<string>): Exchange => ({
+const restrictToNodes = (exchange: Exchange, visibleNodes: ReadonlySet<string>): Exchange => ({
   ...exchange,
-  taken: exchange.taken.filter(({ node }) => isShown.has(node)),
-  repeated: exchange.repeated.filter(({ node }) => isShown.has(node)),
-  missed: exchange.missed.filter((node) => isShown.has(node)),
+  deliveries: exchange.deliveries.filter(({ node }) => visibleNodes.has(node)),
+  repeated: exchange.repeated.filter(({ node }) => visibleNodes.has(node)),
+  missed: exchange.missed.filter((node) => visibleNodes.has(node)),
 });
 
-const wasThere = (
+const wasRunning = (
   node: string,
   atMs: number,
-  turns: readonly Turn[],
+  changes: readonly PresenceChange[],
   before: DistrictView['nodes'],
 ): boolean => {
-  const last = turns.findLast((turn) => turn.node === node && turn.atMs < atMs);
-  const standing = before.get(node)?.standing;
-  return last ? last.isThere : standing !== 'down' && standing !== 'unknown';
+  const last = changes.findLast((change) => change.node === node && change.atMs < atMs);
+  const status = before.get(node)?.standing;
+  return last ? last.isRunning : status !== 'down' && status !== 'unknown';
 };
 
-const marksIn = (lines: readonly JournalLine[], fromMs: number): Mark[] =>
+const findLeaderMarks = (lines: readonly JournalLine[], fromMs: number): LeaderMark[] =>
   lines.flatMap((line) => {
     if (line.kind !== 'fact' || line.t < fromMs) return [];
     const { event, node, t: atMs } = line;
@@ -124,9 +124,9 @@ const marksIn = (lines: readonly JournalLine[], fromMs: number): Mark[] =>
     return [{ node, atMs, text: `term ${event.term}` }];
   });
 
-const chainIn = (lines: readonly JournalLine[], chosen: string): ReadonlySet<string> => {
-  const effects = effectsOf(lines);
+const findChain = (lines: readonly JournalLine[], selectedKey: string): ReadonlySet<string> => {
+  const effects = indexEffects(lines);
   const causes = new Map<string, string>();
-  for (const [cause, some] of effects) for (const effect of some) causes.set(effect, cause);
-  return chainOf(chosen, causes, effects);
+  for (const [cause, effectKeys] of effects) for (const effect of effectKeys) causes.set(effect, cause);
+  return findCausalChain(selectedKey, causes, effects);
 };

@@ -5,13 +5,13 @@
  */
 import { Arrow } from './arrow.tsx';
 import { Lifeline } from './lifeline.tsx';
-import type { Scene } from './scene.ts';
+import type { SequenceScene } from './scene.ts';
 
 /** Left margin, for the timestamps. */
 export const LEFT_PX = 78;
 /** Right margin, for the type labels of messages that the rightmost node sends. */
 const RIGHT_PX = 44;
-const COLUMN_PX_MIN = 74;
+const MIN_COLUMN_WIDTH_PX = 74;
 
 export interface Frame {
   readonly width: number;
@@ -20,25 +20,25 @@ export interface Frame {
   readonly x: (node: string) => number;
 }
 
-export const frameOf = ({ columns, rows }: Scene, roomPx: number): Frame => {
+export const computeSequenceFrame = ({ columns, rows }: SequenceScene, availablePx: number): Frame => {
   const count = Math.max(1, columns.length);
-  const stepPx = Math.max(COLUMN_PX_MIN, (roomPx - LEFT_PX - RIGHT_PX) / count);
-  const place = new Map(columns.map((node, k) => [node, LEFT_PX + (k + 0.5) * stepPx]));
+  const stepPx = Math.max(MIN_COLUMN_WIDTH_PX, (availablePx - LEFT_PX - RIGHT_PX) / count);
+  const xByNode = new Map(columns.map((node, k) => [node, LEFT_PX + (k + 0.5) * stepPx]));
   return {
     width: LEFT_PX + stepPx * count + RIGHT_PX,
     height: Math.max(120, rows.height),
-    x: (node) => place.get(node) ?? 0,
+    x: (node) => xByNode.get(node) ?? 0,
   };
 };
 
 interface Props {
-  readonly scene: Scene;
+  readonly scene: SequenceScene;
   readonly frame: Frame;
-  readonly chosen: string | undefined;
-  readonly timeText: (ms: number) => string;
+  readonly selectedKey: string | undefined;
+  readonly formatTime: (ms: number) => string;
 }
 
-export const Sequence = ({ scene, frame, chosen, timeText }: Props) => {
+export const Sequence = ({ scene, frame, selectedKey, formatTime }: Props) => {
   const { columns, exchanges, rows, chain } = scene;
   return (
     <svg
@@ -47,15 +47,15 @@ export const Sequence = ({ scene, frame, chosen, timeText }: Props) => {
       height={frame.height}
       aria-hidden="true"
     >
-      <Heads />
+      <Arrowheads />
       {rows.instants.map(({ y, atMs }, k) => (
-        <Instant
+        <TimestampLabel
           key={atMs}
           y={y}
           atMs={atMs}
-          timeText={timeText}
+          formatTime={formatTime}
           width={frame.width}
-          beforeMs={rows.instants[k - 1]?.atMs}
+          previousMs={rows.instants[k - 1]?.atMs}
         />
       ))}
       {columns.map((node) => (
@@ -67,15 +67,15 @@ export const Sequence = ({ scene, frame, chosen, timeText }: Props) => {
           exchange={exchange}
           rows={rows}
           frame={frame}
-          isChosen={exchange.key === chosen}
-          isOfChain={chain?.has(exchange.key) ?? false}
+          isSelected={exchange.key === selectedKey}
+          isInChain={chain?.has(exchange.key) ?? false}
         />
       ))}
     </svg>
   );
 };
 
-const Heads = () => (
+const Arrowheads = () => (
   <defs>
     <marker
       id="message-head"
@@ -104,30 +104,30 @@ const Heads = () => (
   </defs>
 );
 
-interface InstantProps {
+interface TimestampLabelProps {
   readonly y: number;
   readonly atMs: number;
-  readonly beforeMs: number | undefined;
+  readonly previousMs: number | undefined;
   readonly width: number;
-  readonly timeText: (ms: number) => string;
+  readonly formatTime: (ms: number) => string;
 }
 
 /**
  * Labels a row with its timestamp. A long idle period before the row is labelled with its duration.
  */
-const Instant = ({ y, atMs, beforeMs, width, timeText }: InstantProps) => {
-  const silenceMs = atMs - (beforeMs ?? atMs);
-  const isLong = silenceMs >= 1000;
+const TimestampLabel = ({ y, atMs, previousMs, width, formatTime }: TimestampLabelProps) => {
+  const idleMs = atMs - (previousMs ?? atMs);
+  const isLong = idleMs >= 1000;
   return (
     <g class="instant">
       <text class="at" x={LEFT_PX - 10} y={y + 4} text-anchor="end">
-        {timeText(atMs)}
+        {formatTime(atMs)}
       </text>
       {isLong && (
         <>
           <line class="silence" x1={0} x2={width} y1={y - 22} y2={y - 22} />
           <text class="passed" x={LEFT_PX - 10} y={y - 18} text-anchor="end">
-            {(silenceMs / 1000).toFixed(1)} s
+            {(idleMs / 1000).toFixed(1)} s
           </text>
         </>
       )}

@@ -10,19 +10,19 @@ export const MessageText = ({ exchanges, leader }: Props) => (
   <ul class="unseen" aria-label="Messages">
     {exchanges.toReversed().map((exchange) => (
       <li key={exchange.key} data-exchange={exchange.key} data-type={exchange.type}>
-        {textOf(exchange, leader)}
+        {describeExchange(exchange, leader)}
       </li>
     ))}
   </ul>
 );
 
-const textOf = (exchange: Exchange, leader: string | undefined): string => {
-  const { type, from, to, taken, repeated, missed, isOver } = exchange;
-  const names = (some: readonly { node: string }[]) => some.map(({ node }) => node).join(' ');
+const describeExchange = (exchange: Exchange, leader: string | undefined): string => {
+  const { type, from, to, deliveries, repeated, missed, isOver } = exchange;
+  const joinNames = (arrivals: readonly { node: string }[]) => arrivals.map(({ node }) => node).join(' ');
   return [
     `${type} from ${from}${from === leader ? ' (the leader)' : ''} to ${to}`,
-    taken.length > 0 ? `received by ${names(taken)}` : 'not received by any node',
-    ...(repeated.length > 0 ? [`received twice by ${names(repeated)}`] : []),
+    deliveries.length > 0 ? `received by ${joinNames(deliveries)}` : 'not received by any node',
+    ...(repeated.length > 0 ? [`received twice by ${joinNames(repeated)}`] : []),
     ...(missed.length > 0
       ? [`${isOver ? 'not received by' : 'in transit to'} ${missed.join(' ')}`]
       : []),

@@ -2,11 +2,11 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Gestures } from '../../elements/gestures.ts';
 import type { ChartTransition } from './chart.ts';
-import type { Covered } from './coverage.ts';
+import type { ChartCoverage } from './coverage.ts';
 import { Drawing } from './drawing.tsx';
 import type { Layout } from './layout.ts';
 import type { Box } from './text-size.ts';
-import { fitted, panned, readable, type Viewport, zoomed } from './viewport.ts';
+import { fitViewport, panViewport, computeInitialViewport, type Viewport, zoomViewport } from './viewport.ts';
 
 interface Props {
   /**
@@ -17,54 +17,54 @@ interface Props {
   readonly layout: Layout;
   readonly active: ReadonlySet<string>;
   readonly taken: readonly ChartTransition[];
-  readonly covered: Covered | undefined;
+  readonly coverage: ChartCoverage | undefined;
 }
 
-const STEP = 1.25;
-const PAN_PX = 60;
+const ZOOM_STEP = 1.25;
+const PAN_STEP_PX = 60;
 
-export const Canvas = ({ node, title, layout, active, taken, covered }: Props) => {
+export const Canvas = ({ node, title, layout, active, taken, coverage }: Props) => {
   const pane = useRef<HTMLDivElement>(null);
   const [view, setView] = useState<Viewport>();
-  const shown = useRef(active);
-  shown.current = active;
+  const activeRef = useRef(active);
+  activeRef.current = active;
 
   useLayoutEffect(() => {
     const { current: element } = pane;
     if (!element) return;
-    const begin = () =>
-      setView(readable(layout, sizeOf(element), innermost(layout, shown.current)));
-    const resized = new ResizeObserver(begin);
-    resized.observe(element);
-    return () => resized.disconnect();
+    const resetView = () =>
+      setView(computeInitialViewport(layout, sizeOf(element), findInnermostActiveBox(layout, activeRef.current)));
+    const resizeObserver = new ResizeObserver(resetView);
+    resizeObserver.observe(element);
+    return () => resizeObserver.disconnect();
   }, [layout, node]);
 
-  const change = (to: (now: Viewport) => Viewport) => setView((now) => now && to(now));
-  const zoom = (times: number) => {
+  const updateView = (update: (previous: Viewport) => Viewport) => setView((previous) => previous && update(previous));
+  const zoom = (factor: number) => {
     const { width, height } = sizeOf(pane.current);
-    change((now) => zoomed(now, { x: width / 2, y: height / 2 }, times));
+    updateView((previous) => zoomViewport(previous, { x: width / 2, y: height / 2 }, factor));
   };
-  const fit = () => setView(fitted(layout, sizeOf(pane.current)));
+  const fit = () => setView(fitViewport(layout, sizeOf(pane.current)));
 
   useEffect(() => {
     if (!pane.current) return;
     // The chart handles keyboard input, so it must be focusable.
     pane.current.tabIndex = 0;
-    const move = (dx: number, dy: number) => () => change((now) => panned(now, dx, dy));
+    const move = (dx: number, dy: number) => () => updateView((previous) => panViewport(previous, dx, dy));
     const gestures = new Gestures(pane.current, {
       keys: {
-        '+': () => zoom(STEP),
-        '=': () => zoom(STEP),
-        '-': () => zoom(1 / STEP),
+        '+': () => zoom(ZOOM_STEP),
+        '=': () => zoom(ZOOM_STEP),
+        '-': () => zoom(1 / ZOOM_STEP),
         '0': fit,
-        ArrowLeft: move(PAN_PX, 0),
-        ArrowRight: move(-PAN_PX, 0),
-        ArrowUp: move(0, PAN_PX),
-        ArrowDown: move(0, -PAN_PX),
+        ArrowLeft: move(PAN_STEP_PX, 0),
+        ArrowRight: move(-PAN_STEP_PX, 0),
+        ArrowUp: move(0, PAN_STEP_PX),
+        ArrowDown: move(0, -PAN_STEP_PX),
       },
-      pan: (dx, dy) => change((now) => panned(now, dx, dy)),
-      zoom: (times, at) => change((now) => zoomed(now, at, times)),
-      click: () => {},
+      onPan: (dx, dy) => updateView((previous) => panViewport(previous, dx, dy)),
+      onZoom: (factor, at) => updateView((previous) => zoomViewport(previous, at, factor)),
+      onClick: () => {},
     });
     return () => gestures.close();
   }, [layout]);
@@ -75,20 +75,20 @@ export const Canvas = ({ node, title, layout, active, taken, covered }: Props) =
         <svg class="chart" aria-hidden="true">
           {view && (
             <g transform={`translate(${view.x} ${view.y}) scale(${view.scale})`}>
-              <Drawing layout={layout} active={active} taken={taken} covered={covered} />
+              <Drawing layout={layout} active={active} taken={taken} coverage={coverage} />
             </g>
           )}
         </svg>
       </div>
       <div class="map-tools">
-        <button type="button" aria-label="Zoom in" title="Zoom in (+)" onClick={() => zoom(STEP)}>
+        <button type="button" aria-label="Zoom in" title="Zoom in (+)" onClick={() => zoom(ZOOM_STEP)}>
           +
         </button>
         <button
           type="button"
           aria-label="Zoom out"
           title="Zoom out (−)"
-          onClick={() => zoom(1 / STEP)}
+          onClick={() => zoom(1 / ZOOM_STEP)}
         >
           −
         </button>
@@ -106,9 +106,9 @@ const sizeOf = (element: HTMLElement | null) => ({
 });
 
 /** Returns the bounding box of the innermost active state. */
-const innermost = (layout: Layout, active: ReadonlySet<string>): Box => {
-  const lit = layout.nodes.filter(
-    ({ face }) => face.kind === 'state' && active.has(face.state.path),
+const findInnermostActiveBox = (layout: Layout, active: ReadonlySet<string>): Box => {
+  const activeNodes = layout.nodes.filter(
+    ({ content }) => content.kind === 'state' && active.has(content.state.path),
   );
-  return lit.at(-1) ?? { x: 0, y: 0, width: 0, height: 0 };
+  return activeNodes.at(-1) ?? { x: 0, y: 0, width: 0, height: 0 };
 };

@@ -41,9 +41,9 @@ export interface Chart {
 }
 
 /** Returns a state and all its descendants. */
-export const statesIn = (state: ChartState): ChartState[] => [
+export const flattenStates = (state: ChartState): ChartState[] => [
   state,
-  ...state.states.flatMap(statesIn),
+  ...state.states.flatMap(flattenStates),
 ];
 
 /** Returns true if `path` equals `other` or is a descendant of it. */
@@ -51,12 +51,12 @@ export const isWithin = (path: string, other: string): boolean =>
   other === '' || path === other || path.startsWith(`${other}.`);
 
 /** Returns the event types that the machine handles, sorted by name. */
-export const eventsOf = ({ transitions }: Chart): string[] =>
+export const listHandledEvents = ({ transitions }: Chart): string[] =>
   [
     ...new Set(transitions.flatMap(({ kind, trigger }) => (kind === 'event' ? [trigger] : []))),
   ].sort();
 
-export const triggerText = ({
+export const formatTrigger = ({
   kind,
   trigger,
 }: Pick<ChartTransition, 'kind' | 'trigger'>): string =>

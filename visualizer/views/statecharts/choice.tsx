@@ -2,28 +2,28 @@
 import type { Signal } from '@preact/signals';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { Chart } from './chart.ts';
-import { valueText } from './implementation-names.ts';
+import { formatStateValue } from './implementation-names.ts';
 
 interface Props {
   readonly charts: readonly Chart[];
   readonly district: DistrictView;
   readonly node: string;
   readonly machine: string;
-  readonly isFull: Signal<boolean>;
-  readonly isCovered: Signal<boolean>;
-  readonly choose: (machine: string) => void;
-  readonly select: (node: string) => void;
+  readonly showsDetails: Signal<boolean>;
+  readonly showsCoverage: Signal<boolean>;
+  readonly onSelectMachine: (machine: string) => void;
+  readonly onSelectNode: (node: string) => void;
 }
 
-export const Choice = (props: Props) => {
-  const { charts, district, node, machine, choose, select } = props;
+export const MachinePicker = (props: Props) => {
+  const { charts, district, node, machine, onSelectMachine, onSelectNode } = props;
   const { machines } = district.nodes.get(node) ?? {};
   return (
     <>
       <div class="chart-node">
         <label>
           Node{' '}
-          <select value={node} onChange={({ currentTarget }) => select(currentTarget.value)}>
+          <select value={node} onChange={({ currentTarget }) => onSelectNode(currentTarget.value)}>
             {[...district.nodes.values()].map(({ node: id, intersection }) => (
               <option key={id} value={id}>
                 {id} {intersection !== undefined && `at ${intersection}`}
@@ -36,15 +36,15 @@ export const Choice = (props: Props) => {
         <Switch
           name="details"
           title="Show guards, actions and targetless transitions"
-          of={props.isFull}
+          checked={props.showsDetails}
         />
         <Switch
           name="coverage"
           title="Show which parts the generated tests cover, and how many tests cover them"
-          of={props.isCovered}
+          checked={props.showsCoverage}
         />
       </div>
-      <div class="chart-list" role="listbox" aria-label="Machine" onKeyDown={walk}>
+      <div class="chart-list" role="listbox" aria-label="Machine" onKeyDown={onListKeyDown}>
         {charts.map(({ name }) => (
           <button
             key={name}
@@ -54,11 +54,11 @@ export const Choice = (props: Props) => {
             data-machine={name}
             aria-selected={name === machine}
             tabIndex={name === machine ? 0 : -1}
-            onClick={() => choose(name)}
+            onClick={() => onSelectMachine(name)}
           >
             <span>{name}</span>
-            <span class="faint" title={valueText(machines?.[name])}>
-              {valueText(machines?.[name]) || '–'}
+            <span class="faint" title={formatStateValue(machines?.[name])}>
+              {formatStateValue(machines?.[name]) || '–'}
             </span>
           </button>
         ))}
@@ -67,13 +67,13 @@ export const Choice = (props: Props) => {
   );
 };
 
-const Switch = ({ name, title, of }: { name: string; title: string; of: Signal<boolean> }) => (
+const Switch = ({ name, title, checked }: { name: string; title: string; checked: Signal<boolean> }) => (
   <label title={title}>
     <input
       type="checkbox"
-      checked={of.value}
+      checked={checked.value}
       onChange={({ currentTarget }) => {
-        of.value = currentTarget.checked;
+        checked.value = currentTarget.checked;
       }}
     />{' '}
     {name}
@@ -81,15 +81,15 @@ const Switch = ({ name, title, of }: { name: string; title: string; of: Signal<b
 );
 
 /** Selects the previous or next machine in the list when the up or down arrow key is pressed. */
-const walk = (event: KeyboardEvent): void => {
-  const now = event.target;
-  if (!(now instanceof HTMLElement)) return;
+const onListKeyDown = (event: KeyboardEvent): void => {
+  const focused = event.target;
+  if (!(focused instanceof HTMLElement)) return;
   const { key } = event;
   const next =
     key === 'ArrowDown'
-      ? now.nextElementSibling
+      ? focused.nextElementSibling
       : key === 'ArrowUp'
-        ? now.previousElementSibling
+        ? focused.previousElementSibling
         : undefined;
   if (!(next instanceof HTMLElement)) return;
   event.preventDefault();

@@ -7,7 +7,7 @@ import type { Chart, ChartTransition } from './chart.ts';
 import coverageFile from './coverage.json' with { type: 'json' };
 
 /** One machine's entry in `coverage.json`. */
-export interface CoverageTold {
+export interface CoverageReport {
   readonly machine: string;
   /** The number of tests that end at each chart element, keyed by element name. */
   readonly counts: Readonly<Record<string, number | undefined>>;
@@ -22,69 +22,69 @@ export interface CoverageTold {
  * Coverage status of a chart element. `partly` means that it is covered but one outcome of its
  * guard is not. `excused` means that no test can cover it.
  */
-export type Standing = 'whole' | 'partly' | 'excused' | 'missing';
-const WORST_FIRST: readonly Standing[] = ['missing', 'partly', 'excused', 'whole'];
+export type CoverageStatus = 'whole' | 'partly' | 'excused' | 'missing';
+const WORST_FIRST: readonly CoverageStatus[] = ['missing', 'partly', 'excused', 'whole'];
 
-export interface Covered {
-  readonly told: CoverageTold;
-  readonly states: ReadonlyMap<string, Standing>;
-  readonly transitions: ReadonlyMap<ChartTransition, Standing>;
+export interface ChartCoverage {
+  readonly report: CoverageReport;
+  readonly states: ReadonlyMap<string, CoverageStatus>;
+  readonly transitions: ReadonlyMap<ChartTransition, CoverageStatus>;
 }
 
-export const machineCoverage: readonly CoverageTold[] = coverageFile;
+export const machineCoverage: readonly CoverageReport[] = coverageFile;
 
-const standingOf = ({ counts, uncovered }: CoverageTold, name: string): Standing => {
-  const missed = uncovered.find((place) => place.name === name);
+const statusOf = ({ counts, uncovered }: CoverageReport, name: string): CoverageStatus => {
+  const missed = uncovered.find((element) => element.name === name);
   if (missed) return missed.reason === undefined ? 'missing' : 'excused';
   if ((counts[name] ?? 0) === 0) return 'missing';
-  const half = uncovered.filter((place) => place.name.startsWith(`${name} [`));
-  return half.every(({ reason }) => reason !== undefined) ? 'whole' : 'partly';
+  const uncoveredOutcomes = uncovered.filter((element) => element.name.startsWith(`${name} [`));
+  return uncoveredOutcomes.every(({ reason }) => reason !== undefined) ? 'whole' : 'partly';
 };
 
 /** Returns the coverage name of each transition. Branches that share a trigger are numbered. */
-const namesIn = ({ transitions }: Chart): ReadonlyMap<ChartTransition, string> => {
+const nameTransitions = ({ transitions }: Chart): ReadonlyMap<ChartTransition, string> => {
   const seen = new Map<string, number>();
   return new Map(
-    transitions.map((one) => {
-      const first = transitionName(one, 0);
-      const branch = seen.get(first) ?? 0;
-      seen.set(first, branch + 1);
-      return [one, transitionName(one, branch)];
+    transitions.map((transition) => {
+      const baseName = transitionName(transition, 0);
+      const branch = seen.get(baseName) ?? 0;
+      seen.set(baseName, branch + 1);
+      return [transition, transitionName(transition, branch)];
     }),
   );
 };
 
-const pathsIn = ({ path, states }: Chart['root']): string[] => [path, ...states.flatMap(pathsIn)];
+const listPaths = ({ path, states }: Chart['root']): string[] => [path, ...states.flatMap(listPaths)];
 
-export const coverageIn = (chart: Chart, all: readonly CoverageTold[]): Covered | undefined => {
-  const told = all.find(({ machine }) => machine === chart.name);
-  if (!told) return undefined;
-  const paths = pathsIn(chart.root).filter((path) => path !== '');
+export const computeChartCoverage = (chart: Chart, reports: readonly CoverageReport[]): ChartCoverage | undefined => {
+  const report = reports.find(({ machine }) => machine === chart.name);
+  if (!report) return undefined;
+  const paths = listPaths(chart.root).filter((path) => path !== '');
   return {
-    told,
-    states: new Map(paths.map((path) => [path, standingOf(told, path)])),
+    report,
+    states: new Map(paths.map((path) => [path, statusOf(report, path)])),
     transitions: new Map(
-      [...namesIn(chart)].map(([one, name]) => [one, standingOf(told, name)] as const),
+      [...nameTransitions(chart)].map(([transition, name]) => [transition, statusOf(report, name)] as const),
     ),
   };
 };
 
 /** Returns the worst coverage status of several transitions that are drawn as one edge. */
-export const worstOf = (
-  covered: Covered | undefined,
+export const findWorstStatus = (
+  coverage: ChartCoverage | undefined,
   transitions: readonly ChartTransition[],
-): Standing | undefined => {
-  const standings = transitions.map((one) => covered?.transitions.get(one));
-  return WORST_FIRST.find((standing) => standings.includes(standing));
+): CoverageStatus | undefined => {
+  const statuses = transitions.map((transition) => coverage?.transitions.get(transition));
+  return WORST_FIRST.find((status) => statuses.includes(status));
 };
 
 /** Counts the covered and total chart elements of each kind. */
-export const tallyOf = ({ counts, uncovered }: CoverageTold) => {
+export const countCoverage = ({ counts, uncovered }: CoverageReport) => {
   const kindOf = (name: string) =>
     / is (true|false)$/.test(name) ? 'guard' : name.includes(': ') ? 'transition' : 'state';
   return ['state', 'transition', 'guard'].map((kind) => {
     const covered = Object.keys(counts).filter((name) => kindOf(name) === kind).length;
-    const missed = uncovered.filter((place) => place.kind === kind).length;
+    const missed = uncovered.filter((element) => element.kind === kind).length;
     return { kind, covered, all: covered + missed };
   });
 };

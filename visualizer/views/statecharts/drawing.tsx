@@ -3,11 +3,11 @@
  * transition are highlighted.
  */
 import type { ChartTransition } from './chart.ts';
-import { type Covered, worstOf } from './coverage.ts';
+import { type ChartCoverage, findWorstStatus } from './coverage.ts';
 import type { TextLine } from './graph.ts';
-import { HEAD_PX } from './graph.ts';
-import type { Layout, PlacedEdge, PlacedNode } from './layout.ts';
-import { pathThrough } from './path.ts';
+import { HEADER_HEIGHT_PX } from './graph.ts';
+import type { Layout, PositionedEdge, PositionedNode } from './layout.ts';
+import { buildRoundedPath } from './path.ts';
 import { LINE_PX } from './text-size.ts';
 
 interface Props {
@@ -15,25 +15,25 @@ interface Props {
   readonly active: ReadonlySet<string>;
   readonly taken: readonly ChartTransition[];
   /** The test coverage to display, or undefined if the coverage overlay is off. */
-  readonly covered: Covered | undefined;
+  readonly coverage: ChartCoverage | undefined;
 }
 
-export const Drawing = ({ layout, active, taken, covered }: Props) => {
-  const isTaken = ({ face }: PlacedEdge) => face.transitions.some((one) => taken.includes(one));
+export const Drawing = ({ layout, active, taken, coverage }: Props) => {
+  const isTaken = ({ content }: PositionedEdge) => content.transitions.some((transition) => taken.includes(transition));
   // Draw the last transition on top of the others.
   const edges = layout.edges.toSorted((a, b) => Number(isTaken(a)) - Number(isTaken(b)));
   return (
     <>
-      <Arrow id="arrow" />
-      <Arrow id="arrow-taken" />
+      <Arrowhead id="arrow" />
+      <Arrowhead id="arrow-taken" />
       {layout.nodes.map((node) => (
-        <Node key={node.id} node={node} active={active} covered={covered} />
+        <Node key={node.id} node={node} active={active} coverage={coverage} />
       ))}
       {edges.map((edge) => (
         <path
           key={edge.id}
-          class={`edge ${isTaken(edge) ? 'taken' : (worstOf(covered, edge.face.transitions) ?? '')}`}
-          d={pathThrough(edge.points)}
+          class={`edge ${isTaken(edge) ? 'taken' : (findWorstStatus(coverage, edge.content.transitions) ?? '')}`}
+          d={buildRoundedPath(edge.points)}
           marker-end={`url(#${isTaken(edge) ? 'arrow-taken' : 'arrow'})`}
         />
       ))}
@@ -44,7 +44,7 @@ export const Drawing = ({ layout, active, taken, covered }: Props) => {
   );
 };
 
-const Arrow = ({ id }: { id: string }) => (
+const Arrowhead = ({ id }: { id: string }) => (
   <marker
     id={id}
     class={id}
@@ -62,16 +62,16 @@ const Arrow = ({ id }: { id: string }) => (
 
 interface NodeProps {
   readonly active: ReadonlySet<string>;
-  readonly covered: Covered | undefined;
-  readonly node: PlacedNode;
+  readonly coverage: ChartCoverage | undefined;
+  readonly node: PositionedNode;
 }
 
-const Node = ({ node, active, covered }: NodeProps) => {
-  const { face, x, y, width, height } = node;
-  if (face.kind === 'initial') {
+const Node = ({ node, active, coverage }: NodeProps) => {
+  const { content, x, y, width, height } = node;
+  if (content.kind === 'initial') {
     return <circle class="initial" cx={x + width / 2} cy={y + height / 2} r={width / 2} />;
   }
-  if (face.kind === 'any') {
+  if (content.kind === 'any') {
     return (
       <g class="any" transform={`translate(${x} ${y})`}>
         <rect width={width} height={height} rx={height / 2} />
@@ -81,16 +81,16 @@ const Node = ({ node, active, covered }: NodeProps) => {
       </g>
     );
   }
-  const { state, lines } = face;
+  const { state, lines } = content;
   const isActive = active.has(state.path);
-  const standing = covered?.states.get(state.path);
-  const count = covered?.told.counts[state.path];
+  const status = coverage?.states.get(state.path);
+  const count = coverage?.report.counts[state.path];
   // Alternate between two shades by depth, to make the nesting of states visible.
   const depth = state.path === '' ? 0 : state.path.split('.').length;
   const shade = state.states.length > 0 && depth % 2 === 1 ? 'box outer' : 'box';
   return (
     <g
-      class={`state ${state.kind} ${isActive ? 'active' : ''} ${standing ?? ''}`}
+      class={`state ${state.kind} ${isActive ? 'active' : ''} ${status ?? ''}`}
       transform={`translate(${x} ${y})`}
       data-state={state.path}
       data-active={isActive}
@@ -99,29 +99,29 @@ const Node = ({ node, active, covered }: NodeProps) => {
       {state.kind === 'final' && (
         <rect class="inner" x="3" y="3" width={width - 6} height={height - 6} rx="6" />
       )}
-      {isActive && <circle class="light" cx="13" cy={HEAD_PX / 2} r="4.5" />}
-      <text class="name" x={isActive ? 23 : 12} y={HEAD_PX / 2 + 4.5}>
+      {isActive && <circle class="light" cx="13" cy={HEADER_HEIGHT_PX / 2} r="4.5" />}
+      <text class="name" x={isActive ? 23 : 12} y={HEADER_HEIGHT_PX / 2 + 4.5}>
         {state.name}
       </text>
       {count !== undefined && (
-        <text class="count" x={width - 8} y={HEAD_PX / 2 + 4} text-anchor="end">
+        <text class="count" x={width - 8} y={HEADER_HEIGHT_PX / 2 + 4} text-anchor="end">
           {count}
         </text>
       )}
-      <Text lines={lines} x={12} y={HEAD_PX} />
+      <Text lines={lines} x={12} y={HEADER_HEIGHT_PX} />
     </g>
   );
 };
 
-const Label = ({ edge, taken }: { edge: PlacedEdge; taken: readonly ChartTransition[] }) => {
-  const { face, label } = edge;
+const Label = ({ edge, taken }: { edge: PositionedEdge; taken: readonly ChartTransition[] }) => {
+  const { content, label } = edge;
   if (!label) return null;
   const { x, y, width, height } = label;
-  const isTaken = face.transitions.some((one) => taken.includes(one));
+  const isTaken = content.transitions.some((transition) => taken.includes(transition));
   return (
     <g class={`edge-label ${isTaken ? 'taken' : ''}`} transform={`translate(${x} ${y})`}>
       <rect width={width} height={height} rx="6" />
-      <Text lines={face.lines} x={5} y={5} />
+      <Text lines={content.lines} x={5} y={5} />
     </g>
   );
 };

@@ -3,25 +3,25 @@
  * it currently handles, and its context.
  */
 import { useEffect, useState } from 'preact/hooks';
-import { timeText } from '../../view-model/format.ts';
-import type { Moment, ViewModel } from '../../view-model/view-model.ts';
-import { activeIn } from './activity.ts';
-import { type Chart, eventsOf, triggerText } from './chart.ts';
-import { valueText } from './implementation-names.ts';
+import { formatTimestamp } from '../../view-model/format.ts';
+import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
+import { listActiveStates } from './activity.ts';
+import { type Chart, listHandledEvents, formatTrigger } from './chart.ts';
+import { formatStateValue } from './implementation-names.ts';
 import type { LastStep } from './last-step.ts';
 
 interface Props {
   readonly model: ViewModel;
-  readonly moment: Moment;
+  readonly playback: PlaybackFrame;
   readonly chart: Chart;
   readonly node: string;
   readonly value: unknown;
   readonly step: LastStep | undefined;
 }
 
-export const Facts = ({ model, moment, chart, node, value, step }: Props) => {
-  const active = activeIn(value);
-  const hears = new Set(
+export const MachineDetails = ({ model, playback, chart, node, value, step }: Props) => {
+  const active = listActiveStates(value);
+  const handledEvents = new Set(
     chart.transitions.filter(({ from }) => active.has(from)).map(({ trigger }) => trigger),
   );
   return (
@@ -32,20 +32,20 @@ export const Facts = ({ model, moment, chart, node, value, step }: Props) => {
           <>
             <p>
               <button type="button" class="plain" onClick={() => model.pause(step.atMs)}>
-                <time title={`${Math.round(moment.t - step.atMs)} ms before the displayed time`}>
-                  {timeText(step.atMs)}
+                <time title={`${Math.round(playback.t - step.atMs)} ms before the displayed time`}>
+                  {formatTimestamp(step.atMs)}
                 </time>
               </button>
             </p>
             <p class="values">
-              {valueText(step.from)} <span class="faint">→</span>{' '}
-              <strong>{valueText(step.to)}</strong>
+              {formatStateValue(step.from)} <span class="faint">→</span>{' '}
+              <strong>{formatStateValue(step.to)}</strong>
             </p>
             <p
               class="faint"
               title="Inferred from the preceding event, because a journal records only states"
             >
-              {[...new Set(step.taken.map(triggerText))].join(' or ')}
+              {[...new Set(step.taken.map(formatTrigger))].join(' or ')}
             </p>
           </>
         ) : (
@@ -55,11 +55,11 @@ export const Facts = ({ model, moment, chart, node, value, step }: Props) => {
       <section aria-label="Events">
         <h2>Handled events</h2>
         <ul>
-          {eventsOf(chart).map((type) => (
-            <li key={type} class={hears.has(type) ? '' : 'faint'}>
-              <span aria-hidden="true">{hears.has(type) ? '●' : '○'}</span> {type}
+          {listHandledEvents(chart).map((type) => (
+            <li key={type} class={handledEvents.has(type) ? '' : 'faint'}>
+              <span aria-hidden="true">{handledEvents.has(type) ? '●' : '○'}</span> {type}
               <span class="unseen">
-                {hears.has(type)
+                {handledEvents.has(type)
                   ? ' is handled in the current state'
                   : ' is not handled in the current state'}
               </span>
@@ -67,43 +67,43 @@ export const Facts = ({ model, moment, chart, node, value, step }: Props) => {
           ))}
         </ul>
       </section>
-      <Context model={model} moment={moment} node={node} machine={chart.name} />
+      <Context model={model} playback={playback} node={node} machine={chart.name} />
     </div>
   );
 };
 
 interface ContextProps {
   readonly model: ViewModel;
-  readonly moment: Moment;
+  readonly playback: PlaybackFrame;
   readonly node: string;
   readonly machine: string;
 }
 
 /** Maximum difference between the time a context was fetched and the displayed time. */
-const FRESH_MS = 500;
+const MAX_CONTEXT_AGE_MS = 500;
 
-const Context = ({ model, moment, node, machine }: ContextProps) => {
+const Context = ({ model, playback, node, machine }: ContextProps) => {
   const [isOpen, setOpen] = useState(false);
-  const [known, setKnown] = useState<{ of: string; atMs: number; text: string }>();
-  const of = `${node} ${machine}`;
-  const { t } = moment;
-  const isNow = moment.isLive || t >= model.endMs;
+  const [fetched, setFetched] = useState<{ machineKey: string; atMs: number; text: string }>();
+  const machineKey = `${node} ${machine}`;
+  const { t } = playback;
+  const isNow = playback.isLive || t >= model.endMs;
   useEffect(() => {
     if (!isOpen || !isNow) return;
     model.source.contextOf?.(node, machine).then((context) => {
       const text =
         context === undefined ? 'The machine is not running.' : JSON.stringify(context, null, 1);
-      setKnown({ of, atMs: t, text });
+      setFetched({ machineKey, atMs: t, text });
     });
-  }, [isOpen, moment, of]);
-  const isKnown = known?.of === of && Math.abs(known.atMs - t) < FRESH_MS;
-  const why = model.source.contextOf
+  }, [isOpen, playback, machineKey]);
+  const isFresh = fetched?.machineKey === machineKey && Math.abs(fetched.atMs - t) < MAX_CONTEXT_AGE_MS;
+  const unavailableText = model.source.contextOf
     ? 'The context is available only in live mode, because journals do not record it.'
     : 'The context is not available, because journals do not record it.';
   return (
     <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>Context</summary>
-      {isOpen && <pre>{isKnown ? known.text : why}</pre>}
+      {isOpen && <pre>{isFresh ? fetched.text : unavailableText}</pre>}
     </details>
   );
 };

@@ -15,9 +15,9 @@ import {
   type ChartState,
   type ChartTransition,
   isWithin,
-  triggerText,
+  formatTrigger,
 } from './chart.ts';
-import { extentOf, LINE_PX, wrapped } from './text-size.ts';
+import { estimateTextSize, LINE_PX, wrapText } from './text-size.ts';
 
 /** A line of text. Its kind determines its colour. */
 export interface TextLine {
@@ -26,38 +26,38 @@ export interface TextLine {
 }
 
 /** The content of a layout node: a state, an initial-state marker or an `any` pseudo-node. */
-export type NodeFace =
+export type NodeContent =
   | { readonly kind: 'state'; readonly state: ChartState; readonly lines: readonly TextLine[] }
   | { readonly kind: 'initial'; readonly of: string }
   | { readonly kind: 'any'; readonly of: string };
 
-export interface EdgeFace {
+export interface EdgeContent {
   readonly transitions: readonly ChartTransition[];
   readonly lines: readonly TextLine[];
 }
 
 export interface ChartGraph {
   readonly root: ElkNode;
-  readonly nodes: ReadonlyMap<string, NodeFace>;
-  readonly edges: ReadonlyMap<string, EdgeFace>;
+  readonly nodes: ReadonlyMap<string, NodeContent>;
+  readonly edges: ReadonlyMap<string, EdgeContent>;
 }
 
 export interface GraphOptions {
   /** True to show guards and actions. The chart is smaller without them. */
-  readonly isFull: boolean;
+  readonly showsDetails: boolean;
 }
 
-export const HEAD_PX = 26;
+export const HEADER_HEIGHT_PX = 26;
 const PAD_PX = 12;
 const LABEL_PAD_PX = 5;
 const DOT_PX = 10;
 const ANY_PX = 34;
 /** Maximum number of characters per line in state boxes and edge labels before text is wrapped. */
-const BOX_LETTERS = 38;
-const LABEL_LETTERS = 30;
+const MAX_BOX_CHARS = 38;
+const MAX_LABEL_CHARS = 30;
 
 /** ELK layout options, which also apply to nested states. Labels are drawn on their edges. */
-export const LAYOUT = {
+export const LAYOUT_OPTIONS = {
   'elk.algorithm': 'layered',
   'elk.hierarchyHandling': 'INCLUDE_CHILDREN',
   'elk.json.shapeCoords': 'ROOT',
@@ -77,18 +77,18 @@ export const LAYOUT = {
 
 export const idOf = (path: string): string => (path === '' ? '/' : path);
 
-export const graphOf = (chart: Chart, { isFull }: GraphOptions): ChartGraph => {
-  const nodes = new Map<string, NodeFace>();
-  const edges = new Map<string, EdgeFace>();
+export const buildChartGraph = (chart: Chart, { showsDetails }: GraphOptions): ChartGraph => {
+  const nodes = new Map<string, NodeContent>();
+  const edges = new Map<string, EdgeContent>();
   const elkEdges: ElkExtendedEdge[] = [];
-  const moves = chart.transitions.filter(isMove);
-  const stays = chart.transitions.filter((one) => !isMove(one));
+  const stateChanges = chart.transitions.filter(changesState);
+  const selfTransitions = chart.transitions.filter((transition) => !changesState(transition));
 
   const connect = (from: string, to: string, transitions: readonly ChartTransition[]) => {
     const id = `${from} > ${to}`;
-    const lines = transitions.flatMap((one) => labelOf(one, isFull));
+    const lines = transitions.flatMap((part) => buildLabelLines(part, showsDetails));
     const texts = lines.map((line) => line.text);
-    const { width, height } = extentOf(texts);
+    const { width, height } = estimateTextSize(texts);
     // ELK ignores labels without text, and does not measure labels that already have a size.
     const text = texts.join(' ');
     const size = { width: width + 2 * LABEL_PAD_PX, height: height + 2 * LABEL_PAD_PX };
@@ -97,25 +97,25 @@ export const graphOf = (chart: Chart, { isFull }: GraphOptions): ChartGraph => {
     elkEdges.push({ id, sources: [from], targets: [to], labels });
   };
 
-  const nodeOf = (state: ChartState): ElkNode => {
+  const buildNode = (state: ChartState): ElkNode => {
     const { path, name, kind, initial, states } = state;
     const id = idOf(path);
-    const lines = linesOf(state, stays, isFull);
+    const lines = buildStateLines(state, selfTransitions, showsDetails);
     nodes.set(id, { kind: 'state', state, lines });
-    const text = extentOf([`${name}    `, ...lines.map((line) => line.text)]);
+    const text = estimateTextSize([`${name}    `, ...lines.map((line) => line.text)]);
     const width = text.width + 2 * PAD_PX;
     const body = lines.length === 0 ? 0 : lines.length * LINE_PX + PAD_PX / 2;
-    const height = HEAD_PX + body;
+    const height = HEADER_HEIGHT_PX + body;
     if (states.length === 0) return { id, width: Math.max(width, 64), height: height + 4 };
-    const children = states.map(nodeOf);
+    const children = states.map(buildNode);
     if (initial !== undefined) {
       const dot = `${id}#initial`;
       nodes.set(dot, { kind: 'initial', of: path });
       children.unshift({ id: dot, width: DOT_PX, height: DOT_PX });
       connect(dot, idOf(initial), []);
     }
-    const inward = moves.some(({ from, to = '' }) => from === path && isWithin(to, path));
-    if (inward) {
+    const hasInwardEdge = stateChanges.some(({ from, to = '' }) => from === path && isWithin(to, path));
+    if (hasInwardEdge) {
       nodes.set(`${id}#any`, { kind: 'any', of: path });
       children.push({ id: `${id}#any`, width: ANY_PX, height: 20 });
     }
@@ -131,57 +131,57 @@ export const graphOf = (chart: Chart, { isFull }: GraphOptions): ChartGraph => {
     };
   };
 
-  const machine = nodeOf(chart.root);
-  const done = new Set<ChartTransition>();
-  for (const { from, to = '' } of moves) {
-    const same = moves.filter((one) => one.from === from && one.to === to && !done.has(one));
-    for (const one of same) done.add(one);
+  const machine = buildNode(chart.root);
+  const connected = new Set<ChartTransition>();
+  for (const { from, to = '' } of stateChanges) {
+    const group = stateChanges.filter((transition) => transition.from === from && transition.to === to && !connected.has(transition));
+    for (const transition of group) connected.add(transition);
     const isInward = isWithin(to, from);
-    if (same.length > 0) connect(isInward ? `${idOf(from)}#any` : idOf(from), idOf(to), same);
+    if (group.length > 0) connect(isInward ? `${idOf(from)}#any` : idOf(from), idOf(to), group);
   }
   const root = { id: 'invisible', children: [machine], edges: elkEdges };
   return { root, nodes, edges };
 };
 
 /** Returns true if the transition targets a different state. */
-const isMove = ({ from, to }: ChartTransition): boolean => to !== undefined && to !== from;
+const changesState = ({ from, to }: ChartTransition): boolean => to !== undefined && to !== from;
 
 /** Returns the lines of text in a state's box. */
-const linesOf = (
+const buildStateLines = (
   { path, entry, exit, invokes }: ChartState,
-  stays: readonly ChartTransition[],
-  isFull: boolean,
+  selfTransitions: readonly ChartTransition[],
+  showsDetails: boolean,
 ): TextLine[] => {
   const lines = (text: string, kind: TextLine['kind']) =>
-    wrapped(text, BOX_LETTERS, '  ').map((one) => ({ text: one, kind }));
-  const done = (when: string, actions: readonly string[]) =>
-    actions.length > 0 && isFull ? lines(`${when} / ${actions.join(', ')}`, 'actions') : [];
-  const own = stays.filter(({ from }) => from === path);
+    wrapText(text, MAX_BOX_CHARS, '  ').map((part) => ({ text: part, kind }));
+  const actionLines = (keyword: string, actions: readonly string[]) =>
+    actions.length > 0 && showsDetails ? lines(`${keyword} / ${actions.join(', ')}`, 'actions') : [];
+  const own = selfTransitions.filter(({ from }) => from === path);
   return [
-    ...done('entry', entry),
-    ...done('exit', exit),
+    ...actionLines('entry', entry),
+    ...actionLines('exit', exit),
     ...(invokes.length > 0 ? lines(`invokes ${invokes.join(', ')}`, 'note') : []),
-    ...(isFull
-      ? own.flatMap((one) => lines(stayText(one), 'note'))
-      : lines([...new Set(own.map((one) => `${again(one)}${triggerText(one)}`))].join(', '), 'note')
+    ...(showsDetails
+      ? own.flatMap((transition) => lines(formatSelfTransition(transition), 'note'))
+      : lines([...new Set(own.map((transition) => `${selfLoopMarker(transition)}${formatTrigger(transition)}`))].join(', '), 'note')
     ).filter(({ text }) => text !== ''),
   ];
 };
 
-const again = ({ to }: ChartTransition): string => (to === undefined ? '' : '↻ ');
+const selfLoopMarker = ({ to }: ChartTransition): string => (to === undefined ? '' : '↻ ');
 
-const stayText = (one: ChartTransition): string => {
-  const guard = one.guard === undefined ? '' : ` [${one.guard}]`;
-  const actions = one.actions.length === 0 ? '' : ` / ${one.actions.join(', ')}`;
-  return `${again(one)}${triggerText(one)}${guard}${actions}`;
+const formatSelfTransition = (transition: ChartTransition): string => {
+  const guard = transition.guard === undefined ? '' : ` [${transition.guard}]`;
+  const actions = transition.actions.length === 0 ? '' : ` / ${transition.actions.join(', ')}`;
+  return `${selfLoopMarker(transition)}${formatTrigger(transition)}${guard}${actions}`;
 };
 
-const labelOf = (one: ChartTransition, isFull: boolean): TextLine[] => {
+const buildLabelLines = (transition: ChartTransition, showsDetails: boolean): TextLine[] => {
   const lines = (text: string, kind: TextLine['kind']) =>
-    wrapped(text, LABEL_LETTERS, '  ').map((part) => ({ text: part, kind }));
+    wrapText(text, MAX_LABEL_CHARS, '  ').map((part) => ({ text: part, kind }));
   return [
-    ...lines(triggerText(one), 'trigger'),
-    ...(one.guard !== undefined && isFull ? lines(`[${one.guard}]`, 'guard') : []),
-    ...(one.actions.length > 0 && isFull ? lines(`/ ${one.actions.join(', ')}`, 'actions') : []),
+    ...lines(formatTrigger(transition), 'trigger'),
+    ...(transition.guard !== undefined && showsDetails ? lines(`[${transition.guard}]`, 'guard') : []),
+    ...(transition.actions.length > 0 && showsDetails ? lines(`/ ${transition.actions.join(', ')}`, 'actions') : []),
   ];
 };

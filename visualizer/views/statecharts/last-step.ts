@@ -6,8 +6,8 @@
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
-import { takenBetween } from './activity.ts';
-import { type Chart, type ChartTransition, eventsOf } from './chart.ts';
+import { inferTransitions } from './activity.ts';
+import { type Chart, type ChartTransition, listHandledEvents } from './chart.ts';
 
 export interface LastStep {
   readonly atMs: number;
@@ -17,45 +17,45 @@ export interface LastStep {
 }
 
 /** The fields of `PlaybackFrame` that are needed to reconstruct the last transition. */
-interface Looked {
+interface JournalPosition {
   readonly district: DistrictView;
   readonly history: History;
 }
 
 /** Maximum time between an event and a transition for the event to count as its cause. */
-const CAUSE_MS = 2;
+const CAUSE_WINDOW_MS = 2;
 
-export const lastStepOf = (
+export const findLastStep = (
   chart: Chart,
   node: string,
-  { district, history }: Looked,
+  { district, history }: JournalPosition,
 ): LastStep | undefined => {
-  const known = district.nodes.get(node);
-  const to = known?.machines[chart.name];
-  const step = known?.steps[chart.name];
+  const nodeView = district.nodes.get(node);
+  const to = nodeView?.machines[chart.name];
+  const step = nodeView?.steps[chart.name];
   if (to === undefined || step === undefined) return undefined;
   const { atMs, from } = step;
-  const lines = history.between(atMs - CAUSE_MS, atMs);
-  const taken = takenBetween(chart, from, to, causeIn(lines, chart, node));
+  const lines = history.between(atMs - CAUSE_WINDOW_MS, atMs);
+  const taken = inferTransitions(chart, from, to, findTriggeringEvent(lines, chart, node));
   return { atMs, from, to, taken };
 };
 
 /** Returns the type of the last event before the transition that the machine handles. */
-export const causeIn = (
+export const findTriggeringEvent = (
   lines: readonly JournalLine[],
   chart: Chart,
   node: string,
 ): string | undefined => {
-  const own = lines.filter((line) => 'node' in line && line.node === node);
-  const step = own.findLastIndex((line) => line.kind === 'state' && line.machine === chart.name);
-  const hears = new Set(eventsOf(chart));
-  return own
-    .slice(0, Math.max(0, step))
-    .map(eventIn)
-    .findLast((type) => type !== undefined && hears.has(type));
+  const nodeLines = lines.filter((line) => 'node' in line && line.node === node);
+  const stepIndex = nodeLines.findLastIndex((line) => line.kind === 'state' && line.machine === chart.name);
+  const handledEvents = new Set(listHandledEvents(chart));
+  return nodeLines
+    .slice(0, Math.max(0, stepIndex))
+    .map(eventTypeOf)
+    .findLast((type) => type !== undefined && handledEvents.has(type));
 };
 
-const eventIn = (line: JournalLine): string | undefined => {
+const eventTypeOf = (line: JournalLine): string | undefined => {
   if (line.kind === 'heard') return line.type;
   return line.kind === 'fact' ? line.event.type : undefined;
 };

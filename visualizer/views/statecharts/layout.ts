@@ -12,20 +12,20 @@ import ElkEngine, {
 } from 'elkjs/lib/elk-api.js';
 import workerUrl from 'elkjs/lib/elk-worker.min.js?url';
 import type { Chart } from './chart.ts';
-import { type EdgeFace, graphOf, LAYOUT, type NodeFace } from './graph.ts';
+import { type EdgeContent, buildChartGraph, LAYOUT_OPTIONS, type NodeContent } from './graph.ts';
 import type { Box } from './text-size.ts';
 
 /** Aspect ratio (width divided by height) of a typical pane. */
-const ASPECT = 1.2;
+const PANE_ASPECT_RATIO = 1.2;
 
-export interface PlacedNode extends Box {
+export interface PositionedNode extends Box {
   readonly id: string;
-  readonly face: NodeFace;
+  readonly content: NodeContent;
 }
 
-export interface PlacedEdge {
+export interface PositionedEdge {
   readonly id: string;
-  readonly face: EdgeFace;
+  readonly content: EdgeContent;
   /** The start point, bend points and end point of the edge. */
   readonly points: readonly ElkPoint[];
   readonly label: Box | undefined;
@@ -35,54 +35,54 @@ export interface PlacedEdge {
 export interface Layout {
   readonly width: number;
   readonly height: number;
-  readonly nodes: readonly PlacedNode[];
-  readonly edges: readonly PlacedEdge[];
+  readonly nodes: readonly PositionedNode[];
+  readonly edges: readonly PositionedEdge[];
 }
 
 let engine: ELK | undefined;
-const known = new Map<string, Promise<Layout>>();
+const cache = new Map<string, Promise<Layout>>();
 
 /** Returns the layout of a chart. Results are cached, so each layout is computed only once. */
-export const layoutOf = (chart: Chart, isFull: boolean): Promise<Layout> => {
-  const key = `${chart.name} ${isFull}`;
-  const layout = known.get(key) ?? laidOut(chart, isFull);
-  known.set(key, layout);
+export const getLayout = (chart: Chart, showsDetails: boolean): Promise<Layout> => {
+  const key = `${chart.name} ${showsDetails}`;
+  const layout = cache.get(key) ?? computeLayout(chart, showsDetails);
+  cache.set(key, layout);
   // Evict a failed layout from the cache, so that the next call retries.
-  layout.catch(() => known.delete(key));
+  layout.catch(() => cache.delete(key));
   return layout;
 };
 
-const laidOut = async (chart: Chart, isFull: boolean): Promise<Layout> => {
+const computeLayout = async (chart: Chart, showsDetails: boolean): Promise<Layout> => {
   engine ??= new ElkEngine({ workerFactory: () => new Worker(workerUrl) });
-  const { root, nodes, edges } = graphOf(chart, { isFull });
-  const shapes: ElkNode[] = [];
+  const { root, nodes, edges } = buildChartGraph(chart, { showsDetails });
+  const candidates: ElkNode[] = [];
   for (const direction of ['RIGHT', 'DOWN']) {
-    const layoutOptions = { ...LAYOUT, 'elk.direction': direction };
-    shapes.push(await engine.layout(structuredClone(root), { layoutOptions }));
+    const layoutOptions = { ...LAYOUT_OPTIONS, 'elk.direction': direction };
+    candidates.push(await engine.layout(structuredClone(root), { layoutOptions }));
   }
-  const [across, down] = shapes as [ElkNode, ElkNode];
-  const placed = scaleOf(across) >= scaleOf(down) ? across : down;
+  const [horizontal, vertical] = candidates as [ElkNode, ElkNode];
+  const best = computeFitScale(horizontal) >= computeFitScale(vertical) ? horizontal : vertical;
   return {
-    ...sizeOf(placed),
-    nodes: inside(placed).flatMap((node) => {
-      const face = nodes.get(node.id);
-      return face ? [{ id: node.id, face, ...boxOf(node) }] : [];
+    ...sizeOf(best),
+    nodes: listDescendants(best).flatMap((node) => {
+      const content = nodes.get(node.id);
+      return content ? [{ id: node.id, content, ...boxOf(node) }] : [];
     }),
-    edges: (placed.edges ?? []).flatMap((edge) => {
-      const face = edges.get(edge.id);
+    edges: (best.edges ?? []).flatMap((edge) => {
+      const content = edges.get(edge.id);
       const [label] = edge.labels ?? [];
       const points = pointsOf(edge);
-      return face ? [{ id: edge.id, face, points, label: label && boxOf(label) }] : [];
+      return content ? [{ id: edge.id, content, points, label: label && boxOf(label) }] : [];
     }),
   };
 };
 
 /** Returns the relative scale at which a layout fits into a typical pane. */
-const scaleOf = ({ width = 1, height = 1 }: ElkNode): number =>
-  Math.min(ASPECT / width, 1 / height);
+const computeFitScale = ({ width = 1, height = 1 }: ElkNode): number =>
+  Math.min(PANE_ASPECT_RATIO / width, 1 / height);
 
-const inside = (node: ElkNode): ElkNode[] =>
-  (node.children ?? []).flatMap((child) => [child, ...inside(child)]);
+const listDescendants = (node: ElkNode): ElkNode[] =>
+  (node.children ?? []).flatMap((child) => [child, ...listDescendants(child)]);
 
 const sizeOf = ({ width = 0, height = 0 }: Partial<Box>) => ({ width, height });
 const boxOf = ({ x = 0, y = 0, ...size }: Partial<Box>): Box => ({ x, y, ...sizeOf(size) });

@@ -6,112 +6,112 @@ import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { leaderOf } from '../../model/district-view.ts';
-import type { Moment, PaneProps } from '../../view-model/view-model.ts';
-import { activeIn } from './activity.ts';
+import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
+import { listActiveStates } from './activity.ts';
 import { charts } from './all-charts.ts';
 import { Canvas } from './canvas.tsx';
 import type { Chart } from './chart.ts';
-import { Choice } from './choice.tsx';
-import { coverageIn, machineCoverage } from './coverage.ts';
-import { CoverageFacts } from './coverage-facts.tsx';
-import { Facts } from './facts.tsx';
-import { valueText } from './implementation-names.ts';
-import { lastStepOf } from './last-step.ts';
-import { type Layout, layoutOf } from './layout.ts';
+import { MachinePicker } from './choice.tsx';
+import { computeChartCoverage, machineCoverage } from './coverage.ts';
+import { CoverageSummary } from './coverage-facts.tsx';
+import { MachineDetails } from './facts.tsx';
+import { formatStateValue } from './implementation-names.ts';
+import { findLastStep } from './last-step.ts';
+import { type Layout, getLayout } from './layout.ts';
 import './statecharts.css';
 
-const FIRST = 'election';
+const DEFAULT_MACHINE = 'election';
 
 /** This state is at module level so that it persists when the user switches views. */
-const chosen = signal(FIRST);
-const isFull = signal(true);
-const isCovered = signal(false);
+const selectedMachine = signal(DEFAULT_MACHINE);
+const showsDetails = signal(true);
+const showsCoverage = signal(false);
 
 export const StatechartsPane = ({ model }: PaneProps) => {
-  const moment = model.slow.value;
-  const chart = charts.find(({ name }) => name === chosen.value) ?? charts[0];
-  if (!moment || !chart) return <p class="empty">No data yet.</p>;
-  const node = nodeLookedAt(moment, model.selection.value.node);
-  const value = moment.district.nodes.get(node)?.machines[chart.name];
-  const step = lastStepOf(chart, node, moment);
-  const covered = isCovered.value ? coverageIn(chart, machineCoverage) : undefined;
-  const title = `${chart.name} of ${node}: ${valueText(value) || 'not running'}`;
+  const playback = model.throttledFrame.value;
+  const chart = charts.find(({ name }) => name === selectedMachine.value) ?? charts[0];
+  if (!playback || !chart) return <p class="empty">No data yet.</p>;
+  const node = pickNode(playback, model.selection.value.node);
+  const value = playback.district.nodes.get(node)?.machines[chart.name];
+  const step = findLastStep(chart, node, playback);
+  const coverage = showsCoverage.value ? computeChartCoverage(chart, machineCoverage) : undefined;
+  const title = `${chart.name} of ${node}: ${formatStateValue(value) || 'not running'}`;
   return (
     <div class="charts">
       <aside class="chart-side">
-        <Choice
+        <MachinePicker
           charts={charts}
-          district={moment.district}
+          district={playback.district}
           node={node}
           machine={chart.name}
-          isFull={isFull}
-          isCovered={isCovered}
-          choose={(machine) => {
-            chosen.value = machine;
+          showsDetails={showsDetails}
+          showsCoverage={showsCoverage}
+          onSelectMachine={(machine) => {
+            selectedMachine.value = machine;
           }}
-          select={(id) => {
-            const intersection = moment.district.nodes.get(id)?.intersection;
+          onSelectNode={(id) => {
+            const intersection = playback.district.nodes.get(id)?.intersection;
             model.selection.value = {
               node: id,
               ...(intersection !== undefined && { intersection }),
             };
           }}
         />
-        {covered && (
+        {coverage && (
           <div class="chart-facts">
-            <CoverageFacts covered={covered} />
+            <CoverageSummary coverage={coverage} />
           </div>
         )}
-        <Facts model={model} moment={moment} chart={chart} node={node} value={value} step={step} />
+        <MachineDetails model={model} playback={playback} chart={chart} node={node} value={value} step={step} />
       </aside>
-      <LaidOut chart={chart} isFull={isFull.value}>
+      <LayoutLoader chart={chart} showsDetails={showsDetails.value}>
         {(layout) => (
           <Canvas
             node={node}
             title={title}
             layout={layout}
-            active={activeIn(value)}
+            active={listActiveStates(value)}
             taken={step?.taken ?? []}
-            covered={covered}
+            coverage={coverage}
           />
         )}
-      </LaidOut>
+      </LayoutLoader>
     </div>
   );
 };
 
 /** Returns the selected node, falling back to the leader and then to the first node. */
-const nodeLookedAt = ({ district }: Moment, selected: string | undefined): string =>
+const pickNode = ({ district }: PlaybackFrame, selected: string | undefined): string =>
   selected ?? leaderOf(district)?.node ?? [...district.nodes.keys()][0] ?? '';
 
-interface LaidOutProps {
+interface LayoutLoaderProps {
   readonly chart: Chart;
-  readonly isFull: boolean;
+  readonly showsDetails: boolean;
   readonly children: (layout: Layout) => VNode;
 }
 
-const LaidOut = ({ chart, isFull, children }: LaidOutProps) => {
-  const [made, setMade] = useState<{
+const LayoutLoader = ({ chart, showsDetails, children }: LayoutLoaderProps) => {
+  const [result, setResult] = useState<{
     chart: Chart;
-    isFull: boolean;
+    showsDetails: boolean;
     layout?: Layout;
     error?: string;
   }>();
   useEffect(() => {
-    let isWanted = true;
-    const set = (what: { layout?: Layout; error?: string }) =>
-      isWanted && setMade({ chart, isFull, ...what });
-    layoutOf(chart, isFull).then(
+    let isCurrent = true;
+    const set = (outcome: { layout?: Layout; error?: string }) =>
+      isCurrent && setResult({ chart, showsDetails, ...outcome });
+    getLayout(chart, showsDetails).then(
       (layout) => set({ layout }),
       (error: Error) => set({ error: error.message }),
     );
     return () => {
-      isWanted = false;
+      isCurrent = false;
     };
-  }, [chart, isFull]);
+  }, [chart, showsDetails]);
   // When details are toggled, the old layout remains visible until the new one is ready.
-  if (!made || made.chart !== chart) return <p class="empty">Computing layout …</p>;
-  if (made.error !== undefined)
-    return <p class="empty bad">Cannot lay out the chart: {made.error}</p>;
-  return made.layout ? children(made.layout) : null;
+  if (!result || result.chart !== chart) return <p class="empty">Computing layout …</p>;
+  if (result.error !== undefined)
+    return <p class="empty bad">Cannot lay out the chart: {result.error}</p>;
+  return result.layout ? children(result.layout) : null;
 };

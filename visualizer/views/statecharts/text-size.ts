@@ -5,7 +5,7 @@
 
 export const FONT_PX = 11;
 export const LINE_PX = 15;
-const LETTER = 0.61;
+const CHAR_WIDTH_RATIO = 0.61;
 
 export interface Extent {
   readonly width: number;
@@ -17,18 +17,18 @@ export interface Box extends Extent {
   readonly y: number;
 }
 
-export const extentOf = (lines: readonly string[]): Extent => ({
-  width: Math.ceil(Math.max(0, ...lines.map(({ length }) => length)) * FONT_PX * LETTER),
+export const estimateTextSize = (lines: readonly string[]): Extent => ({
+  width: Math.ceil(Math.max(0, ...lines.map(({ length }) => length)) * FONT_PX * CHAR_WIDTH_RATIO),
   height: lines.length * LINE_PX,
 });
 
 /** Wraps text at spaces into lines of at most `maxChars` characters. Longer words are not split. */
-export const wrapped = (text: string, lettersMax: number, indent = ''): string[] => {
+export const wrapText = (text: string, maxChars: number, indent = ''): string[] => {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {
-    const longer = line === '' ? word : `${line} ${word}`;
-    if (line.trim() === '' || longer.length <= lettersMax) line = longer;
+    const extended = line === '' ? word : `${line} ${word}`;
+    if (line.trim() === '' || extended.length <= maxChars) line = extended;
     else {
       lines.push(line);
       line = indent + word;

@@ -8,26 +8,26 @@ export interface Viewport {
   readonly scale: number;
 }
 
-const SCALE_MIN = 0.1;
-const SCALE_MAX = 3;
+const MIN_SCALE = 0.1;
+const MAX_SCALE = 3;
 /** Maximum scale when a small chart is fitted to the pane. */
-const FITTED_MAX = 1.25;
+const MAX_FIT_SCALE = 1.25;
 /**
  * Minimum scale at which a whole chart is readable. Below it, the initial viewport shows only the
  * area around the active state.
  */
-const WHOLE_MIN = 0.55;
+const MIN_FIT_SCALE = 0.55;
 /** The scale to use when only the area around the active state is shown. */
-const READABLE = 0.75;
+const READABLE_SCALE = 0.75;
 /** Margin around the chart, in screen pixels. */
-const MARGIN = 10;
+const MARGIN_PX = 10;
 
-export const fitted = (chart: Extent, pane: Extent): Viewport => {
-  const scale = bounded(
+export const fitViewport = (chart: Extent, pane: Extent): Viewport => {
+  const scale = clampScale(
     Math.min(
-      FITTED_MAX,
-      (pane.width - 2 * MARGIN) / chart.width,
-      (pane.height - 2 * MARGIN) / chart.height,
+      MAX_FIT_SCALE,
+      (pane.width - 2 * MARGIN_PX) / chart.width,
+      (pane.height - 2 * MARGIN_PX) / chart.height,
     ),
   );
   return {
@@ -41,36 +41,36 @@ export const fitted = (chart: Extent, pane: Extent): Viewport => {
  * Returns the initial viewport: the whole chart if it is readable at that scale, otherwise the area
  * around the active state.
  */
-export const readable = (chart: Extent, pane: Extent, around: Box): Viewport => {
-  const whole = fitted(chart, pane);
-  if (whole.scale >= WHOLE_MIN) return whole;
-  const along = (paneSize: number, chartSize: number, middle: number) => {
-    const room = paneSize - chartSize * READABLE;
-    if (room >= 0) return room / 2;
-    return Math.min(MARGIN, Math.max(room - MARGIN, paneSize / 2 - middle * READABLE));
+export const computeInitialViewport = (chart: Extent, pane: Extent, focus: Box): Viewport => {
+  const whole = fitViewport(chart, pane);
+  if (whole.scale >= MIN_FIT_SCALE) return whole;
+  const computeOffset = (paneSize: number, chartSize: number, middle: number) => {
+    const slack = paneSize - chartSize * READABLE_SCALE;
+    if (slack >= 0) return slack / 2;
+    return Math.min(MARGIN_PX, Math.max(slack - MARGIN_PX, paneSize / 2 - middle * READABLE_SCALE));
   };
   return {
-    x: along(pane.width, chart.width, around.x + around.width / 2),
-    y: along(pane.height, chart.height, around.y + around.height / 2),
-    scale: READABLE,
+    x: computeOffset(pane.width, chart.width, focus.x + focus.width / 2),
+    y: computeOffset(pane.height, chart.height, focus.y + focus.height / 2),
+    scale: READABLE_SCALE,
   };
 };
 
 /** Zooms by `factor`, keeping the point `at` fixed on screen. */
-export const zoomed = (
+export const zoomViewport = (
   { x, y, scale }: Viewport,
   at: { readonly x: number; readonly y: number },
-  times: number,
+  factor: number,
 ): Viewport => {
-  const next = bounded(scale * times);
+  const next = clampScale(scale * factor);
   const ratio = next / scale;
   return { x: at.x - (at.x - x) * ratio, y: at.y - (at.y - y) * ratio, scale: next };
 };
 
-export const panned = ({ x, y, scale }: Viewport, dx: number, dy: number): Viewport => ({
+export const panViewport = ({ x, y, scale }: Viewport, dx: number, dy: number): Viewport => ({
   x: x + dx,
   y: y + dy,
   scale,
 });
 
-const bounded = (scale: number): number => Math.min(SCALE_MAX, Math.max(SCALE_MIN, scale));
+const clampScale = (scale: number): number => Math.min(MAX_SCALE, Math.max(MIN_SCALE, scale));

@@ -2,12 +2,12 @@
  * Draws the time axis: ticks at round times, the start of each plan cycle, and the displayed time.
  */
 
-import type { Span } from '../../../simulation/traffic/lamp-strip.ts';
-import { timeText } from '../../view-model/format.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { formatTimestamp } from '../../view-model/format.ts';
 
 /** Minimum distance between two tick labels. */
-const LABEL_PX = 64;
-const STEPS_S = [5, 10, 20, 30, 60, 120, 300];
+const MIN_LABEL_SPACING_PX = 64;
+const TICK_STEPS_S = [5, 10, 20, 30, 60, 120, 300];
 
 export interface Frame {
   readonly width: number;
@@ -19,43 +19,43 @@ export interface Frame {
 }
 
 /** Returns a function that converts a time to an x coordinate in pixels. */
-export const scaleOf =
-  ({ width, left, right }: Frame, { fromMs, toMs }: Span) =>
+export const createTimeScale =
+  ({ width, left, right }: Frame, { fromMs, toMs }: TimeRange) =>
   (ms: number): number =>
     left + ((ms - fromMs) / (toMs - fromMs)) * (width - left - right);
 
 interface Props {
   readonly frame: Frame;
-  readonly span: Span;
+  readonly span: TimeRange;
   readonly cycleStarts: readonly number[];
 }
 
 export const TimeAxis = ({ frame, span, cycleStarts }: Props) => {
-  const x = scaleOf(frame, span);
+  const x = createTimeScale(frame, span);
   const pixelsPerS = (x(span.toMs) - x(span.fromMs)) / ((span.toMs - span.fromMs) / 1000);
-  const stepS = STEPS_S.find((step) => step * pixelsPerS >= LABEL_PX) ?? 600;
+  const stepS = TICK_STEPS_S.find((step) => step * pixelsPerS >= MIN_LABEL_SPACING_PX) ?? 600;
   const stepMs = stepS * 1000;
   const first = Math.ceil(span.fromMs / stepMs);
   const count = Math.max(0, Math.floor(span.toMs / stepMs) - first + 1);
   const ticks = Array.from({ length: count }, (_, k) => (first + k) * stepMs);
-  const foot = frame.height - frame.bottom;
+  const baseline = frame.height - frame.bottom;
   return (
     <g class="axis">
       {ticks
         .filter((ms) => ms >= 0)
         .map((ms) => (
           <g key={ms}>
-            <line x1={x(ms)} x2={x(ms)} y1={frame.top} y2={foot + 4} />
-            {x(ms) < frame.width - LABEL_PX / 3 && (
-              <text x={x(ms)} y={foot + 18} text-anchor="middle">
-                {timeText(ms).slice(0, -4)}
+            <line x1={x(ms)} x2={x(ms)} y1={frame.top} y2={baseline + 4} />
+            {x(ms) < frame.width - MIN_LABEL_SPACING_PX / 3 && (
+              <text x={x(ms)} y={baseline + 18} text-anchor="middle">
+                {formatTimestamp(ms).slice(0, -4)}
               </text>
             )}
           </g>
         ))}
       {cycleStarts.map((ms) => (
         <g key={ms} class="cycle-start">
-          <line x1={x(ms)} x2={x(ms)} y1={frame.top} y2={foot} />
+          <line x1={x(ms)} x2={x(ms)} y1={frame.top} y2={baseline} />
           <path d={`M${x(ms) - 4} ${frame.top - 7}h8l-4 7z`} />
         </g>
       ))}

@@ -9,41 +9,41 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Size } from '../../elements/use-size.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { Corridor } from '../../model/time-space/corridor.ts';
-import type { Lines } from '../../model/time-space/trajectories.ts';
+import type { Polylines } from '../../model/time-space/trajectories.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
-import { type Frame, NowLine, scaleOf, TimeAxis } from './axis.tsx';
-import type { BandScene, Scene, WayScene } from './scene.ts';
-import { Hatching, PLANNED_PX, SHOWN_PX, StripBar } from './strip-bar.tsx';
+import { type Frame, NowLine, createTimeScale, TimeAxis } from './axis.tsx';
+import type { BandScene, TimeSpaceScene, WayScene } from './scene.ts';
+import { Hatching, PLANNED_BAR_PX, ACTUAL_BAR_PX, StripBar } from './strip-bar.tsx';
 import { TrajectoryLines } from './trajectory-lines.tsx';
 
 /** The gap between a strip and its line, and the minimum distance between two intersections. */
 const GAP_PX = 1;
-const ROW_PX = 2 * (SHOWN_PX + PLANNED_PX + GAP_PX) + 8;
-const HEIGHT_PX_MAX = 6000;
+const ROW_PX = 2 * (ACTUAL_BAR_PX + PLANNED_BAR_PX + GAP_PX) + 8;
+const MAX_HEIGHT_PX = 6000;
 /** Width of a green band's label. */
-const LABEL_PX = 34;
+const LABEL_WIDTH_PX = 34;
 
 /** Screens narrower than this, such as phones, use shorter labels. */
-const NARROW_PX = 600;
+const NARROW_SCREEN_PX = 600;
 
-export const marginOf = ({ width }: Size): number => (width < NARROW_PX ? 62 : 128);
+export const computeLeftMargin = ({ width }: Size): number => (width < NARROW_SCREEN_PX ? 62 : 128);
 
 interface Props {
   readonly model: ViewModel;
   readonly corridor: Corridor;
-  readonly scene: Scene;
+  readonly scene: TimeSpaceScene;
   readonly district: DistrictView;
   readonly size: Size;
   /** The vehicle trajectories for each direction. */
-  readonly driven: readonly Lines[] | undefined;
+  readonly trajectories: readonly Polylines[] | undefined;
 }
 
-export const Diagram = ({ model, corridor, scene, district, size, driven = [] }: Props) => {
-  const frame = frameOf(corridor, size);
+export const Diagram = ({ model, corridor, scene, district, size, trajectories = [] }: Props) => {
+  const frame = computeFrame(corridor, size);
   const { span, nowMs } = scene;
-  const x = scaleOf(frame, span);
-  const y = heightOf(frame, corridor);
-  const go = ({ offsetX, detail }: MouseEvent) => {
+  const x = createTimeScale(frame, span);
+  const y = createDistanceScale(frame, corridor);
+  const seek = ({ offsetX, detail }: MouseEvent) => {
     const atMs = span.fromMs + (offsetX / plot.width) * (span.toMs - span.fromMs);
     // A click triggered from the keyboard has no pointer position.
     if (detail > 0 && atMs < nowMs) model.pause(atMs);
@@ -55,7 +55,7 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
     height: frame.height - frame.top - frame.bottom,
   };
   return (
-    <div class={`time-space-drawing ${size.width < NARROW_PX ? 'narrow' : ''}`}>
+    <div class={`time-space-drawing ${size.width < NARROW_SCREEN_PX ? 'narrow' : ''}`}>
       <svg
         width={frame.width}
         height={frame.height}
@@ -68,27 +68,27 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
         </clipPath>
         <TimeAxis frame={frame} span={span} cycleStarts={scene.cycleStarts} />
         <g clip-path="url(#time-space-plot)">
-          {scene.ways.map((one) => (
-            <Bands key={one.way.name} x={x} y={y} scene={one} place={scene.ways.indexOf(one)} />
+          {scene.ways.map((wayScene) => (
+            <Bands key={wayScene.way.name} x={x} y={y} scene={wayScene} wayIndex={scene.ways.indexOf(wayScene)} />
           ))}
-          <TrajectoryLines driven={driven} x={x} y={y} />
+          <TrajectoryLines trajectories={trajectories} x={x} y={y} />
           <rect class="veil" {...plot} x={x(nowMs)} width={Math.max(0, x(span.toMs) - x(nowMs))} />
-          {scene.ways.map((one, place) => (
-            <g key={one.way.name} data-way={one.way.name}>
-              {one.stops.map(({ stop, shown, planned }) => (
+          {scene.ways.map((wayScene, wayIndex) => (
+            <g key={wayScene.way.name} data-way={wayScene.way.name}>
+              {wayScene.stops.map(({ stop, shown, planned }) => (
                 <StripBar
                   key={stop.intersection.id}
                   shown={shown}
                   planned={planned}
                   x={x}
-                  y={y(stop.distanceM) + (place === 0 ? -1 : 1) * (GAP_PX + SHOWN_PX)}
-                  isUp={place === 0}
+                  y={y(stop.distanceM) + (wayIndex === 0 ? -1 : 1) * (GAP_PX + ACTUAL_BAR_PX)}
+                  isUp={wayIndex === 0}
                 />
               ))}
             </g>
           ))}
-          {scene.ways.map((one, place) => (
-            <Widths key={one.way.name} x={x} y={y} frame={frame} place={place} scene={one} />
+          {scene.ways.map((wayScene, wayIndex) => (
+            <BandwidthLabels key={wayScene.way.name} x={x} y={y} frame={frame} wayIndex={wayIndex} scene={wayScene} />
           ))}
         </g>
         {corridor.stops.map(({ intersection: { id }, distanceM }) => (
@@ -108,8 +108,8 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
         class="ground"
         tabIndex={-1}
         aria-label="Seek to the clicked time"
-        style={boxOf(plot)}
-        onClick={go}
+        style={toCssBox(plot)}
+        onClick={seek}
       />
       {corridor.stops.map(({ intersection, distanceM }) => (
         <StopLabel
@@ -118,9 +118,9 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
           intersection={intersection}
           y={y(distanceM)}
           width={frame.left - 8}
-          more={detailOf(district, intersection.id, distanceM).slice(
+          details={describeIntersection(district, intersection.id, distanceM).slice(
             0,
-            size.width < NARROW_PX ? 1 : 2,
+            size.width < NARROW_SCREEN_PX ? 1 : 2,
           )}
         />
       ))}
@@ -128,7 +128,7 @@ export const Diagram = ({ model, corridor, scene, district, size, driven = [] }:
   );
 };
 
-const boxOf = (plot: { x: number; y: number; width: number; height: number }) => ({
+const toCssBox = (plot: { x: number; y: number; width: number; height: number }) => ({
   left: `${plot.x}px`,
   top: `${plot.y}px`,
   width: `${plot.width}px`,
@@ -138,35 +138,35 @@ const boxOf = (plot: { x: number; y: number; width: number; height: number }) =>
 /**
  * Computes a frame tall enough to separate the two closest intersections, up to `MAX_HEIGHT_PX`.
  */
-const frameOf = ({ stops }: Corridor, size: Size): Frame => {
+const computeFrame = ({ stops }: Corridor, size: Size): Frame => {
   const lengthM = stops.at(-1)?.distanceM ?? 1;
   const gaps = stops.slice(1).map((stop, k) => stop.distanceM - (stops[k]?.distanceM ?? 0));
-  const least = (ROW_PX * lengthM) / Math.max(1, Math.min(...gaps));
+  const minPlotHeight = (ROW_PX * lengthM) / Math.max(1, Math.min(...gaps));
   const [top, bottom] = [44, 42];
-  const height = Math.min(HEIGHT_PX_MAX, Math.max(size.height, least + top + bottom));
-  return { width: size.width, height, left: marginOf(size), right: 10, top, bottom };
+  const height = Math.min(MAX_HEIGHT_PX, Math.max(size.height, minPlotHeight + top + bottom));
+  return { width: size.width, height, left: computeLeftMargin(size), right: 10, top, bottom };
 };
 
-const heightOf = ({ height, top, bottom }: Frame, { stops }: Corridor) => {
+const createDistanceScale = ({ height, top, bottom }: Frame, { stops }: Corridor) => {
   const lengthM = stops.at(-1)?.distanceM || 1;
   const [low, high] = [height - bottom - ROW_PX / 2, top + ROW_PX / 2];
   return (distanceM: number): number => low - (distanceM / lengthM) * (low - high);
 };
 
-interface Drawn {
+interface BandProps {
   readonly scene: WayScene;
   readonly x: (ms: number) => number;
   readonly y: (distanceM: number) => number;
-  readonly place: number;
+  readonly wayIndex: number;
 }
 
-const Bands = ({ scene, x, y, place }: Drawn) => {
+const Bands = ({ scene, x, y, wayIndex }: BandProps) => {
   const stops = scene.way.stops.slice(0, scene.reach);
   const line = (departureMs: number) =>
     stops.map((stop) => [x(departureMs + stop.travelMs), y(stop.distanceM)].join(' '));
   const isBroken = scene.reach < scene.way.stops.length;
   return (
-    <g class={`bands ${place === 0 ? 'up' : 'down'} ${isBroken ? 'broken' : ''}`}>
+    <g class={`bands ${wayIndex === 0 ? 'up' : 'down'} ${isBroken ? 'broken' : ''}`}>
       {scene.bands.map(({ fromMs, toMs }) => (
         <g key={fromMs}>
           <path class="fill" d={`M${[...line(fromMs), ...line(toMs).toReversed()].join('L')}Z`} />
@@ -178,22 +178,22 @@ const Bands = ({ scene, x, y, place }: Drawn) => {
 };
 
 /** Labels each green band with its bandwidth, between two intersections, if the label fits. */
-const Widths = ({ scene, x, y, place, frame }: Drawn & { frame: Frame }) => {
+const BandwidthLabels = ({ scene, x, y, wayIndex, frame }: BandProps & { frame: Frame }) => {
   const stops = scene.way.stops.slice(0, scene.reach);
   const k = Math.max(1, Math.floor(stops.length / 2));
   const [a, b] = [stops[k - 1], stops[k]];
   if (!a || !b) return null;
-  const part = 0.5;
+  const fraction = 0.5;
   const [travelMs, distanceM] = [
-    a.travelMs + part * (b.travelMs - a.travelMs),
-    a.distanceM + part * (b.distanceM - a.distanceM),
+    a.travelMs + fraction * (b.travelMs - a.travelMs),
+    a.distanceM + fraction * (b.distanceM - a.distanceM),
   ];
   const middle = ({ fromMs, toMs }: BandScene) => x((fromMs + toMs) / 2 + travelMs);
   return (
-    <g class={`widths ${place === 0 ? 'up' : 'down'}`}>
+    <g class={`widths ${wayIndex === 0 ? 'up' : 'down'}`}>
       {scene.bands
-        .filter((band) => band.isWhole && x(band.toMs) - x(band.fromMs) > LABEL_PX)
-        .filter((band) => middle(band) > frame.left + LABEL_PX)
+        .filter((band) => band.isWhole && x(band.toMs) - x(band.fromMs) > LABEL_WIDTH_PX)
+        .filter((band) => middle(band) > frame.left + LABEL_WIDTH_PX)
         .map((band) => (
           <text key={band.fromMs} x={middle(band)} y={y(distanceM) + 4} text-anchor="middle">
             {((band.toMs - band.fromMs) / 1000).toFixed(1)} s
@@ -207,14 +207,14 @@ const Widths = ({ scene, x, y, place, frame }: Drawn & { frame: Frame }) => {
  * Returns the label lines of an intersection: its distance along the corridor, and its offset or,
  * if it is not following the plan, its control mode.
  */
-const detailOf = (district: DistrictView, id: string, distanceM: number): string[] => {
+const describeIntersection = (district: DistrictView, id: string, distanceM: number): string[] => {
   const node = [...district.nodes.values()].find(({ intersection }) => intersection === id);
-  const offset = district.plan?.plan.intersections.find((one) => one.id === id)?.offsetS;
+  const offset = district.plan?.plan.intersections.find((entry) => entry.id === id)?.offsetS;
   const isPlanned = node?.mode === undefined || node.mode === 'coordinated';
-  const standing = node?.standing === 'down' ? 'node down' : isPlanned ? '' : `${node.mode}`;
+  const status = node?.standing === 'down' ? 'node down' : isPlanned ? '' : `${node.mode}`;
   return [
     `${Math.round(distanceM)} m`,
-    standing !== '' ? standing : offset === undefined ? '' : `offset ${offset} s`,
+    status !== '' ? status : offset === undefined ? '' : `offset ${offset} s`,
   ].filter((text) => text !== '');
 };
 
@@ -223,28 +223,28 @@ interface LabelProps {
   readonly intersection: Intersection;
   readonly y: number;
   readonly width: number;
-  readonly more: readonly string[];
+  readonly details: readonly string[];
 }
 
-const StopLabel = ({ model, intersection, y, width, more }: LabelProps) => {
+const StopLabel = ({ model, intersection, y, width, details }: LabelProps) => {
   const { id } = intersection;
   const [node] = nodesOf(intersection);
-  const isChosen = model.selection.value.intersection === id;
+  const isSelected = model.selection.value.intersection === id;
   const select = () => {
-    const chosen = { intersection: id, ...(node !== undefined && { node }) };
-    model.selection.value = isChosen ? {} : chosen;
+    const selection = { intersection: id, ...(node !== undefined && { node }) };
+    model.selection.value = isSelected ? {} : selection;
   };
   return (
     <button
       type="button"
       class="stop"
-      aria-pressed={isChosen}
+      aria-pressed={isSelected}
       data-stop={id}
       style={{ top: `${y}px`, width: `${width}px` }}
       onClick={select}
     >
       <b>{id}</b>
-      {more.map((text) => (
+      {details.map((text) => (
         <span key={text}>{text}</span>
       ))}
     </button>

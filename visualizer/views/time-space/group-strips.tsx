@@ -1,19 +1,19 @@
 /** Draws the timing strips of all signal groups of one intersection on a time axis. */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { Change } from '../../../simulation/traffic/lamp-strip.ts';
+import type { LampChange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { Size } from '../../elements/use-size.ts';
-import { type Frame, NowLine, scaleOf, TimeAxis } from './axis.tsx';
-import { marginOf } from './diagram.tsx';
-import { type Scene, stripsOf } from './scene.ts';
+import { type Frame, NowLine, createTimeScale, TimeAxis } from './axis.tsx';
+import { computeLeftMargin } from './diagram.tsx';
+import { type TimeSpaceScene, buildStrips } from './scene.ts';
 import { Hatching, StripBar } from './strip-bar.tsx';
 
 const ROW_PX = 19;
 
 interface Props {
   readonly intersection: Intersection;
-  readonly scene: Scene;
-  readonly changes: ReadonlyMap<string, readonly Change[]>;
+  readonly scene: TimeSpaceScene;
+  readonly changes: ReadonlyMap<string, readonly LampChange[]>;
   readonly size: Size;
 }
 
@@ -21,9 +21,9 @@ export const GroupStrips = ({ intersection, scene, changes, size }: Props) => {
   const { id, groups } = intersection;
   const [top, bottom] = [24, 24];
   const height = top + bottom + groups.length * ROW_PX;
-  const frame: Frame = { width: size.width, height, left: marginOf(size), right: 10, top, bottom };
-  const { span, schedule, nowMs, shownUntilMs } = scene;
-  const x = scaleOf(frame, span);
+  const frame: Frame = { width: size.width, height, left: computeLeftMargin(size), right: 10, top, bottom };
+  const { span, schedule, nowMs, observedUntilMs } = scene;
+  const x = createTimeScale(frame, span);
   return (
     <section class="group-strips" aria-label={`Signal timing of ${id}`}>
       <h2>
@@ -41,9 +41,9 @@ export const GroupStrips = ({ intersection, scene, changes, size }: Props) => {
         </clipPath>
         <TimeAxis frame={frame} span={span} cycleStarts={scene.cycleStarts} />
         {groups.map((group, row) => {
-          const strips = stripsOf(
+          const strips = buildStrips(
             { intersection, groups: [group.id] },
-            { changes, schedule, shownUntilMs, known: span },
+            { changes, schedule, observedUntilMs, dataSpan: span },
           );
           const y = top + row * ROW_PX + 8;
           return (

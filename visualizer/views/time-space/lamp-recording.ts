@@ -5,37 +5,37 @@
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import type { Change, Span } from '../../../simulation/traffic/lamp-strip.ts';
+import type { LampChange, TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { History } from '../../model/history.ts';
 
 /**
  * Maximum difference between wall-clock and monotonic time that is treated as a correction of the
  * wall clock.
  */
-const CORRECTION_MS_MAX = 1_000;
+const MAX_CLOCK_CORRECTION_MS = 1_000;
 
 type LampLine = Extract<JournalLine, { kind: 'lamps' }>;
 
 export class LampRecording {
   #history: History | undefined;
-  #span: Span = { fromMs: 0, toMs: 0 };
-  #changes = new Map<string, Change[]>();
+  #span: TimeRange = { fromMs: 0, toMs: 0 };
+  #changes = new Map<string, LampChange[]>();
   /** The monotonic timestamp of the last lamp change at each intersection. */
-  #steadyMs = new Map<string, number | undefined>();
+  #monotonicMs = new Map<string, number | undefined>();
 
   /**
    * Returns the lamp changes by intersection. The first entry is the state at the start of the
    * range.
    */
-  read(history: History, wanted: Span): ReadonlyMap<string, readonly Change[]> {
+  read(history: History, requested: TimeRange): ReadonlyMap<string, readonly LampChange[]> {
     // Stop at the end of the journal: lines may still arrive for later times that are displayed.
-    const span = { fromMs: wanted.fromMs, toMs: Math.min(wanted.toMs, history.lastMs) };
+    const span = { fromMs: requested.fromMs, toMs: Math.min(requested.toMs, history.lastMs) };
     const { fromMs, toMs } = this.#span;
-    const isFurther = span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
-    const goesOn = history === this.#history && isFurther;
-    if (!goesOn) this.#begin(history, span);
+    const extendsPrevious = span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
+    const canResume = history === this.#history && extendsPrevious;
+    if (!canResume) this.#reset(history, span);
     // Re-read the last timestamp, because lines that arrive late are assigned to it.
-    this.#add(history, { fromMs: goesOn ? toMs - 1 : span.fromMs, toMs: span.toMs });
+    this.#add(history, { fromMs: canResume ? toMs - 1 : span.fromMs, toMs: span.toMs });
     for (const changes of this.#changes.values()) {
       const first = changes.findLastIndex(({ atMs }) => atMs <= span.fromMs);
       if (first > 0) changes.splice(0, first);
@@ -44,19 +44,19 @@ export class LampRecording {
     return this.#changes;
   }
 
-  #begin(history: History, { fromMs }: Span): void {
+  #reset(history: History, { fromMs }: TimeRange): void {
     this.#history = history;
     const { intersections } = history.at(fromMs);
     const atMs = Math.max(fromMs, history.firstMs);
-    this.#steadyMs.clear();
+    this.#monotonicMs.clear();
     this.#changes = new Map([...intersections].map(([id, { lamps }]) => [id, [{ atMs, lamps }]]));
   }
 
-  #add(history: History, { fromMs, toMs }: Span): void {
+  #add(history: History, { fromMs, toMs }: TimeRange): void {
     for (const line of history.between(fromMs, toMs)) {
       if (line.kind !== 'lamps') continue;
       const changes = this.#changes.get(line.intersection) ?? [];
-      const atMs = this.#instantOf(line, changes.at(-1));
+      const atMs = this.#computeChangeTime(line, changes.at(-1));
       changes.push({ atMs, lamps: line.lamps });
       this.#changes.set(line.intersection, changes);
     }
@@ -66,12 +66,12 @@ export class LampRecording {
    * Returns the time of a lamp change, based on the monotonic clock where possible. An amber then
    * keeps its true duration even if the wall clock was corrected while it was lit.
    */
-  #instantOf({ intersection, t, nowMs }: LampLine, last: Change | undefined): number {
-    const steadyMs = this.#steadyMs.get(intersection);
-    this.#steadyMs.set(intersection, nowMs);
+  #computeChangeTime({ intersection, t, nowMs }: LampLine, last: LampChange | undefined): number {
+    const previousMonotonicMs = this.#monotonicMs.get(intersection);
+    this.#monotonicMs.set(intersection, nowMs);
     if (!last) return t;
-    const atMs = last.atMs + (nowMs ?? Number.NaN) - (steadyMs ?? Number.NaN);
-    const isSteady = atMs >= last.atMs && Math.abs(atMs - t) <= CORRECTION_MS_MAX;
-    return isSteady ? atMs : Math.max(t, last.atMs);
+    const atMs = last.atMs + (nowMs ?? Number.NaN) - (previousMonotonicMs ?? Number.NaN);
+    const isConsistent = atMs >= last.atMs && Math.abs(atMs - t) <= MAX_CLOCK_CORRECTION_MS;
+    return isConsistent ? atMs : Math.max(t, last.atMs);
   }
 }

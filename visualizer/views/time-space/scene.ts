@@ -10,28 +10,28 @@
 
 import type { Plan } from '../../../protocol/district/plan.ts';
 import {
-  type Change,
-  greensOf,
-  type Interval,
-  plannedStrip,
-  type Span,
-  shownStrip,
+  type LampChange,
+  findGreenPeriods,
+  type LampInterval,
+  buildPlannedStrip,
+  type TimeRange,
+  buildShownStrip,
   type Timetable,
 } from '../../../simulation/traffic/lamp-strip.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
-import type { Corridor, Stop, Way } from '../../model/time-space/corridor.ts';
-import { type PlannedBand, plannedBand, reachOf } from '../../model/time-space/green-band.ts';
+import type { Corridor, Stop, CorridorDirection } from '../../model/time-space/corridor.ts';
+import { type PlannedBand, computePlannedBand, findLongestBands } from '../../model/time-space/green-band.ts';
 
 /** Cycle length to assume if there is no plan. */
-const CYCLE_DEFAULT_S = 60;
+const DEFAULT_CYCLE_S = 60;
 /** Margin after the displayed time if there is no plan, as a fraction of the cycle. */
-const MARGIN = 0.05;
+const MARGIN_RATIO = 0.05;
 
 /**
  * If the journal ends more than this long before the displayed time, lines are still outstanding
  * and the lamp states in the gap are unknown.
  */
-const SILENCE_MS_MAX = 2000;
+const MAX_JOURNAL_GAP_MS = 2000;
 
 /** The active plan and its timing, in journal time. */
 export interface Schedule extends Timetable {
@@ -40,11 +40,11 @@ export interface Schedule extends Timetable {
 
 export interface StopScene {
   readonly stop: Stop;
-  readonly shown: readonly Interval[];
-  readonly planned: readonly Interval[];
+  readonly shown: readonly LampInterval[];
+  readonly planned: readonly LampInterval[];
 }
 
-export interface BandScene extends Span {
+export interface BandScene extends TimeRange {
   /** True if the band both starts and ends within the displayed time range. */
   readonly isWhole: boolean;
   /**
@@ -54,7 +54,7 @@ export interface BandScene extends Span {
 }
 
 export interface WayScene {
-  readonly way: Way;
+  readonly way: CorridorDirection;
   readonly stops: readonly StopScene[];
   /** Number of stop lines that the bands pass through. */
   readonly reach: number;
@@ -62,17 +62,17 @@ export interface WayScene {
   /** The planned band, or undefined if no plan is known. */
   readonly planned: PlannedBand | undefined;
   /** Bandwidth of the most recent complete band through all stop lines. */
-  readonly shownMs: number | undefined;
+  readonly measuredMs: number | undefined;
 }
 
-export interface Scene {
-  readonly span: Span;
+export interface TimeSpaceScene {
+  readonly span: TimeRange;
   readonly nowMs: number;
   /**
    * The time up to which actual lamp states are known: the displayed time, or an earlier time if
    * journal lines are still outstanding.
    */
-  readonly shownUntilMs: number;
+  readonly observedUntilMs: number;
   readonly schedule: Schedule | undefined;
   /** The start times of the plan's cycles. */
   readonly cycleStarts: readonly number[];
@@ -80,7 +80,7 @@ export interface Scene {
 }
 
 /** Returns the active plan with its timing, or undefined if the plan or cluster time is unknown. */
-export const scheduleOf = (district: DistrictView): Schedule | undefined => {
+export const findSchedule = (district: DistrictView): Schedule | undefined => {
   const { plan } = district;
   const nodes = [leaderOf(district), ...district.nodes.values()];
   const aheadMs = nodes.find((node) => node?.groupAheadMs !== undefined)?.groupAheadMs;
@@ -91,18 +91,18 @@ export const scheduleOf = (district: DistrictView): Schedule | undefined => {
  * Returns the time range to display: `cycles` past cycles, plus one future cycle if there is a
  * plan.
  */
-export const spanOf = (nowMs: number, cycles: number, plan: Plan | undefined): Span => {
-  const cycleMs = (plan?.cycleS ?? CYCLE_DEFAULT_S) * 1000;
-  return { fromMs: nowMs - cycles * cycleMs, toMs: nowMs + cycleMs * (plan ? 1 : MARGIN) };
+export const computeDisplaySpan = (nowMs: number, cycles: number, plan: Plan | undefined): TimeRange => {
+  const cycleMs = (plan?.cycleS ?? DEFAULT_CYCLE_S) * 1000;
+  return { fromMs: nowMs - cycles * cycleMs, toMs: nowMs + cycleMs * (plan ? 1 : MARGIN_RATIO) };
 };
 
 /** Returns the earliest time for which lamp data is needed to compute the first bands. */
-export const recordedFrom = ({ fromMs }: Span, { ways }: Corridor): number =>
+export const computeRecordingStartMs = ({ fromMs }: TimeRange, { ways }: Corridor): number =>
   fromMs - Math.max(0, ...ways.map(({ stops }) => stops.at(-1)?.travelMs ?? 0));
 
-export interface Seen {
+export interface SceneInput {
   readonly corridor: Corridor;
-  readonly changes: ReadonlyMap<string, readonly Change[]>;
+  readonly changes: ReadonlyMap<string, readonly LampChange[]>;
   readonly district: DistrictView;
   readonly nowMs: number;
   /** The time of the last journal line. */
@@ -110,47 +110,47 @@ export interface Seen {
   readonly cycles: number;
 }
 
-export const sceneOf = (seen: Seen): Scene => {
-  const { corridor, changes, district, nowMs, lastMs, cycles } = seen;
-  const schedule = scheduleOf(district);
-  const span = spanOf(nowMs, cycles, schedule?.plan);
-  const known = { fromMs: recordedFrom(span, corridor), toMs: span.toMs };
-  const shownUntilMs = nowMs - lastMs > SILENCE_MS_MAX ? lastMs : nowMs;
-  const look: Look = { changes, schedule, nowMs, shownUntilMs, known };
+export const buildTimeSpaceScene = (input: SceneInput): TimeSpaceScene => {
+  const { corridor, changes, district, nowMs, lastMs, cycles } = input;
+  const schedule = findSchedule(district);
+  const span = computeDisplaySpan(nowMs, cycles, schedule?.plan);
+  const dataSpan = { fromMs: computeRecordingStartMs(span, corridor), toMs: span.toMs };
+  const observedUntilMs = nowMs - lastMs > MAX_JOURNAL_GAP_MS ? lastMs : nowMs;
+  const context: StripContext = { changes, schedule, nowMs, observedUntilMs, dataSpan };
   return {
     span,
     nowMs,
-    shownUntilMs,
+    observedUntilMs,
     schedule,
-    cycleStarts: schedule ? startsOf(schedule, span) : [],
-    ways: corridor.ways.map((way) => wayScene(way, look, district.plan?.plan)),
+    cycleStarts: schedule ? listCycleStarts(schedule, span) : [],
+    ways: corridor.ways.map((way) => buildWayScene(way, context, district.plan?.plan)),
   };
 };
 
-interface Look {
-  readonly changes: Seen['changes'];
+interface StripContext {
+  readonly changes: SceneInput['changes'];
   readonly schedule: Schedule | undefined;
   readonly nowMs: number;
-  readonly shownUntilMs: number;
-  readonly known: Span;
+  readonly observedUntilMs: number;
+  readonly dataSpan: TimeRange;
 }
 
-const wayScene = (way: Way, look: Look, plan: Plan | undefined): WayScene => {
-  const { known, nowMs, shownUntilMs } = look;
-  const stops = way.stops.map((stop): StopScene => ({ stop, ...stripsOf(stop, look) }));
-  const { stops: reach, bands } = reachOf(
+const buildWayScene = (way: CorridorDirection, context: StripContext, plan: Plan | undefined): WayScene => {
+  const { dataSpan, nowMs, observedUntilMs } = context;
+  const stops = way.stops.map((stop): StopScene => ({ stop, ...buildStrips(stop, context) }));
+  const { stops: reach, bands } = findLongestBands(
     stops.map(({ stop, shown, planned }) => ({
       travelMs: stop.travelMs,
-      greens: greensOf([...shown, ...planned.flatMap((one) => later(one, nowMs))]),
+      greens: findGreenPeriods([...shown, ...planned.flatMap((interval) => clipToFuture(interval, nowMs))]),
     })),
   );
   const reached = way.stops.slice(0, reach);
   const lastMs = reached.at(-1)?.travelMs ?? 0;
   const scenes = bands.map((band) => ({
     ...band,
-    isWhole: band.fromMs > known.fromMs && band.toMs + lastMs < known.toMs,
+    isWhole: band.fromMs > dataSpan.fromMs && band.toMs + lastMs < dataSpan.toMs,
     // A band that ends where the journal ends may continue in lines that have not arrived yet.
-    isPast: band.toMs + lastMs < shownUntilMs,
+    isPast: band.toMs + lastMs < observedUntilMs,
   }));
   const last = scenes.findLast(({ isWhole, isPast }) => isWhole && isPast);
   return {
@@ -158,27 +158,27 @@ const wayScene = (way: Way, look: Look, plan: Plan | undefined): WayScene => {
     stops,
     reach,
     bands: scenes,
-    planned: plan && plannedBand(way, plan),
-    shownMs: last && reach === way.stops.length ? last.toMs - last.fromMs : undefined,
+    planned: plan && computePlannedBand(way, plan),
+    measuredMs: last && reach === way.stops.length ? last.toMs - last.fromMs : undefined,
   };
 };
 
 /** Returns the actual and planned timing strips for the given signal groups of an intersection. */
-export const stripsOf = (
+export const buildStrips = (
   { intersection, groups }: Pick<Stop, 'intersection' | 'groups'>,
-  { changes, schedule, shownUntilMs, known }: Omit<Look, 'nowMs'>,
+  { changes, schedule, observedUntilMs, dataSpan }: Omit<StripContext, 'nowMs'>,
 ) => {
-  const past = { fromMs: known.fromMs, toMs: shownUntilMs };
-  const shown = shownStrip(changes.get(intersection.id) ?? [], groups, past);
+  const past = { fromMs: dataSpan.fromMs, toMs: observedUntilMs };
+  const shown = buildShownStrip(changes.get(intersection.id) ?? [], groups, past);
   if (!schedule) return { shown, planned: [] };
-  const inForce = { fromMs: Math.max(known.fromMs, schedule.sinceMs), toMs: known.toMs };
-  return { shown, planned: plannedStrip(intersection, groups, schedule, inForce) };
+  const planSpan = { fromMs: Math.max(dataSpan.fromMs, schedule.sinceMs), toMs: dataSpan.toMs };
+  return { shown, planned: buildPlannedStrip(intersection, groups, schedule, planSpan) };
 };
 
-const later = (one: Interval, nowMs: number): Interval[] =>
-  one.toMs > nowMs ? [{ ...one, fromMs: Math.max(one.fromMs, nowMs) }] : [];
+const clipToFuture = (interval: LampInterval, nowMs: number): LampInterval[] =>
+  interval.toMs > nowMs ? [{ ...interval, fromMs: Math.max(interval.fromMs, nowMs) }] : [];
 
-const startsOf = ({ plan, aheadMs }: Schedule, { fromMs, toMs }: Span): number[] => {
+const listCycleStarts = ({ plan, aheadMs }: Schedule, { fromMs, toMs }: TimeRange): number[] => {
   const cycleMs = plan.cycleS * 1000;
   const first = Math.ceil((fromMs + aheadMs) / cycleMs);
   const count = Math.floor((toMs + aheadMs) / cycleMs) - first + 1;

@@ -5,15 +5,15 @@
  */
 
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Interval } from '../../../simulation/traffic/lamp-strip.ts';
+import type { LampInterval } from '../../../simulation/traffic/lamp-strip.ts';
 
 /** Thickness of the bars for the actual lamp state and for the planned green. */
-export const SHOWN_PX = 8;
-export const PLANNED_PX = 3;
+export const ACTUAL_BAR_PX = 8;
+export const PLANNED_BAR_PX = 3;
 
 interface Props {
-  readonly shown: readonly Interval[];
-  readonly planned: readonly Interval[];
+  readonly shown: readonly LampInterval[];
+  readonly planned: readonly LampInterval[];
   /** Converts a time to an x coordinate in pixels. */
   readonly x: (ms: number) => number;
   /** The y coordinate of the edge between the two bars. If `isUp`, the planned bar is above it. */
@@ -22,12 +22,12 @@ interface Props {
 }
 
 export const StripBar = ({ shown, planned, x, y, isUp }: Props) => {
-  const shownY = isUp ? y : y - SHOWN_PX;
-  const plannedY = isUp ? y - PLANNED_PX - 1 : y + 1;
+  const shownY = isUp ? y : y - ACTUAL_BAR_PX;
+  const plannedY = isUp ? y - PLANNED_BAR_PX - 1 : y + 1;
   return (
     <g class="strip">
-      {shown.map((one) => (
-        <LampBar key={one.fromMs} x={x} y={shownY} {...one} />
+      {shown.map((interval) => (
+        <LampBar key={interval.fromMs} x={x} y={shownY} {...interval} />
       ))}
       {planned
         .filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive')
@@ -38,18 +38,18 @@ export const StripBar = ({ shown, planned, x, y, isUp }: Props) => {
             x={x(fromMs)}
             y={plannedY}
             width={x(toMs) - x(fromMs)}
-            height={PLANNED_PX}
+            height={PLANNED_BAR_PX}
           />
         ))}
     </g>
   );
 };
 
-const LampBar = ({ x, y, fromMs, toMs, lamp }: Interval & Pick<Props, 'x' | 'y'>) => {
+const LampBar = ({ x, y, fromMs, toMs, lamp }: LampInterval & Pick<Props, 'x' | 'y'>) => {
   const [left, right] = [x(fromMs), x(toMs)];
-  const kind = KINDS[lamp];
+  const kind = LAMP_STYLES[lamp];
   if (kind.startsWith('line')) {
-    const middle = y + SHOWN_PX / 2;
+    const middle = y + ACTUAL_BAR_PX / 2;
     return <line class={`${kind} ${lamp}`} x1={left} x2={right} y1={middle} y2={middle} />;
   }
   const inset = kind === 'hollow' ? 0.75 : 0;
@@ -59,12 +59,12 @@ const LampBar = ({ x, y, fromMs, toMs, lamp }: Interval & Pick<Props, 'x' | 'y'>
       x={left + inset}
       y={y + inset}
       width={Math.max(0, right - left - 2 * inset)}
-      height={SHOWN_PX - 2 * inset}
+      height={ACTUAL_BAR_PX - 2 * inset}
     />
   );
 };
 
-const KINDS: Record<Lamp, 'full' | 'hollow' | 'hatched' | 'line' | 'line broken'> = {
+const LAMP_STYLES: Record<Lamp, 'full' | 'hollow' | 'hatched' | 'line' | 'line broken'> = {
   green: 'full',
   greenPermissive: 'hollow',
   amber: 'hatched',

@@ -2,31 +2,31 @@
  * The text parts of the time-space view: a summary of the green bands, a text alternative for
  * screen readers, and the legend.
  */
-import type { Scene, WayScene } from './scene.ts';
+import type { TimeSpaceScene, WayScene } from './scene.ts';
 
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-const figure = (ms: number | undefined) => (ms === undefined ? undefined : (ms / 1000).toFixed(1));
+const toDataAttribute = (ms: number | undefined) => (ms === undefined ? undefined : (ms / 1000).toFixed(1));
 
-export const BandSummary = ({ scene }: { scene: Scene }) => (
+export const BandSummary = ({ scene }: { scene: TimeSpaceScene }) => (
   <ul class="band-words" aria-label="Green bands">
-    {scene.ways.map((one, place) => (
+    {scene.ways.map((wayScene, wayIndex) => (
       <li
-        key={one.way.name}
-        class={place === 0 ? 'up' : 'down'}
-        data-way={one.way.name}
-        data-planned-s={figure(one.planned && fullMs(one))}
-        data-shown-s={figure(one.shownMs)}
+        key={wayScene.way.name}
+        class={wayIndex === 0 ? 'up' : 'down'}
+        data-way={wayScene.way.name}
+        data-planned-s={toDataAttribute(wayScene.planned && fullBandwidthMs(wayScene))}
+        data-shown-s={toDataAttribute(wayScene.measuredMs)}
       >
         <svg width="16" height="11" aria-hidden="true">
-          <path d={place === 0 ? 'M1 10L15 1' : 'M1 1L15 10'} />
+          <path d={wayIndex === 0 ? 'M1 10L15 1' : 'M1 1L15 10'} />
         </svg>{' '}
-        <b>{one.way.name}</b>{' '}
-        <span class="faint">at {Math.round(one.way.speedMps * 3.6)} km/h</span>{' '}
-        {plannedWords(one, scene)}
-        {one.shownMs !== undefined && (
+        <b>{wayScene.way.name}</b>{' '}
+        <span class="faint">at {Math.round(wayScene.way.speedMps * 3.6)} km/h</span>{' '}
+        {describePlannedBand(wayScene, scene)}
+        {wayScene.measuredMs !== undefined && (
           <>
-            , <b>{seconds(one.shownMs)}</b> last measured
+            , <b>{formatSeconds(wayScene.measuredMs)}</b> last measured
           </>
         )}
       </li>
@@ -35,20 +35,20 @@ export const BandSummary = ({ scene }: { scene: Scene }) => (
 );
 
 /** Returns the planned bandwidth through all stop lines, or 0 if there is no such band. */
-const fullMs = ({ planned, way }: WayScene): number =>
+const fullBandwidthMs = ({ planned, way }: WayScene): number =>
   planned?.stops === way.stops.length ? planned.widthMs : 0;
 
-const plannedWords = (one: WayScene, { schedule }: Scene) => {
-  const { planned, way } = one;
+const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) => {
+  const { planned, way } = wayScene;
   if (!planned) return 'no plan available';
   const count = way.stops.length;
   if (planned.stops < count) {
     const last = way.stops[planned.stops - 1]?.intersection.id;
-    const far = planned.stops > 1 ? `; ${seconds(planned.widthMs)} up to ${last}` : '';
-    return `no planned band through all ${count} intersections${far}`;
+    const partialBand = planned.stops > 1 ? `; ${formatSeconds(planned.widthMs)} up to ${last}` : '';
+    return `no planned band through all ${count} intersections${partialBand}`;
   }
   const cycleMs = (schedule?.plan.cycleS ?? 0) * 1000;
-  const part = cycleMs > 0 && (
+  const cycleShare = cycleMs > 0 && (
     <span class="faint">
       {' '}
       of {cycleMs / 1000} s ({Math.round((100 * planned.widthMs) / cycleMs)} %)
@@ -56,14 +56,14 @@ const plannedWords = (one: WayScene, { schedule }: Scene) => {
   );
   return (
     <>
-      band <b>{seconds(planned.widthMs)}</b>
-      {part} planned
+      band <b>{formatSeconds(planned.widthMs)}</b>
+      {cycleShare} planned
     </>
   );
 };
 
 /** Lists each intersection and its current signal in each direction, for screen readers. */
-export const StopText = ({ scene }: { scene: Scene }) => (
+export const StopText = ({ scene }: { scene: TimeSpaceScene }) => (
   <ul class="unseen" aria-label="Intersections of the corridor">
     {scene.ways.flatMap(({ way, stops }) =>
       stops.map(({ stop, shown }) => (

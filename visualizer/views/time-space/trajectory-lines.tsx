@@ -2,21 +2,21 @@
  * Draws vehicle trajectories in the time-space diagram. Each direction is a single SVG path, which
  * renders quickly.
  */
-import type { Lines } from '../../model/time-space/trajectories.ts';
+import type { Polylines } from '../../model/time-space/trajectories.ts';
 
 interface Props {
-  readonly driven: readonly Lines[];
+  readonly trajectories: readonly Polylines[];
   readonly x: (ms: number) => number;
   readonly y: (distanceM: number) => number;
 }
 
-export const TrajectoryLines = ({ driven, x, y }: Props) => (
+export const TrajectoryLines = ({ trajectories, x, y }: Props) => (
   <g>
-    {driven.map((lines, way) => {
+    {trajectories.map((lines, wayIndex) => {
       const points = lines.flatMap((line) =>
         line.map(({ ms, m }, k) => `${k > 0 ? 'L' : 'M'}${x(ms).toFixed(1)} ${y(m).toFixed(1)}`),
       );
-      const side = way === 0 ? 'up' : 'down';
+      const side = wayIndex === 0 ? 'up' : 'down';
       return (
         <path key={side} class={`driven ${side}`} data-count={lines.length} d={points.join('')} />
       );

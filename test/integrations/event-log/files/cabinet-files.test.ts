@@ -7,17 +7,17 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import {
   cabinetFile,
-  cabinetRecords,
+  openCabinetRecords,
 } from '../../../../integrations/event-log/files/cabinet-files.ts';
 import { mergeRecords } from '../../../../integrations/event-log/recording/merge-records.ts';
-import { readRecord, recordText } from '../../../../integrations/event-log/recording/records.ts';
+import { parseRecord, formatRecord } from '../../../../integrations/event-log/recording/records.ts';
 
 const MAY = Date.UTC(2026, 4, 12, 8);
 
 const event = (afterS: number, code: number) => ({ at: MAY + afterS * 1000, code, parameter: 2 });
 
 const line = (counter: number, ...events: ReturnType<typeof event>[]) =>
-  recordText({ run: 'k3x9a1', counter, events });
+  formatRecord({ run: 'k3x9a1', counter, events });
 
 /** Writes one log file per writer, and reads the merged events back as `seconds code`. */
 const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) => {
@@ -33,7 +33,7 @@ const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) =>
   const note = (text: string) => void notes.push(text.replace(/^.*\//, ''));
   const events: string[] = [];
   for await (const some of mergeRecords(
-    await cabinetRecords(folder, 'Main St', { sinceMs, note }),
+    await openCabinetRecords(folder, 'Main St', { sinceMs, note }),
   )) {
     events.push(...some.map(({ at, code }) => `${(at - MAY) / 1000} ${code}`));
   }
@@ -42,10 +42,10 @@ const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) =>
 
 test('a record round-trips, and a truncated record is rejected', () => {
   const record = { run: 'k3x9a1', counter: 7, events: [event(1.2, 1), event(1.9, 82)] };
-  const text = recordText(record);
-  expect(readRecord(text)).toEqual(record);
+  const text = formatRecord(record);
+  expect(parseRecord(text)).toEqual(record);
   for (let length = 0; length < text.length; length += 1) {
-    expect(readRecord(text.slice(0, length)), text.slice(0, length)).toBeUndefined();
+    expect(parseRecord(text.slice(0, length)), text.slice(0, length)).toBeUndefined();
   }
 });
 

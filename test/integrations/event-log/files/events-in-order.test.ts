@@ -1,9 +1,9 @@
 /** Log files can be given in any order, can overlap, and can contain unsorted events. */
 import { expect, test } from 'vitest';
-import { eventsInOrder } from '../../../../integrations/event-log/files/events-in-order.ts';
+import { mergeLogs } from '../../../../integrations/event-log/files/events-in-order.ts';
 import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { asCsv, asEconolite } from '../log-writers.ts';
-import { readWritten } from '../written-log.ts';
+import { writeAndReadLogs } from '../written-log.ts';
 
 const BEGIN = Date.UTC(2026, 4, 12, 8);
 const HOUR_S = 3_600;
@@ -22,34 +22,34 @@ test('the files of one controller are merged regardless of their order and forma
     '12_2026_05_12_0800.dat': asEconolite(BEGIN, within(0, 1)),
     '12_2026_05_12_0900.dat': asEconolite(BEGIN + HOUR_S * 1000, within(1, 2)),
   };
-  expect((await readWritten(files)).events).toEqual(ALL);
+  expect((await writeAndReadLogs(files)).events).toEqual(ALL);
 });
 
 test('events that appear in several files are deduplicated', async () => {
   const files = { a: asCsv(within(0, 2)), b: asCsv(within(1, 3)), c: asCsv([...ALL, ...ALL]) };
-  expect((await readWritten(files)).events).toEqual(ALL);
+  expect((await writeAndReadLogs(files)).events).toEqual(ALL);
 });
 
 test('logs without events are ignored', async () => {
-  expect((await readWritten({ a: '', b: asCsv([]), c: asCsv(ALL) })).events).toEqual(ALL);
+  expect((await writeAndReadLogs({ a: '', b: asCsv([]), c: asCsv(ALL) })).events).toEqual(ALL);
 });
 
 test('unsorted logs are sorted', async () => {
-  const { events } = await readWritten({ log: asCsv([...ALL].reverse()) });
+  const { events } = await writeAndReadLogs({ log: asCsv([...ALL].reverse()) });
   expect(events).toEqual(ALL);
 });
 
 test('simultaneous events from different controllers are not deduplicated', async () => {
   const other = eventsOf('9');
   const files = { all: asCsv([...ALL, ...other]), again: asCsv(other) };
-  const { events } = await readWritten(files);
+  const { events } = await writeAndReadLogs(files);
   expect(events).toHaveLength(360);
   expect(events.filter(({ device }) => device === '9')).toEqual(other);
 });
 
 test('an unambiguous day-first date sets the date order for the whole log', async () => {
   const rows = ['time,event,param', '12/05/2026 23:59:59,82,1', '13/05/2026 00:00:01,81,1'];
-  const { events } = await readWritten({ log: rows.join('\n') });
+  const { events } = await writeAndReadLogs({ log: rows.join('\n') });
   expect(events.map(({ at }) => at)).toEqual([
     Date.UTC(2026, 4, 12, 23, 59, 59),
     Date.UTC(2026, 4, 13, 0, 0, 1),
@@ -62,7 +62,7 @@ test.each([
   ['Main St 2026-05-12.csv', 'Main St'],
   ['7185.xml', '7185'],
 ])('the file name %s yields the device id %s', async (name, device) => {
-  const [event] = (await readWritten({ [name]: asEconolite(BEGIN, within(0, 1)) })).events;
+  const [event] = (await writeAndReadLogs({ [name]: asEconolite(BEGIN, within(0, 1)) })).events;
   expect(event?.device).toBe(device);
 });
 
@@ -76,6 +76,6 @@ test('an open log is closed when the caller stops iterating early', async () => 
     }
   };
   const endless = { from: 0, to: Infinity, devices: new Set(['1']), codes: new Set([1]), events };
-  for await (const _ of eventsInOrder([endless])) break;
+  for await (const _ of mergeLogs([endless])) break;
   expect(isClosed).toBe(true);
 });

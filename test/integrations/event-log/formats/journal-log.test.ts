@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { FORCE_OFF, GREEN, WALK } from '../../../../integrations/event-log/event-codes.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { JournalLine } from '../../../../protocol/journal/journal.ts';
-import { createCity } from '../../../../simulation/district/city.ts';
-import { readWritten } from '../written-log.ts';
+import { createSimulation } from '../../../../simulation/district/city.ts';
+import { writeAndReadLogs } from '../written-log.ts';
 
 const journal = async () => {
   const lines: JournalLine[] = [];
-  const city = createCity({ seed: 5, district: 2, journal: (line) => lines.push(line) });
+  const city = createSimulation({ seed: 5, district: 2, journal: (line) => lines.push(line) });
   city.start();
   await city.run(150_000);
   return lines;
@@ -27,8 +27,8 @@ test('the green events match the lamp states in the journal, and include termina
     ).length;
   }
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
-  const cutOff = `${text}${JSON.stringify(lines.at(-1)).slice(0, 20)}`;
-  const { events, notes } = await readWritten({ 'town.jsonl': cutOff });
+  const truncated = `${text}${JSON.stringify(lines.at(-1)).slice(0, 20)}`;
+  const { events, notes } = await writeAndReadLogs({ 'town.jsonl': truncated });
   expect(greens).toBeGreaterThan(10);
   expect(events.filter(({ code }) => code === GREEN || code === WALK)).toHaveLength(greens);
   expect(events.some(({ code }) => code === FORCE_OFF)).toBe(true);
@@ -41,14 +41,14 @@ test('the green events match the lamp states in the journal, and include termina
 test('an invalid line after a valid journal header is rejected with its line number', async () => {
   const opening = { opening: { streets: { intersections: [{ id: 'x', groups: [] }] } } };
   const text = `${JSON.stringify(opening)}\n{"t":5,"kind":"fact"}\n`;
-  await expect(readWritten({ 'odd.jsonl': text })).rejects.toThrow(
+  await expect(writeAndReadLogs({ 'odd.jsonl': text })).rejects.toThrow(
     'odd.jsonl:2 is not a valid journal line',
   );
 });
 
 test('a journal without a header is rejected with a remedy', async () => {
   const line = { t: 5, node: 'n1', kind: 'lamps', intersection: 'x', lamps: { a: 'red' } };
-  await expect(readWritten({ 'late.jsonl': `${JSON.stringify(line)}\n` })).rejects.toThrow(
+  await expect(writeAndReadLogs({ 'late.jsonl': `${JSON.stringify(line)}\n` })).rejects.toThrow(
     'late.jsonl describes no intersections; use a journal recorded from the start of the district',
   );
 });

@@ -2,9 +2,9 @@
  * Event timestamps are parsed in the formats that controllers, databases and spreadsheets write.
  */
 import { describe, expect, test } from 'vitest';
-import { DateOrderError, LogClock } from '../../../../integrations/event-log/formats/log-clock.ts';
+import { DateOrderError, TimestampParser } from '../../../../integrations/event-log/formats/log-clock.ts';
 
-const MOMENT = Date.UTC(2024, 4, 13, 15, 4, 5, 100);
+const TIMESTAMP_MS = Date.UTC(2024, 4, 13, 15, 4, 5, 100);
 
 test.each([
   '2024-05-13 15:04:05.1',
@@ -25,7 +25,7 @@ test.each([
   '1715612645100000',
   '45425.62783680556',
 ])('%s', (text) => {
-  expect(new LogClock().read(text)).toBe(MOMENT);
+  expect(new TimestampParser().read(text)).toBe(TIMESTAMP_MS);
 });
 
 test.each([
@@ -38,25 +38,25 @@ test.each([
   '2024-05-13 15:64:05',
   '2024-05-13 15:04:05.x',
 ])('“%s” is not a valid timestamp', (text) => {
-  expect(new LogClock().read(text)).toBeUndefined();
+  expect(new TimestampParser().read(text)).toBeUndefined();
 });
 
 describe('the order of day and month', () => {
   const dayOf = (ms: number | undefined) => new Date(ms ?? 0).toISOString().slice(0, 10);
 
   test('is guessed from the separator', () => {
-    expect(dayOf(new LogClock().read('05/06/2024 08:00'))).toBe('2024-05-06');
-    expect(dayOf(new LogClock().read('05.06.2024 08:00'))).toBe('2024-06-05');
+    expect(dayOf(new TimestampParser().read('05/06/2024 08:00'))).toBe('2024-05-06');
+    expect(dayOf(new TimestampParser().read('05.06.2024 08:00'))).toBe('2024-06-05');
   });
 
   test('is set by the first unambiguous date', () => {
-    const clock = new LogClock();
+    const clock = new TimestampParser();
     clock.read('13/05/2024 08:00');
     expect(dayOf(clock.read('05/06/2024 08:00'))).toBe('2024-06-05');
   });
 
   test('raises DateOrderError if the guess turns out to be wrong', () => {
-    const clock = new LogClock();
+    const clock = new TimestampParser();
     clock.read('12/05/2024 23:59');
     expect(() => clock.read('13/05/2024 00:00')).toThrow(DateOrderError);
   });

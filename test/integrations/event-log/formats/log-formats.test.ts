@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { asCsv, asEconolite, asEconoliteZ, asMaxtimeXml } from '../log-writers.ts';
-import { readWritten } from '../written-log.ts';
+import { writeAndReadLogs } from '../written-log.ts';
 
 const BEGIN = Date.UTC(2026, 4, 12, 8);
 const event = (s: number, code: number, parameter: number): LogEvent => {
@@ -27,12 +27,12 @@ test.each<[string, string | Uint8Array]>([
   ['compressed CSV', gzipSync(CSV)],
   ['Parquet', parquet('events')],
 ])('%s is recognised by its content', async (_, content) => {
-  expect(await readWritten({ 'log.bin': content }, '12')).toEqual({ events: EVENTS, notes: [] });
+  expect(await writeAndReadLogs({ 'log.bin': content }, '12')).toEqual({ events: EVENTS, notes: [] });
 });
 
 describe('a CSV log is parsed', () => {
   const rows = CSV.split('\n');
-  const changed = (change: (line: string) => string) => rows.map(change).join('\n');
+  const mapLines = (change: (line: string) => string) => rows.map(change).join('\n');
 
   test.each<[string, string | Uint8Array]>([
     ['with semicolons', CSV.replaceAll(',', ';')],
@@ -53,19 +53,19 @@ describe('a CSV log is parsed', () => {
         .replace(/\.(\d)/g, ',$1')
         .replaceAll(';82;', ';82,0;'),
     ],
-    ['with reordered columns', changed((line) => line.split(',').reverse().join(','))],
+    ['with reordered columns', mapLines((line) => line.split(',').reverse().join(','))],
     ['with UDOT column names', CSV.replace(/^.*/, 'Timestamp,SignalID,EventCode,EventParam')],
     [
       'with mixed case and spaces in column names',
       CSV.replace(/^.*/, 'TIME STAMP,device_id, Event ID ,PARAMETER'),
     ],
-    ['with extra columns', changed((line) => (line === '' ? line : `x,${line},y`))],
+    ['with extra columns', mapLines((line) => (line === '' ? line : `x,${line},y`))],
   ])('%s', async (_, content) => {
-    expect(await readWritten({ 'log.csv': content })).toEqual({ events: EVENTS, notes: [] });
+    expect(await writeAndReadLogs({ 'log.csv': content })).toEqual({ events: EVENTS, notes: [] });
   });
 
   test('with ambiguous dates, which cause a warning', async () => {
-    const { events, notes } = await readWritten({
+    const { events, notes } = await writeAndReadLogs({
       'log.csv': CSV.replaceAll('2026-05-12', '5/12/2026'),
     });
     expect(events).toEqual(EVENTS);
@@ -76,12 +76,12 @@ describe('a CSV log is parsed', () => {
   });
 
   test('with non-ASCII device ids', async () => {
-    const { events } = await readWritten({ 'log.csv': CSV.replaceAll(',12,', ',Große Str. À,') });
+    const { events } = await writeAndReadLogs({ 'log.csv': CSV.replaceAll(',12,', ',Große Str. À,') });
     expect(new Set(events.map(({ device }) => device))).toEqual(new Set(['Große Str. À']));
   });
 
   test('without the rows in which a database marks a gap with -1', async () => {
-    const { events } = await readWritten({ 'log.csv': `${CSV}2026-05-12 08:20:00,12,-1,-1\n` });
+    const { events } = await writeAndReadLogs({ 'log.csv': `${CSV}2026-05-12 08:20:00,12,-1,-1\n` });
     expect(events).toEqual(EVENTS);
   });
 });
@@ -103,13 +103,13 @@ describe('a log that is truncated inside an event is read up to that event, with
       'log is truncated in the middle of an event; using the readable part',
     ],
   ])('%s', async (_, content, note) => {
-    expect(await readWritten({ log: content }, '12')).toEqual({ events: three, notes: [note] });
+    expect(await writeAndReadLogs({ log: content }, '12')).toEqual({ events: three, notes: [note] });
   });
 
   test('.datZ', async () => {
     const many = Array.from({ length: 5_000 }, (_, k) => event(k / 10, 82, (k * 7919) % 61));
     const whole = asEconoliteZ(BEGIN, many);
-    const { events, notes } = await readWritten({ log: whole.subarray(0, whole.length / 2) }, '12');
+    const { events, notes } = await writeAndReadLogs({ log: whole.subarray(0, whole.length / 2) }, '12');
     expect(notes[0]).toBe('log is truncated; using the readable part');
     expect(events.length).toBeGreaterThan(1_000);
     expect(events).toEqual(many.slice(0, events.length));
@@ -118,7 +118,7 @@ describe('a log that is truncated inside an event is read up to that event, with
 
 test('an Econolite log is read correctly after its 16-bit time offset wraps around', async () => {
   const long = Array.from({ length: 180 }, (_, k) => event(60 * k, 82, 1));
-  const { events } = await readWritten({ 'log.dat': asEconolite(BEGIN, long) }, '12');
+  const { events } = await writeAndReadLogs({ 'log.dat': asEconolite(BEGIN, long) }, '12');
   expect(events).toEqual(long);
 });
 
@@ -184,7 +184,7 @@ describe('an unreadable file is rejected with the location, the cause and a reme
       /^log: the file is not encoded in UTF-8: .* Save it as UTF-8$/,
     ],
   ])('%s', async (_, content, message) => {
-    await expect(readWritten({ log: content })).rejects.toThrow(message);
-    await expect(readWritten({ log: content })).rejects.toMatchObject({ name: 'LogError' });
+    await expect(writeAndReadLogs({ log: content })).rejects.toThrow(message);
+    await expect(writeAndReadLogs({ log: content })).rejects.toMatchObject({ name: 'LogError' });
   });
 });

@@ -2,25 +2,25 @@
 import { expect, test } from 'vitest';
 import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { actuations } from '../../../../integrations/event-log/measures/actuations.ts';
-import { countEvents } from '../../../../integrations/event-log/measures/count-events.ts';
+import { createEventAggregator } from '../../../../integrations/event-log/measures/count-events.ts';
 import { hasData } from '../../../../integrations/event-log/measures/has-data.ts';
 import type { Measure } from '../../../../integrations/event-log/measures/measure.ts';
 import { timeline } from '../../../../integrations/event-log/measures/timeline.ts';
 import { at, eventsIn } from './hand-written-log.ts';
 
-const counted = (events: readonly LogEvent[], measures: readonly Measure[]) => {
+const aggregate = (events: readonly LogEvent[], measures: readonly Measure[]) => {
   const rows: string[] = [];
   const gaps: string[] = [];
-  const { add, end } = countEvents({
+  const { add, end } = createEventAggregator({
     measures,
     detectors: [],
     to: at('8:59:59').getTime(),
     binMs: 15 * 60_000,
-    give: ({ name }, { DeviceId, TimeStamp, StartTime, Total = '' }) => {
+    onRow: ({ name }, { DeviceId, TimeStamp, StartTime, Total = '' }) => {
       const time = (TimeStamp ?? StartTime) as Date;
       rows.push(`${name} ${DeviceId} ${time.toISOString().slice(11, 16)} ${Total}`.trim());
     },
-    tellGaps: (device, { incomplete, complete }) =>
+    onGaps: (device, { incomplete, complete }) =>
       void gaps.push(`${device}: ${incomplete} incomplete, ${complete} complete`),
   });
   events.forEach(add);
@@ -29,15 +29,15 @@ const counted = (events: readonly LogEvent[], measures: readonly Measure[]) => {
 };
 
 /** Generates three events every five minutes, except at the minutes listed in `without`. */
-const busy = (device: string, ...without: readonly number[]): LogEvent[] =>
+const regularEvents = (device: string, ...without: readonly number[]): LogEvent[] =>
   Array.from({ length: 6 }, (_, k) => k * 5)
     .filter((minute) => !without.includes(minute))
     .flatMap((minute) => eventsIn(`8:${`${minute}`.padStart(2, '0')}:01 82 1, 81 1, 82 2`, device));
 
 test('rows of bins with gaps are omitted, and the number of such bins is reported', () => {
   const greens = eventsIn('8:14:00 1 2\n8:22:00 7 2', '9');
-  const { rows, gaps } = counted(
-    [...busy('10'), ...busy('9', 20), ...greens],
+  const { rows, gaps } = aggregate(
+    [...regularEvents('10'), ...regularEvents('9', 20), ...greens],
     [timeline, actuations],
   );
   // Devices are sorted numerically by id.
@@ -54,7 +54,7 @@ test('rows of bins with gaps are omitted, and the number of such bins is reporte
 });
 
 test('a bin is complete if every five minutes contain three events with non-vendor codes', () => {
-  expect(counted(busy('1'), [hasData]).rows).toEqual(['has_data 1 08:00', 'has_data 1 08:15']);
-  const own = eventsIn('8:05:01 82 1, 81 1, 400 2', '1');
-  expect(counted([...busy('1', 5), ...own], [hasData]).rows).toEqual(['has_data 1 08:15']);
+  expect(aggregate(regularEvents('1'), [hasData]).rows).toEqual(['has_data 1 08:00', 'has_data 1 08:15']);
+  const withVendorCode = eventsIn('8:05:01 82 1, 81 1, 400 2', '1');
+  expect(aggregate([...regularEvents('1', 5), ...withVendorCode], [hasData]).rows).toEqual(['has_data 1 08:15']);
 });

@@ -3,7 +3,7 @@
  * code and parameter.
  */
 import type { Detector, Purpose } from '../../../../integrations/event-log/detectors.ts';
-import { parseClock } from '../../../../integrations/event-log/formats/clock-text.ts';
+import { parseTimestamp } from '../../../../integrations/event-log/formats/clock-text.ts';
 import { compareEvents, type LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { binOf } from '../../../../integrations/event-log/measures/bins.ts';
 import type { Measure, Row } from '../../../../integrations/event-log/measures/measure.ts';
@@ -13,7 +13,7 @@ const DEVICE = 'Main St';
 const BIN_MS = 15 * 60_000;
 
 /** Converts a time of day to a timestamp on `DAY`. */
-export const at = (time: string): Date => new Date(parseClock(`${DAY} ${time}`) ?? Number.NaN);
+export const at = (time: string): Date => new Date(parseTimestamp(`${DAY} ${time}`) ?? Number.NaN);
 
 /** Parses an inline log. Simultaneous events can share a line: `8:00:04 7 2, 8 2`. */
 export const eventsIn = (log: string, device = DEVICE): LogEvent[] =>

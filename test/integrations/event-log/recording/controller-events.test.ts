@@ -3,10 +3,10 @@
  * alarms.
  */
 import { expect, test } from 'vitest';
-import { controllerEvents } from '../../../../integrations/event-log/recording/controller-events.ts';
+import { createControllerEvents } from '../../../../integrations/event-log/recording/controller-events.ts';
 import type { Fact } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
-import { numbersOf, planNumberIn } from '../../../../protocol/district/numbers.ts';
+import { numbersOf, createPlanNumberLookup } from '../../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { sharedCrossing } from '../../../cabinet/crossing.ts';
 
@@ -38,8 +38,8 @@ const eventsOf = (steps: readonly Step[], { intersection = x1, node = 'n1' } = {
   const numbers = numbersOf({ intersections: [intersection], plans: [{ ...plan, id: 'day' }] });
   const own = numbers.intersections.get(intersection.id);
   if (!own) throw new Error('the intersection is not numbered');
-  const recorded = { intersection, numbers: own, planNumber: planNumberIn(numbers) };
-  const { see, passed } = controllerEvents(node, recorded);
+  const recorded = { intersection, numbers: own, planNumber: createPlanNumberLookup(numbers) };
+  const { handle: see, collectDue: passed } = createControllerEvents(node, recorded);
   return steps
     .flatMap(([atS, fact]) => [...passed(atS * 1000), ...see(fact, atS * 1000)])
     .map(({ at, code, parameter }) => `${at / 1000} ${code}:${parameter}`);
@@ -206,7 +206,7 @@ test('a node at a shared intersection logs only its own signal groups', () => {
     lamps: Object.fromEntries(groups.map((group) => [group, lamp])),
   });
   const nodes = [...new Set(Object.values(intersection.nodes ?? {}))];
-  const told = nodes.map((node) =>
+  const eventsByNode = nodes.map((node) =>
     eventsOf(
       [
         [0, lamps('green')],
@@ -216,8 +216,8 @@ test('a node at a shared intersection logs only its own signal groups', () => {
     ),
   );
   const vehicles = intersection.groups.filter(({ kind }) => kind !== 'pedestrian');
-  expect(told.every((events) => events.length > 0)).toBe(true);
-  expect(told.flat().length).toBe(vehicles.length);
+  expect(eventsByNode.every((events) => events.length > 0)).toBe(true);
+  expect(eventsByNode.flat().length).toBe(vehicles.length);
 });
 
 test('a lost lamp driver and a lost leader are logged as alarms until they recover', () => {

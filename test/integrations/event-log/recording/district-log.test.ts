@@ -11,16 +11,16 @@ import type { Measure, Row } from '../../../../integrations/event-log/measures/m
 import { terminations } from '../../../../integrations/event-log/measures/terminations.ts';
 import { timeline } from '../../../../integrations/event-log/measures/timeline.ts';
 import { TICK_MS } from '../../../../integrations/event-log/recording/cabinet-event.ts';
-import { journalEvents } from '../../../../integrations/event-log/recording/journal-events.ts';
+import { createJournalEvents } from '../../../../integrations/event-log/recording/journal-events.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
 import type { District } from '../../../../protocol/district/whole-district.ts';
 import { readDistrict, shippedDistrict } from '../../../../runtime/files/district-file.ts';
-import { createCity } from '../../../../simulation/district/city.ts';
-import { random } from '../../../../simulation/district/random.ts';
+import { createSimulation } from '../../../../simulation/district/city.ts';
+import { createRandom } from '../../../../simulation/district/random.ts';
 import { QueueModel } from '../../../../simulation/traffic/queue-model.ts';
 import { QueueSensors } from '../../../../simulation/traffic/queue-sensors.ts';
-import { roadsOf } from '../../../../simulation/traffic/roads.ts';
+import { buildRoadNetwork } from '../../../../simulation/traffic/roads.ts';
 
 const SEED = 7;
 const TRAFFIC_FROM_S = 20;
@@ -47,26 +47,26 @@ let events: LogEvent[];
 const changes: Change[] = [];
 const arrivals: Arrival[] = [];
 /** The signal group of each lane that has exactly one group. */
-const served = new Map<string, string>();
+const groupByLane = new Map<string, string>();
 
 const run = async () => {
   const filed = readDistrict(shippedDistrict);
   const control = 'actuated' as const;
   const intersections = filed.intersections.map((one) => ({ ...one, control }));
   const { links, plans } = filed;
-  const { approaching } = roadsOf({ intersections, links });
+  const { approaching } = buildRoadNetwork({ intersections, links });
   const withLanes = intersections.map((one) => ({
     ...one,
     lanes: (approaching.get(one.id) ?? []).map(({ name: id }) => ({ id, speedMps: 14 })),
   }));
   district = { ...filed, intersections, numbered: { intersections: withLanes, plans: [...plans] } };
-  const journal = journalEvents(district, numbersOf(district));
+  const journal = createJournalEvents(district, numbersOf(district));
   const logged: LogEvent[] = [];
   const shown = new Map<string, Lamps>();
-  const chance = (name: string) => random(SEED, name).next;
-  const model = new QueueModel({ intersections, links, plans, chance, startMs: 0 });
+  const chance = (name: string) => createRandom(SEED, name).next;
+  const model = new QueueModel({ intersections, links, plans, random: chance, startMs: 0 });
   const sensors = new QueueSensors(model, 'loops');
-  const city = createCity({
+  const city = createSimulation({
     seed: SEED,
     district,
     journal: (line) => {
@@ -74,7 +74,7 @@ const run = async () => {
       if (line.kind !== 'lamps') return;
       const before = shown.get(line.intersection) ?? {};
       shown.set(line.intersection, line.lamps);
-      model.show(line.intersection, line.lamps, line.t);
+      model.setLamps(line.intersection, line.lamps, line.t);
       if (line.intersection !== INTERSECTION) return;
       for (const [group, lamp] of Object.entries(line.lamps)) {
         if (isGreen(lamp) === isGreen(before[group])) continue;
@@ -87,7 +87,7 @@ const run = async () => {
     const passings = model.step();
     for (const [id, read] of sensors.read(passings)) {
       const node = intersections.find((one) => one.id === id)?.node ?? '';
-      logged.push(...journal.see(node, { type: 'sensors.read', ...read }, k * 1000));
+      logged.push(...journal.handle(node, { type: 'sensors.read', ...read }, k * 1000));
       if (k > TRAFFIC_FROM_S) city.sense(id, read);
     }
     countArrivals(model, shown.get(INTERSECTION) ?? {});
@@ -105,7 +105,7 @@ const countArrivals = (model: QueueModel, lamps: Lamps) => {
     const loopM = lengthM - Math.min(5 * speedMps, lengthM / 2);
     const [group, ...others] = new Set(lane.turns.map((turn) => turn.group));
     if (group === undefined || others.length > 0) continue;
-    served.set(lane.name, group);
+    groupByLane.set(lane.name, group);
     for (const { m, speedMps: driven } of model.queueOf(lane).vehicles) {
       if (m < loopM || m - driven >= loopM) continue;
       arrivals.push({ group, isOnGreen: isGreen(lamps[group]) });
@@ -134,7 +134,7 @@ const rowsOf = (measure: Measure, detectors: readonly Detector[] = []): Row[] =>
 
 test('the log contains every green that the lamps showed, to a tenth of a second', () => {
   const vehicles = changes.filter(({ group }) => !isWalk(group));
-  const told = events.filter(
+  const greenEvents = events.filter(
     ({ device, code }) => device === DEVICE && (code === GREEN || code === GREEN_END),
   );
   const expected = vehicles.map(({ atMs, group, isGreen: is }) => ({
@@ -143,10 +143,10 @@ test('the log contains every green that the lamps showed, to a tenth of a second
     code: is ? GREEN : GREEN_END,
     parameter: phaseOf(group),
   }));
-  expect(told.length).toBeGreaterThan(40);
-  expect(told.length).toBe(expected.length);
+  expect(greenEvents.length).toBeGreaterThan(40);
+  expect(greenEvents.length).toBe(expected.length);
   expected.sort(compareEvents).forEach((event, k) => {
-    const { at, ...rest } = told[k] ?? event;
+    const { at, ...rest } = greenEvents[k] ?? event;
     expect(rest).toEqual({ device: DEVICE, code: event.code, parameter: event.parameter });
     expect(Math.abs(at - event.at)).toBeLessThanOrEqual(TICK_MS);
   });
@@ -207,7 +207,7 @@ test('arrivals on green match the vehicles in the traffic model', () => {
 });
 
 const detectorsOf = (): Detector[] =>
-  [...served].map(([lane, group]) => ({
+  [...groupByLane].map(([lane, group]) => ({
     device: DEVICE,
     purpose: 'Advance',
     phase: phaseOf(group),

@@ -1,6 +1,6 @@
 /** Lamp state changes are converted to log events. */
 import { expect, test } from 'vitest';
-import { lampEvents } from '../../../../integrations/event-log/recording/lamp-events.ts';
+import { createLampEvents } from '../../../../integrations/event-log/recording/lamp-events.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { Group } from '../../../../protocol/district/district.ts';
 
@@ -25,9 +25,9 @@ const numbers = {
  * seconds.
  */
 const eventsOf = (changes: readonly (readonly [number, Lamps])[], endS: number): string[] => {
-  const log = lampEvents({ groups }, numbers);
-  const events = changes.flatMap(([atS, lamps]) => log.shown(atS * 1000, lamps));
-  return [...events, ...log.passed(endS * 1000)].map(
+  const log = createLampEvents({ groups }, numbers);
+  const events = changes.flatMap(([atS, lamps]) => log.update(atS * 1000, lamps));
+  return [...events, ...log.collectDue(endS * 1000)].map(
     ({ at, code, parameter }) => `${at / 1000} ${code}:${parameter}`,
   );
 };

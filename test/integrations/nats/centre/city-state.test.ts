@@ -5,96 +5,96 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CityState, DISTRICTS_MAX } from '../../../../integrations/nats/centre/city-state.ts';
-import { HAPPENINGS_MAX } from '../../../../integrations/nats/centre/happenings.ts';
-import { bytesOf, type LogPart } from '../../../../integrations/nats/messages.ts';
+import { TIMELINE_EVENTS_MAX } from '../../../../integrations/nats/centre/happenings.ts';
+import { encodeJson, type LogChunk } from '../../../../integrations/nats/messages.ts';
 import { streamsOf, subjectsOf } from '../../../../integrations/nats/subjects.ts';
-import { delivered, event, map, NOW_MS, summary, told } from './told.ts';
+import { createDelivery, event, map, NOW_MS, summary, header } from './told.ts';
 
 const MINUTE = 60_000;
 
 test('a live summary is dated by its arrival, and a stored summary by its sender’s timestamp', () => {
   const state = new CityState();
   const old = summary('north', { atMs: NOW_MS - 60 * MINUTE });
-  expect(state.hear(delivered('summary', old, { from: 'north' }))).toMatchObject({
+  expect(state.apply(createDelivery('summary', old, { from: 'north' }))).toMatchObject({
     news: { name: 'north', seenMs: NOW_MS - 60 * MINUTE },
   });
   // The clock of this district is an hour behind.
-  expect(state.hear(delivered('summary', { ...old, term: 2 } as typeof old))).toMatchObject({
+  expect(state.apply(createDelivery('summary', { ...old, term: 2 } as typeof old))).toMatchObject({
     news: { name: 'north', seenMs: NOW_MS, summary: { term: 2 } },
   });
 });
 
 test('an older stored summary does not replace a live summary', () => {
   const state = new CityState();
-  state.hear(delivered('summary', summary('north', { term: 5 })));
+  state.apply(createDelivery('summary', summary('north', { term: 5 })));
   const before = summary('north', { term: 4, atMs: NOW_MS - 1 });
-  expect(state.hear(delivered('summary', before, { from: 'north' }))).toBeUndefined();
+  expect(state.apply(createDelivery('summary', before, { from: 'north' }))).toBeUndefined();
   expect(state.districts).toMatchObject([{ name: 'north', summary: { term: 5 } }]);
 });
 
 test('a stored summary with a timestamp in the future is dated at the current time', () => {
   const state = new CityState();
   const ahead = summary('north', { atMs: NOW_MS + 365 * 24 * 60 * MINUTE });
-  state.hear(delivered('summary', ahead, { from: 'north' }));
+  state.apply(createDelivery('summary', ahead, { from: 'north' }));
   expect(state.districts[0]?.seenMs).toBe(NOW_MS);
   // A later live summary is still accepted.
-  state.hear(delivered('summary', summary('north', { term: 9 })));
+  state.apply(createDelivery('summary', summary('north', { term: 9 })));
   expect(state.districts[0]?.summary?.term).toBe(9);
 });
 
 test.each([
   [
     'a summary on the subject of another district',
-    delivered('summary', summary('north'), { on: 'south' }),
+    createDelivery('summary', summary('north'), { on: 'south' }),
   ],
   [
     'a summary in the stream of another district',
-    delivered('summary', summary('north'), { from: 'south' }),
+    createDelivery('summary', summary('north'), { from: 'south' }),
   ],
   [
     'an event in the stream of another district',
-    delivered('event', event('north', 'e'), { from: 'south' }),
+    createDelivery('event', event('north', 'e'), { from: 'south' }),
   ],
   [
     'an event on the subject of another event',
-    { ...delivered('event', event('north', 'e')), subject: subjectsOf('north').event('f') },
+    { ...createDelivery('event', event('north', 'e')), subject: subjectsOf('north').event('f') },
   ],
   [
     'an event on the summary subject',
-    { ...delivered('event', event('north', 'e')), subject: subjectsOf('north').summary },
+    { ...createDelivery('event', event('north', 'e')), subject: subjectsOf('north').summary },
   ],
   [
     'a message on an unknown subject',
-    { ...delivered('summary', summary('north')), subject: 'greenwave' },
+    { ...createDelivery('summary', summary('north')), subject: 'greenwave' },
   ],
-  ['a summary with missing fields', delivered('summary', told('north'))],
-  ['invalid JSON', { ...delivered('summary', summary('north')), data: new Uint8Array([0xff, 0]) }],
+  ['a summary with missing fields', createDelivery('summary', header('north'))],
+  ['invalid JSON', { ...createDelivery('summary', summary('north')), data: new Uint8Array([0xff, 0]) }],
 ])('%s is rejected and counted', (_, delivery) => {
   const state = new CityState();
-  expect(state.hear(delivery)).toMatchObject({ kind: 'refused' });
+  expect(state.apply(delivery)).toMatchObject({ kind: 'refused' });
   expect(state.refused).toBe(1);
   expect(state.districts).toEqual([]);
 });
 
 test('a district over the limit is rejected, and known districts are still updated', () => {
   const state = new CityState();
-  for (let k = 0; k < DISTRICTS_MAX; k += 1) state.hear(delivered('summary', summary(`d${k}`)));
-  expect(state.hear(delivered('summary', summary('more')))).toMatchObject({ kind: 'refused' });
-  expect(state.hear(delivered('summary', summary('d0')))).toMatchObject({ kind: 'news' });
+  for (let k = 0; k < DISTRICTS_MAX; k += 1) state.apply(createDelivery('summary', summary(`d${k}`)));
+  expect(state.apply(createDelivery('summary', summary('more')))).toMatchObject({ kind: 'refused' });
+  expect(state.apply(createDelivery('summary', summary('d0')))).toMatchObject({ kind: 'news' });
   expect(state.districts).toHaveLength(DISTRICTS_MAX);
 });
 
 test('the latest events are listed once each, newest first, despite reordering and duplicates', () => {
-  const arrivals = fc.array(fc.integer({ min: 0, max: 2 * HAPPENINGS_MAX }), { maxLength: 600 });
+  const arrivals = fc.array(fc.integer({ min: 0, max: 2 * TIMELINE_EVENTS_MAX }), { maxLength: 600 });
   fc.assert(
     fc.property(arrivals, (numbers) => {
       const state = new CityState();
       let shown = 0;
       for (const k of numbers) {
-        const heard = state.hear(delivered('event', event('north', `e${k}`, NOW_MS + k)));
-        if (heard) shown += 1;
+        const update = state.apply(createDelivery('event', event('north', `e${k}`, NOW_MS + k)));
+        if (update) shown += 1;
       }
-      const latest = [...new Set(numbers)].sort((a, b) => b - a).slice(0, HAPPENINGS_MAX);
+      const latest = [...new Set(numbers)].sort((a, b) => b - a).slice(0, TIMELINE_EVENTS_MAX);
       const ids = state.districts.flatMap(({ happenings = [] }) => happenings.map(({ id }) => id));
       expect(ids).toEqual(latest.map((k) => `e${k}`));
       expect(shown).toBeGreaterThanOrEqual(ids.length);
@@ -104,27 +104,27 @@ test('the latest events are listed once each, newest first, despite reordering a
   );
 });
 
-const part = (fromMs: number, untilMs: number, more: Partial<LogPart> = {}) => ({
+const logChunk = (fromMs: number, untilMs: number, more: Partial<LogChunk> = {}) => ({
   subject: subjectsOf('north').log('x1'),
-  data: bytesOf({ ...told('north'), intersection: 'x1', fromMs, untilMs, rows: [], ...more }),
+  data: encodeJson({ ...header('north'), intersection: 'x1', fromMs, untilMs, rows: [], ...more }),
   origin: streamsOf('north').past,
   nowMs: NOW_MS,
 });
 
 test('a gap in an event log is reported once, with its start and end', () => {
   const state = new CityState();
-  expect(state.hear(part(1000, 2000))).toBeUndefined();
-  expect(state.hear(part(2000, 3000))).toBeUndefined();
+  expect(state.apply(logChunk(1000, 2000))).toBeUndefined();
+  expect(state.apply(logChunk(2000, 3000))).toBeUndefined();
   const missing = { kind: 'logMissing', sinceMs: 3000, atMs: 5000 };
-  expect(state.hear(part(5000, 6000))).toMatchObject({ news: { happenings: [missing] } });
+  expect(state.apply(logChunk(5000, 6000))).toMatchObject({ news: { happenings: [missing] } });
   // Neither a duplicate chunk nor the next chunk reports the gap again.
-  expect(state.hear(part(5000, 6000))).toBeUndefined();
-  expect(state.hear(part(6000, 7000))).toBeUndefined();
+  expect(state.apply(logChunk(5000, 6000))).toBeUndefined();
+  expect(state.apply(logChunk(6000, 7000))).toBeUndefined();
 });
 
 test('a gap that the gateway declares is reported, even before the first received log chunk', () => {
   const state = new CityState();
-  expect(state.hear(part(5000, 6000, { lostMs: 2000 }))).toMatchObject({
+  expect(state.apply(logChunk(5000, 6000, { lostMs: 2000 }))).toMatchObject({
     news: { happenings: [{ kind: 'logMissing', sinceMs: 3000, atMs: 5000 }] },
   });
 });
@@ -132,9 +132,9 @@ test('a gap that the gateway declares is reported, even before the first receive
 test('a district map produces an update only if it has changed', () => {
   const state = new CityState();
   const [first, second] = [map('north', [[0, 0]]), map('north', [[0, 5]])];
-  expect(state.hear(delivered('map', first))).toMatchObject({ news: { map: first } });
+  expect(state.apply(createDelivery('map', first))).toMatchObject({ news: { map: first } });
   expect(
-    state.hear(delivered('map', { ...first, atMs: NOW_MS + 1 } as typeof first)),
+    state.apply(createDelivery('map', { ...first, atMs: NOW_MS + 1 } as typeof first)),
   ).toBeUndefined();
-  expect(state.hear(delivered('map', second))).toMatchObject({ news: { map: second } });
+  expect(state.apply(createDelivery('map', second))).toMatchObject({ news: { map: second } });
 });

@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import {
-  conditionOf,
-  SILENT_MS,
-  troublesOf,
+  classifyCondition,
+  UNRESPONSIVE_AFTER_MS,
+  describeProblems,
 } from '../../../../integrations/nats/centre/condition.ts';
 import type { Summary } from '../../../../integrations/nats/messages.ts';
 import { NOW_MS, summary } from './told.ts';
@@ -32,17 +32,17 @@ test.each<[string, Partial<Summary>, string, string[]]>([
     'trouble',
     ['more than 1 alarms'],
   ],
-])('reports the condition and problems of a district with %s', (_, more, condition, troubles) => {
+])('reports the condition and problems of a district with %s', (_, more, condition, problems) => {
   const district = { name: 'north', summary: summary('north', more), seenMs: NOW_MS };
-  expect(conditionOf(district, NOW_MS)).toBe(condition);
-  expect(troublesOf(district.summary)).toEqual(troubles);
+  expect(classifyCondition(district, NOW_MS)).toBe(condition);
+  expect(describeProblems(district.summary)).toEqual(problems);
 });
 
 test('a district without a leader has a warning', () => {
   const { leader: _, ...leaderless } = summary('north');
   const district = { name: 'north', summary: leaderless, seenMs: NOW_MS };
-  expect(conditionOf(district, NOW_MS)).toBe('trouble');
-  expect(troublesOf(leaderless)).toEqual(['no leader']);
+  expect(classifyCondition(district, NOW_MS)).toBe('trouble');
+  expect(describeProblems(leaderless)).toEqual(['no leader']);
 });
 
 test('a district is unresponsive after three missed summaries, regardless of its last condition', () => {
@@ -51,6 +51,6 @@ test('a district is unresponsive after three missed summaries, regardless of its
     summary: summary('north', { latched: ['x1'] }),
     seenMs: NOW_MS,
   };
-  expect(conditionOf(district, NOW_MS + SILENT_MS)).toBe('urgent');
-  expect(conditionOf(district, NOW_MS + SILENT_MS + 1)).toBe('silent');
+  expect(classifyCondition(district, NOW_MS + UNRESPONSIVE_AFTER_MS)).toBe('urgent');
+  expect(classifyCondition(district, NOW_MS + UNRESPONSIVE_AFTER_MS + 1)).toBe('silent');
 });

@@ -1,7 +1,7 @@
 /** Tests the placement of districts on the city map. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { frameOf, layoutOf } from '../../../../integrations/nats/centre/layout.ts';
+import { computeFrame, layOutDistricts } from '../../../../integrations/nats/centre/layout.ts';
 import type { DistrictMap } from '../../../../integrations/nats/messages.ts';
 import { map } from './told.ts';
 
@@ -13,7 +13,7 @@ const square = (name: string, x: number, y: number) =>
 
 test('districts with adjacent coordinates keep their positions', () => {
   const maps = [square('north', 0, 1100), square('south', 0, 0)];
-  expect([...layoutOf(maps)]).toEqual([
+  expect([...layOutDistricts(maps)]).toEqual([
     ['north', [0, 0]],
     ['south', [0, 0]],
   ]);
@@ -21,30 +21,30 @@ test('districts with adjacent coordinates keep their positions', () => {
 
 test('districts that all start at the origin are laid out in rows, sorted by name', () => {
   const maps = ['d10', 'd2', 'd1'].map((name) => square(name, 0, 0));
-  const places = layoutOf(maps);
-  const [one, two] = [places.get('d1') ?? [0, 0], places.get('d2') ?? [0, 0]];
+  const offsets = layOutDistricts(maps);
+  const [one, two] = [offsets.get('d1') ?? [0, 0], offsets.get('d2') ?? [0, 0]];
   expect(two[0]).toBeGreaterThan(one[0] + 1000);
   expect(two[1]).toBe(one[1]);
-  expect(places.get('d10')?.[1]).toBeLessThan(one[1] - 1000);
+  expect(offsets.get('d10')?.[1]).toBeLessThan(one[1] - 1000);
 });
 
 test('districts that are very far apart are not treated as sharing a coordinate system', () => {
-  const places = layoutOf([square('north', 0, 0), square('far', 5_000_000, 0)]);
-  expect(Math.abs(5_000_000 + (places.get('far')?.[0] ?? 0))).toBeLessThan(5_000);
+  const offsets = layOutDistricts([square('north', 0, 0), square('far', 5_000_000, 0)]);
+  expect(Math.abs(5_000_000 + (offsets.get('far')?.[0] ?? 0))).toBeLessThan(5_000);
 });
 
 test('a configured offset is preserved, and other districts do not overlap that district', () => {
   const maps = ['a', 'b', 'c'].map((name) => square(name, 0, 0));
-  const places = layoutOf(maps, new Map([['b', [7, 9] as const]]));
-  expect(places.get('b')).toEqual([7, 9]);
-  expect(covering(maps, places)).toEqual([]);
+  const offsets = layOutDistricts(maps, new Map([['b', [7, 9] as const]]));
+  expect(offsets.get('b')).toEqual([7, 9]);
+  expect(findOverlaps(maps, offsets)).toEqual([]);
 });
 
 /** Returns the pairs of districts whose bounding boxes overlap. */
-const covering = (maps: readonly DistrictMap[], places: ReturnType<typeof layoutOf>): string[] => {
+const findOverlaps = (maps: readonly DistrictMap[], offsets: ReturnType<typeof layOutDistricts>): string[] => {
   const frames = maps.map((one) => {
-    const [x, y] = places.get(one.district) ?? [0, 0];
-    const { left, low, right, high } = frameOf(one);
+    const [x, y] = offsets.get(one.district) ?? [0, 0];
+    const { left, low, right, high } = computeFrame(one);
     return { left: left + x, right: right + x, low: low + y, high: high + y, of: one.district };
   });
   const EDGE_M = 0.01;
@@ -74,7 +74,7 @@ test('districts of any size do not overlap when laid out in rows', () => {
           [10 + width, 10 + height],
         ]),
       );
-      expect(covering(maps, layoutOf(maps))).toEqual([]);
+      expect(findOverlaps(maps, layOutDistricts(maps))).toEqual([]);
     }),
     { seed: 1, numRuns: 200 },
   );

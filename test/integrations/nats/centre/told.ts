@@ -1,18 +1,18 @@
 /** Builders of district messages for tests of the control centre. */
 import {
-  bytesOf,
+  encodeJson,
   type CityEvent,
   type DistrictMap,
   type Summary,
 } from '../../../../integrations/nats/messages.ts';
-import { streamsOf, subjectsOf, tokenOf } from '../../../../integrations/nats/subjects.ts';
+import { streamsOf, subjectsOf, toSubjectToken } from '../../../../integrations/nats/subjects.ts';
 
 export const NOW_MS = Date.UTC(2026, 11, 24, 12);
 
-export const told = (district: string, atMs = NOW_MS) => ({ district, gateway: 'g1', atMs });
+export const header = (district: string, atMs = NOW_MS) => ({ district, gateway: 'g1', atMs });
 
 export const summary = (district: string, more: Partial<Summary> = {}): Summary => ({
-  ...told(district),
+  ...header(district),
   leader: 'n1',
   term: 1,
   commit: 1,
@@ -32,7 +32,7 @@ export const summary = (district: string, more: Partial<Summary> = {}): Summary 
 });
 
 export const event = (district: string, id: string, atMs = NOW_MS): CityEvent => ({
-  ...told(district, atMs),
+  ...header(district, atMs),
   id,
   kind: 'agreed',
   text: 'a command was committed',
@@ -40,12 +40,12 @@ export const event = (district: string, id: string, atMs = NOW_MS): CityEvent =>
 
 /** Builds a map with intersections at the given points, linked in sequence. */
 export const map = (district: string, points: readonly [number, number][]): DistrictMap => ({
-  ...told(district),
+  ...header(district),
   intersections: points.map(([x, y], k) => ({ id: `x${k + 1}`, x, y })),
   links: points.slice(1).map((_, k) => [k, k + 1]),
 });
 
-interface Way {
+interface DeliveryOptions {
   /**
    * The district whose subject carries the message. Defaults to the district named in the message.
    */
@@ -56,15 +56,15 @@ interface Way {
 }
 
 /** Wraps a summary, map or event in the delivery that the control centre receives. */
-export const delivered = (
+export const createDelivery = (
   kind: 'summary' | 'map' | 'event',
   message: { readonly district: string; readonly id?: string },
-  { on = message.district, from, nowMs = NOW_MS }: Way = {},
+  { on = message.district, from, nowMs = NOW_MS }: DeliveryOptions = {},
 ) => {
-  const subjects = subjectsOf(tokenOf(on));
+  const subjects = subjectsOf(toSubjectToken(on));
   return {
     subject: kind === 'event' ? subjects.event(message.id ?? '') : subjects[kind],
-    data: bytesOf(message),
+    data: encodeJson(message),
     ...(from !== undefined && { origin: streamsOf(from)[kind === 'event' ? 'past' : 'last'] }),
     nowMs,
   };

@@ -9,7 +9,7 @@ import type { JournalLine } from '../../../../protocol/journal/journal.ts';
 
 const MINUTE_MS = 60_000;
 
-const SEED =
+const TEST_NAME =
   'seed %i: the control centre receives every event once while nodes, gateways and servers fail';
 const run = async (seed: number) => {
   const heavy = { seed, nodes: 3, durationMs: 8 * MINUTE_MS, faults: 'heavy' as const };
@@ -19,8 +19,8 @@ const run = async (seed: number) => {
   expect(counts.outages).toBeGreaterThan(0);
   expect(counts.gatewayStarts).toBeGreaterThan(2);
 };
-test.each([1])(SEED, { timeout: 60_000 }, run);
-test.each([2, 3, 4, 5, 6, 7, 8, 9])(SEED, { tags: 'long', timeout: 60_000 }, run);
+test.each([1])(TEST_NAME, { timeout: 60_000 }, run);
+test.each([2, 3, 4, 5, 6, 7, 8, 9])(TEST_NAME, { tags: 'long', timeout: 60_000 }, run);
 
 test('the lamp sequence is the same whether or not the district belongs to a city', async () => {
   const lampsOf = async (isInCity: boolean) => {

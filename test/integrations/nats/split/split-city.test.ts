@@ -4,8 +4,8 @@ import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
 import { readDistrict } from '../../../../runtime/files/district-file.ts';
-import { installed } from '../../../../runtime/files/installation.ts';
-import { town } from '../../../../simulation/district/town.ts';
+import { resolvePackagePath } from '../../../../runtime/files/installation.ts';
+import { createDistrict } from '../../../../simulation/district/town.ts';
 
 const fileOf = (district: unknown): DistrictFile => JSON.parse(JSON.stringify(district));
 
@@ -13,12 +13,12 @@ const idsIn = ({ intersections }: Pick<DistrictFile, 'intersections'>) =>
   intersections.map(({ id }) => id);
 
 const city = fileOf({
-  ...town(150),
+  ...createDistrict(150),
   plans: [
     {
       id: 'night',
       cycleS: 40,
-      intersections: town(150).intersections.map(({ id }) => ({
+      intersections: createDistrict(150).intersections.map(({ id }) => ({
         id,
         offsetS: 0,
         splits: [
@@ -76,7 +76,7 @@ describe('splitting 150 intersections into districts of at most 40', () => {
 });
 
 test('a city on both sides of a river is split at the bridge, even if the river is off-centre', () => {
-  const whole = fileOf(town(100));
+  const whole = fileOf(createDistrict(100));
   // The grid has ten columns, and the river runs between the fourth and the fifth.
   const column = (id: string) => (Number(id.slice(1)) - 1) % 10;
   const isWest = (id: string) => column(id) < 4;
@@ -90,7 +90,7 @@ test('a city on both sides of a river is split at the bridge, even if the river 
 });
 
 test('a corridor of wide streets is not split if narrow streets can be cut instead', () => {
-  const whole = fileOf(town(40));
+  const whole = fileOf(createDistrict(40));
   // The grid has seven columns, and the wide streets run from west to east.
   const row = (id: string) => Math.floor((Number(id.slice(1)) - 1) / 7);
   const links = (whole.links ?? []).map((link) => ({
@@ -104,7 +104,7 @@ test('a corridor of wide streets is not split if narrow streets can be cut inste
 });
 
 test('a shared intersection is never split, and its district expects all of its nodes', () => {
-  const shared = fileOf(readDistrict(installed('districts/shared.json')));
+  const shared = fileOf(readDistrict(resolvePackagePath('districts/shared.json')));
   const parts = splitCity(shared, 1).districts;
   expect(parts).toHaveLength(shared.intersections.length);
   for (const part of parts) {

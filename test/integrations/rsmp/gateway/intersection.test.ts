@@ -1,47 +1,47 @@
 /** Tests how the RSMP gateway maps lamps, sensors, component numbers and plans to RSMP values. */
 import { expect, test } from 'vitest';
 import {
-  dayTables,
-  sharedTables,
-  weekTable,
-  withDayTables,
+  formatTimeTables,
+  buildWeekTables,
+  formatWeekTable,
+  withTimeTables,
   withWeekTable,
 } from '../../../../integrations/rsmp/exchange-list/time-tables.ts';
-import { readBits } from '../../../../integrations/rsmp/gateway/bit-blocks.ts';
-import { detectorLogics } from '../../../../integrations/rsmp/gateway/detectors.ts';
-import { LampPosition } from '../../../../integrations/rsmp/gateway/lamp-position.ts';
+import { parseBitBlocks } from '../../../../integrations/rsmp/gateway/bit-blocks.ts';
+import { deriveDetectorLogics } from '../../../../integrations/rsmp/gateway/detectors.ts';
+import { PositionTracker } from '../../../../integrations/rsmp/gateway/lamp-position.ts';
 import { PriorityRequests } from '../../../../integrations/rsmp/gateway/priority-requests.ts';
-import { assertDistinct, siteNames } from '../../../../integrations/rsmp/gateway/site-names.ts';
-import { weekOf } from '../../../../integrations/rsmp/gateway/time-plans.ts';
+import { assertUniqueSiteIds, createSiteNames } from '../../../../integrations/rsmp/gateway/site-names.ts';
+import { buildWeekSchedule } from '../../../../integrations/rsmp/gateway/time-plans.ts';
 import { TrafficCounts } from '../../../../integrations/rsmp/gateway/traffic-counts.ts';
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
 import { crossroads } from '../../../e2e/crossroads.ts';
 
 test('a bit block sets and unsets numbers relative to its start number', () => {
-  expect(readBits('3,4134,65;12,1,4')).toEqual({ set: [4, 5, 8, 15, 12], unset: [3, 9, 14] });
-  expect(readBits('5,11')).toEqual({ set: [5, 6, 8], unset: [] });
-  expect(() => readBits('five')).toThrow(/Invalid block "five"/);
+  expect(parseBitBlocks('3,4134,65;12,1,4')).toEqual({ set: [4, 5, 8, 15, 12], unset: [3, 9, 14] });
+  expect(parseBitBlocks('5,11')).toEqual({ set: [5, 6, 8], unset: [] });
+  expect(() => parseBitBlocks('five')).toThrow(/Invalid block "five"/);
 });
 
 test('component ids of the site are resolved, and unknown ids are not', () => {
   const named = { district: 'town', intersection: 'a1', number: 12 };
   const parts = { groups: new Set([1, 2]), detectors: new Set([1]) };
-  const names = siteNames('KK+AG{number}=001', named, parts);
+  const names = createSiteNames('KK+AG{number}=001', named, parts);
   expect(names.site).toBe('KK+AG0012=001TC000');
   expect(names.componentOf('KK+AG0012=001SG002')).toEqual({ kind: 'group', number: 2 });
-  for (const strange of ['KK+AG0012=001SG003', 'KK+AG0013=001TC000', 'SG001', '']) {
-    expect(names.componentOf(strange)).toBeUndefined();
+  for (const unknownId of ['KK+AG0012=001SG003', 'KK+AG0013=001TC000', 'SG001', '']) {
+    expect(names.componentOf(unknownId)).toBeUndefined();
   }
   const numbers = numbersOf(crossroads(2, 1));
-  expect(() => assertDistinct('KK=001', 'town', numbers)).toThrow(
+  expect(() => assertUniqueSiteIds('KK=001', 'town', numbers)).toThrow(
     /several intersections the same id/,
   );
 });
 
 test('flashing is reported as ordered during an override, as start-up after it, and otherwise as a failure', () => {
-  const lamps = new LampPosition();
+  const lamps = new PositionTracker();
   const show = (NS: 'green' | 'red' | 'flashingAmber', EW: 'red' | 'dark', atMs: number) =>
-    lamps.show({ NS, EW }, atMs);
+    lamps.update({ NS, EW }, atMs);
   expect(lamps.position(undefined, 0)).toBeUndefined();
   show('green', 'red', 0);
   expect(lamps.position(undefined, 0)).toBe('control');
@@ -67,11 +67,11 @@ const lane = (id: string, from: string) => ({
   redClearanceS: 1,
   movements: [{ link: 0, from, to: 'out' }],
 });
-const [place] = crossroads(1, 1).intersections;
+const [intersection] = crossroads(1, 1).intersections;
 const groups = [lane('NS', 'north'), lane('EW', 'east')];
 
 test('vehicles are counted as they leave the lane, over complete intervals', () => {
-  const logics = detectorLogics({ ...place!, groups }, { stopLines: new Map() });
+  const logics = deriveDetectorLogics({ ...intersection!, groups }, { stopLines: new Map() });
   expect(logics).toMatchObject([
     { number: 1, of: 'north' },
     { number: 2, of: 'east' },
@@ -88,7 +88,7 @@ test('vehicles are counted as they leave the lane, over complete intervals', () 
   });
   for (let k = 0; k < 60; k += 1) {
     const here = k % 10 < 5 ? [vehicle(`v${Math.floor(k / 10)}`, 20 - 4 * (k % 10))] : [];
-    counts.read(here, 1, k * 1000);
+    counts.record(here, 1, k * 1000);
   }
   expect(counts.occupied).toEqual(new Set());
   const { startMs, byDetector } = counts.count(61_000, 60_000);
@@ -106,9 +106,9 @@ test('the week table is derived from plan hours, and identical days share a time
     { ...plan, id: 'rush', hours: { from: '07:30', to: '09:00', days: weekdays } },
     { ...plan, id: 'night', hours: { from: '22:00', to: '05:00' } },
   ];
-  const week = sharedTables(weekOf({ plans }, numbersOf({ ...crossroads(1, 1), plans })));
-  expect(weekTable(week)).toBe('0-1,1-1,2-1,3-1,4-1,5-2,6-2');
-  expect(dayTables(week)).toBe(
+  const week = buildWeekTables(buildWeekSchedule({ plans }, numbersOf({ ...crossroads(1, 1), plans })));
+  expect(formatWeekTable(week)).toBe('0-1,1-1,2-1,3-1,4-1,5-2,6-2');
+  expect(formatTimeTables(week)).toBe(
     '1-3-0-0,1-0-5-0,1-2-7-30,1-0-9-0,1-3-22-0,2-3-0-0,2-0-5-0,2-3-22-0',
   );
 });
@@ -118,8 +118,8 @@ test('a priority request passes through received, activated and completed, and i
   requests.add('bus', 'NS', { nowMs: 0, etaS: 2 });
   const states: string[] = [];
   for (let nowMs = 0; nowMs < 20_000; nowMs += 100) {
-    if (nowMs === 100) requests.agreed('bus');
-    requests.look(nowMs, () => nowMs > 4_000);
+    if (nowMs === 100) requests.markCommitted('bus');
+    requests.poll(nowMs, () => nowMs > 4_000);
     const [one] = requests.all;
     const state = one?.state ?? 'gone';
     if (state !== states.at(-1)) states.push(state);
@@ -129,14 +129,14 @@ test('a priority request passes through received, activated and completed, and i
 
 test('time tables can be set individually and assigned to days, and malformed tables are rejected', () => {
   const before = { week: [1, 1, 1, 1, 1, 2, 2], tables: [{ number: 1, switches: [] }] };
-  const days = withDayTables(before, '12-1-12-59,1-0-23-12, 1-2-07-30');
-  expect(days && dayTables(days)).toBe('1-0-23-12,1-2-7-30,12-1-12-59');
+  const days = withTimeTables(before, '12-1-12-59,1-0-23-12, 1-2-07-30');
+  expect(days && formatTimeTables(days)).toBe('1-0-23-12,1-2-7-30,12-1-12-59');
   const week = days && withWeekTable(days, '0-12,6-0');
-  expect(week && weekTable(week)).toBe('0-12,1-1,2-1,3-1,4-1,5-2,6-0');
+  expect(week && formatWeekTable(week)).toBe('0-12,1-1,2-1,3-1,4-1,5-2,6-0');
   for (const text of ['', '0', '7-1', '0-1-2', 'a-b', '0-256', '0-1;1-1']) {
     expect(withWeekTable(before, text), text).toBeUndefined();
   }
   for (const text of ['', '0-1-7-30', '1-1-24-0', '1-1-7-60', '1-1-7']) {
-    expect(withDayTables(before, text), text).toBeUndefined();
+    expect(withTimeTables(before, text), text).toBeUndefined();
   }
 });

@@ -28,8 +28,8 @@ test('a file that other users can read, or that lacks one of the two codes, is r
 test('a changed code is written to the file, which stays private', () => {
   const codes = new SecurityCodes(file);
   codes.change(2, 'three');
-  expect(codes.refusal(2, 'two')).toBe('Incorrect security code');
-  expect(new SecurityCodes(file).refusal(2, 'three')).toBeUndefined();
+  expect(codes.verify(2, 'two')).toBe('Incorrect security code');
+  expect(new SecurityCodes(file).verify(2, 'three')).toBeUndefined();
   expect(statSync(file).mode & 0o777).toBe(0o600);
   expect(readFileSync(file, 'utf8')).toBe('{"1":"one","2":"three"}\n');
 });
@@ -37,10 +37,10 @@ test('a changed code is written to the file, which stays private', () => {
 test('after five consecutive wrong codes, even the correct code is rejected for a minute', () => {
   let nowMs = 0;
   const codes = new SecurityCodes(file, () => nowMs);
-  for (let k = 0; k < 4; k += 1) codes.refusal(1, 'guess');
-  expect(codes.refusal(1, 'one')).toBeUndefined();
-  for (let k = 0; k < 5; k += 1) codes.refusal(1, 'guess');
-  expect(codes.refusal(1, 'one')).toMatch(/try again in one minute/);
+  for (let k = 0; k < 4; k += 1) codes.verify(1, 'guess');
+  expect(codes.verify(1, 'one')).toBeUndefined();
+  for (let k = 0; k < 5; k += 1) codes.verify(1, 'guess');
+  expect(codes.verify(1, 'one')).toMatch(/try again in one minute/);
   nowMs = 60_000;
-  expect(codes.refusal(1, 'one')).toBeUndefined();
+  expect(codes.verify(1, 'one')).toBeUndefined();
 });

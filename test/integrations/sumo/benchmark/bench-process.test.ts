@@ -8,11 +8,11 @@ import { describe, expect, test } from 'vitest';
 import { hasSumo } from '../../../../integrations/sumo/program.ts';
 import { temporaryFolder } from '../../../cabinet/quick-district.ts';
 import { Process } from '../../../e2e/processes.ts';
-import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
+import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { makeSquare } from '../square-network.ts';
 
-const isHere = isInstalled && hasSumo('netgenerate', process.env);
-tellSumoLeftOut('the comparison of control modes on a directory of scenarios');
+const canRun = isInstalled && hasSumo('netgenerate', process.env);
+warnIfSumoMissing('the comparison of control modes on a directory of scenarios');
 
 const bench = async (folder: string, ...args: string[]) => {
   const process = new Process(['bench-traffic', folder, ...args], folder);
@@ -20,8 +20,8 @@ const bench = async (folder: string, ...args: string[]) => {
   return { code, stderr: process.stderr, stdout: process.stdout };
 };
 
-describe.skipIf(!isHere)('greenwave bench-traffic', () => {
-  const square = isHere ? dirname(makeSquare()) : '';
+describe.skipIf(!canRun)('greenwave bench-traffic', () => {
+  const square = canRun ? dirname(makeSquare()) : '';
 
   test('runs every scenario in a directory, following symbolic links, and prints each run and the means', async () => {
     const folder = temporaryFolder();
@@ -56,10 +56,10 @@ describe.skipIf(!isHere)('greenwave bench-traffic', () => {
       'no .sumocfg file found in this directory or its direct subdirectories',
     );
     expect(code).toBe(2);
-    const away = await bench(folder, '--controls', 'greedy');
-    expect(away.stderr).toContain(
+    const unknownControl = await bench(folder, '--controls', 'greedy');
+    expect(unknownControl.stderr).toContain(
       'It must be a comma-separated list of: sumo-fixed, sumo-actuated',
     );
-    expect(away.code).toBe(2);
+    expect(unknownControl.code).toBe(2);
   });
 });

@@ -6,14 +6,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { makeTown } from '../../../../integrations/sumo/benchmark/fresh-towns.ts';
-import { runOwnPrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
+import { generateScenario } from '../../../../integrations/sumo/benchmark/fresh-towns.ts';
+import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
 import { hasSumo } from '../../../../integrations/sumo/program.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
-import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
+import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 
-const isHere = isInstalled && hasSumo('netgenerate', process.env);
-tellSumoLeftOut('the generation of random scenarios');
+const canRun = isInstalled && hasSumo('netgenerate', process.env);
+warnIfSumoMissing('the generation of random scenarios');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-towns-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -24,19 +24,19 @@ const contents = (file: string) =>
     readFileSync(file.replace('.sumocfg', ending), 'utf8').replace(/<!--[\s\S]*?-->/g, ''),
   );
 
-test.skipIf(!isHere)(
+test.skipIf(!canRun)(
   'a generated scenario is determined by its seed, and is congested under its fixed-time programs',
   { tags: 'long', timeout: 600_000 },
   async () => {
     const [one, same, other] = [
-      await makeTown(join(folder, 'one'), 'a seed', 'town-01'),
-      await makeTown(join(folder, 'same'), 'a seed', 'town-01'),
-      await makeTown(join(folder, 'other'), 'another seed', 'town-01'),
+      await generateScenario(join(folder, 'one'), 'a seed', 'town-01'),
+      await generateScenario(join(folder, 'same'), 'a seed', 'town-01'),
+      await generateScenario(join(folder, 'other'), 'another seed', 'town-01'),
     ];
     expect(contents(same)).toEqual(contents(one));
     expect(contents(other)).not.toEqual(contents(one));
     const own = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
-    const { meanDelayS, teleports } = await runOwnPrograms(await readScenario(one), own);
+    const { meanDelayS, teleports } = await runBaselinePrograms(await readScenario(one), own);
     expect(meanDelayS).toBeGreaterThan(40);
     expect(teleports).toBeLessThanOrEqual(2);
   },

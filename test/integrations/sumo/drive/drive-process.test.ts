@@ -7,37 +7,37 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
-import { runOwnPrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
+import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
 import { type DriveSetup, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import {
-  districtOf,
-  filedDistrict,
-  soundDistrict,
+  buildScenarioDistrict,
+  importScenarioDistrict,
+  validateScenarioDistrict,
 } from '../../../../integrations/sumo/drive/driven-district.ts';
-import { readFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
+import { parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
 import { hasSumo } from '../../../../integrations/sumo/program.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
-import { corridorThrough, drawDiagrams } from '../../../../visualizer/diagrams/diagrams.ts';
-import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
-import { hasScenarios, scenarioFile, tellLeftOut } from '../read-fixture.ts';
+import { selectCorridor, drawDiagrams } from '../../../../visualizer/diagrams/diagrams.ts';
+import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
+import { hasScenarios, scenarioFile, warnIfScenariosMissing } from '../read-fixture.ts';
 import { makeSquare } from '../square-network.ts';
 
-const isHere = isInstalled && hasSumo('netgenerate', process.env);
+const canRun = isInstalled && hasSumo('netgenerate', process.env);
 
-tellSumoLeftOut('real nodes controlling SUMO traffic');
-tellLeftOut('real nodes controlling one of the seven scenarios');
+warnIfSumoMissing('real nodes controlling SUMO traffic');
+warnIfScenariosMissing('real nodes controlling one of the seven scenarios');
 
-interface Driving extends Partial<DriveSetup> {
+interface RunOptions extends Partial<DriveSetup> {
   readonly control: Control;
   readonly kill?: readonly string[];
   readonly cut?: readonly string[];
 }
 
-const driven = async (file: string, { control, kill = [], cut = [], ...rest }: Driving) => {
+const runScenario = async (file: string, { control, kill = [], cut = [], ...rest }: RunOptions) => {
   const scenario = await readScenario(file);
-  const district = districtOf(scenario, {
+  const district = buildScenarioDistrict(scenario, {
     control,
     amber: 3,
     redClearance: 0,
@@ -51,18 +51,18 @@ const driven = async (file: string, { control, kill = [], cut = [], ...rest }: D
     seed: 1,
     endS: scenario.endS,
     teleportS: 300,
-    faults: readFaults({ kill, cut }, district),
+    faults: parseFaults({ kill, cut }, district),
     ...rest,
   });
 };
 
-describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
-  const config = isHere ? makeSquare() : '';
+describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
+  const config = canRun ? makeSquare() : '';
 
   test('has less delay under adaptive control than under SUMO’s own programs', async () => {
     const scenario = await readScenario(config);
-    const own = await runOwnPrograms(scenario, { control: 'sumo-fixed', seed: 1, teleportS: 300 });
-    const outcome = await driven(config, { control: 'adaptive' });
+    const own = await runBaselinePrograms(scenario, { control: 'sumo-fixed', seed: 1, teleportS: 300 });
+    const outcome = await runScenario(config, { control: 'adaptive' });
     expect(outcome).toMatchObject({ unsafe: 0, findings: [], vehicles: own.vehicles });
     expect(outcome.meanDelayS).toBeLessThan(own.meanDelayS * 0.8);
     // Less delay reduces emissions, but cannot eliminate them.
@@ -74,7 +74,7 @@ describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
   test.each(['fixed', 'actuated', 'coordinated'] as const)(
     'runs safely under %s control',
     async (control) => {
-      const outcome = await driven(config, { control });
+      const outcome = await runScenario(config, { control });
       expect(outcome).toMatchObject({ unsafe: 0, teleports: 0 });
       expect(outcome.arrived).toBeGreaterThan(outcome.vehicles * 0.5);
     },
@@ -83,17 +83,17 @@ describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
   test('runs as two districts, each with its own leader and plan', async () => {
     const scenario = await readScenario(config);
     const settings = { redClearance: 0, minGreen: 5, forecasts: true } as const;
-    const filed = filedDistrict(scenario, { ...settings, control: 'coordinated' });
-    const parts = splitCity(filed, 2).districts.map((part) => soundDistrict(part, scenario));
+    const filed = importScenarioDistrict(scenario, { ...settings, control: 'coordinated' });
+    const parts = splitCity(filed, 2).districts.map((part) => validateScenarioDistrict(part, scenario));
     expect(parts).toHaveLength(2);
-    const outcome = await driven(config, { control: 'coordinated', parts });
+    const outcome = await runScenario(config, { control: 'coordinated', parts });
     expect(outcome).toMatchObject({ unsafe: 0, leaderlessS: 0 });
     expect(outcome.leaders.map(({ district }) => district)).toEqual(parts.map(({ name }) => name));
     expect(outcome.arrived).toBeGreaterThan(outcome.vehicles * 0.5);
   });
 
   test('runs one planning step per traffic light per second, and reports the planner’s share of the run time', async () => {
-    const { planning, wallS, sumoS } = await driven(config, { control: 'adaptive', endS: 60 });
+    const { planning, wallS, sumoS } = await runScenario(config, { control: 'adaptive', endS: 60 });
     // The readings from the last second are not delivered to any node.
     expect(planning.steps).toBe(4 * 59);
     expect(planning.medianMs).toBeGreaterThan(0);
@@ -111,10 +111,10 @@ describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
       minGreen: 5,
       forecasts: true,
     } as const;
-    const district = districtOf(scenario, settings);
+    const district = buildScenarioDistrict(scenario, settings);
     const diagrams = {
       folder: join(dirname(config), 'drawn'),
-      corridor: corridorThrough(district, undefined),
+      corridor: selectCorridor(district, undefined),
       span: { fromMs: 30_000, toMs: 120_000 },
       title: 'square',
       subtitle: 'actuated',
@@ -126,7 +126,7 @@ describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
       trajectorySpan: diagrams.span,
       endS: 120,
     } as const;
-    const outcome = await driven(config, how);
+    const outcome = await runScenario(config, how);
     const files = await drawDiagrams(outcome.recording, district, diagrams);
     expect(files.map((file) => basename(file))).toEqual([
       'time-space.svg',
@@ -140,7 +140,7 @@ describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
   });
 
   test('stays safe when the leader is killed and links are cut, and the leader’s lamps flash until it restarts', async () => {
-    const outcome = await driven(config, {
+    const outcome = await runScenario(config, {
       control: 'adaptive',
       kill: ['leader@60..100'],
       cut: ['n2-n4@50..150'],
@@ -167,7 +167,7 @@ describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
   });
 
   test('has no leader without a majority of voters, while the surviving nodes keep controlling their lamps', async () => {
-    const outcome = await driven(config, { control: 'adaptive', kill: ['majority@60..160'] });
+    const outcome = await runScenario(config, { control: 'adaptive', kill: ['majority@60..160'] });
     expect(outcome).toMatchObject({ unsafe: 0, findings: [] });
     expect(outcome.leaderlessS).toBeGreaterThan(90);
     const flashed = new Set(outcome.flashing.map(({ intersection }) => intersection));
@@ -177,7 +177,7 @@ describe.skipIf(!isHere)('a 2 × 2 grid of traffic lights', () => {
 
   test('produces the same results for the same seed', async () => {
     const figures = async () => {
-      const outcome = await driven(config, { control: 'adaptive', endS: 120 });
+      const outcome = await runScenario(config, { control: 'adaptive', endS: 120 });
       const { wallS, sumoS, memoryMB, planning, ...rest } = outcome;
       expect(wallS).toBeGreaterThan(sumoS);
       expect(memoryMB).toBeGreaterThan(process.memoryUsage().heapUsed / 1e6);
@@ -193,9 +193,9 @@ test.skipIf(!isInstalled || !hasScenarios)(
     const file = scenarioFile('ingolstadt1').replace('.net.xml', '.sumocfg');
     const scenario = await readScenario(file);
     const endS = scenario.beginS + 900;
-    const ours = await driven(file, { control: 'adaptive', endS });
+    const ours = await runScenario(file, { control: 'adaptive', endS });
     expect(ours).toMatchObject({ unsafe: 0, findings: [] });
-    const own = await runOwnPrograms(
+    const own = await runBaselinePrograms(
       { ...scenario, endS },
       { control: 'sumo-actuated', seed: 1, teleportS: 300 },
     );

@@ -10,11 +10,11 @@ import {
   OperatorError,
 } from '../../../../integrations/sumo/index.ts';
 import { hasSumo } from '../../../../integrations/sumo/program.ts';
-import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
+import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { ROOT } from '../../../source-text.ts';
 import { makeSquare } from '../square-network.ts';
 
-tellSumoLeftOut('the comparison of driveScenario with greenwave drive');
+warnIfSumoMissing('the comparison of driveScenario with greenwave drive');
 const canRun = isInstalled && hasSumo('netgenerate', process.env);
 
 test.each<[DriveOptions, string]>([

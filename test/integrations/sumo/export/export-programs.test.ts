@@ -5,13 +5,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
-import { ownProgramsFile } from '../../../../integrations/sumo/own-programs.ts';
-import { programFile } from '../../../../integrations/sumo/program-file.ts';
+import { formatBaselinePrograms } from '../../../../integrations/sumo/own-programs.ts';
+import { formatProgramFile } from '../../../../integrations/sumo/program-file.ts';
 import type { SumoProgram } from '../../../../integrations/sumo/signal-programs.ts';
 import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
 import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { type RawLight, rawLights } from '../raw-network.ts';
-import { hasScenarios, importText, SCENARIOS, scenarioFile, tellLeftOut } from '../read-fixture.ts';
+import { hasScenarios, importText, SCENARIOS, scenarioFile, warnIfScenariosMissing } from '../read-fixture.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 /** The same two intersections as a SUMO network and as a Synchro file. */
@@ -45,7 +45,7 @@ const shownBy = ({ phases }: SumoProgram, link: number): string[] => {
  * Lists conflicting links that are green together while neither yields, according to the raw
  * network XML.
  */
-const crossingIn = ({ foes, response }: RawLight, { phases }: SumoProgram): string[] =>
+const findConflicts = ({ foes, response }: RawLight, { phases }: SumoProgram): string[] =>
   phases.flatMap(({ state }) =>
     [...foes].flatMap(([a, others]) =>
       [...others].flatMap((b) => {
@@ -57,9 +57,9 @@ const crossingIn = ({ foes, response }: RawLight, { phases }: SumoProgram): stri
     ),
   );
 
-const foesIn = (network: string, programs: readonly SumoProgram[]): string[] => {
+const findAllConflicts = (network: string, programs: readonly SumoProgram[]): string[] => {
   const lights = rawLights(network);
-  return programs.flatMap((program) => crossingIn(lights.get(program.light) as RawLight, program));
+  return programs.flatMap((program) => findConflicts(lights.get(program.light) as RawLight, program));
 };
 
 describe('Synchro timing', () => {
@@ -88,7 +88,7 @@ describe('Synchro timing', () => {
 
   test('never gives green to conflicting movements unless one yields, even on a circular green', async () => {
     const { programs } = await synchroExport();
-    expect(foesIn(streets, programs)).toEqual([]);
+    expect(findAllConflicts(streets, programs)).toEqual([]);
     const [, second] = programs;
     // All movements from the west share a circular green, on which the left turn yields.
     expect(shownBy(second as SumoProgram, 11)).toEqual(['G 0–55', 'y 55–58.5']);
@@ -124,7 +124,7 @@ describe('Synchro timing', () => {
       { place: '2', message: 'no signal group controls 22_2 → 2_20: it always yields' },
     ]);
     expect(shownBy(programs[1] as SumoProgram, 7)).toEqual(['g 0–90']);
-    expect(foesIn(streets, programs)).toEqual([]);
+    expect(findAllConflicts(streets, programs)).toEqual([]);
   });
 });
 
@@ -142,19 +142,19 @@ test('the program file round-trips, even if a traffic light id needs XML escapin
   const named = streets.replaceAll(/(tlLogic id|tl)="1"/g, '$1="a&amp;b"');
   const { programs } = await synchroExport(timing, named);
   expect(programs[0]?.light).toBe('a&b');
-  const again = await readSumoNetwork(['<net>', programFile(programs), '</net>']);
-  expect(again.programs).toEqual(programs);
+  const reparsed = await readSumoNetwork(['<net>', formatProgramFile(programs), '</net>']);
+  expect(reparsed.programs).toEqual(programs);
 });
 
 test('exported program ids do not collide with those of the network or of the baseline programs', async () => {
   const { programs } = await synchroExport();
-  const compared = ownProgramsFile({ programs }, { control: 'sumo-fixed' });
+  const compared = formatBaselinePrograms({ programs }, { control: 'sumo-fixed' });
   const all = await readSumoNetwork([streets.replace('</net>', ''), compared, '</net>']);
   const names = [...all.programs, ...programs].map(({ light, id }) => `${light} ${id}`);
   expect(new Set(names).size).toBe(names.length);
 });
 
-tellLeftOut('the export of programs for real networks');
+warnIfScenariosMissing('the export of programs for real networks');
 
 test.runIf(hasScenarios).each(SCENARIOS)(
   'no conflicting links are green together in %s',
@@ -163,6 +163,6 @@ test.runIf(hasScenarios).each(SCENARIOS)(
     const { district } = await importText(text, { asFiled: true });
     const { programs } = exportPrograms(district.intersections, await readSumoNetwork([text]));
     expect(programs.length).toBeGreaterThan(0);
-    expect(foesIn(text, programs)).toEqual([]);
+    expect(findAllConflicts(text, programs)).toEqual([]);
   },
 );

@@ -1,7 +1,7 @@
 /** `greenwave export` reports which file is invalid, and why. */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { sumoExport } from '../../../../integrations/sumo/export/export-sumo.ts';
+import { exportSumo } from '../../../../integrations/sumo/export/export-sumo.ts';
 import { readDistrict, shippedDistrict } from '../../../../runtime/files/district-file.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
@@ -12,7 +12,7 @@ test.each([
   ['../../synchro/main-street.csv', 'not an XML file; nothing was exported'],
   ['main-street.net.xml', 'has no traffic light that matches a program of the district'],
 ])('%s: %s', async (name, reason) => {
-  await expect(sumoExport(district, path(name))).rejects.toMatchObject({
+  await expect(exportSumo(district, path(name))).rejects.toMatchObject({
     name: 'OperatorError',
     message: expect.stringContaining(reason),
   });

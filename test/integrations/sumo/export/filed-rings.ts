@@ -24,71 +24,71 @@ const rowsOf = (utdf: string, table: string, id: string): ReadonlyMap<string, Ro
 };
 
 /** Returns all differences, and the number of programs that were compared. */
-export const comparedRings = (utdf: string, programs: string) => {
+export const compareRings = (utdf: string, programs: string) => {
   const differences: string[] = [];
   const texts = [...programs.matchAll(/<tlLogic [^>]*type="NEMA"[\s\S]*?<\/tlLogic>/g)];
   for (const [text] of texts) {
     const id = valueIn(text, 'id');
     const phases = rowsOf(utdf, 'Phases', id);
     const timing = rowsOf(utdf, 'Timeplans', id);
-    const filed = (name: string, phase: string) => Number(phases.get(name)?.get(`D${phase}`));
+    const utdfValue = (name: string, phase: string) => Number(phases.get(name)?.get(`D${phase}`));
     const set = (name: string) => timing.get(name)?.get('DATA') ?? '';
     const cycleS = Number(set('Cycle Length'));
-    const same = (what: string, written: unknown, wanted: unknown) => {
-      if (`${written}` !== `${wanted}`)
-        differences.push(`${id} ${what}: ${written}, not ${wanted}`);
+    const compare = (what: string, written: unknown, expected: unknown) => {
+      if (`${written}` !== `${expected}`)
+        differences.push(`${id} ${what}: ${written}, not ${expected}`);
     };
     const list = (name: string) => valueIn(text, name).split(',').filter(Boolean);
     const inUse = [...(phases.get('MinGreen') ?? [])].flatMap(([column, value]) =>
       /^D\d+$/.test(column) && value !== '' ? column.slice(1) : [],
     );
     const rows = [...text.matchAll(/<phase [^>]*>/g)].map(([row]) => row);
-    same(
+    compare(
       'phases',
       rows.map((row) => valueIn(row, 'name')),
       inUse,
     );
-    same('cycle', valueIn(text, 'total-cycle-length'), cycleS);
-    same('coordinated', valueIn(text, 'coordinate-mode'), set('Control Type') === '3');
+    compare('cycle', valueIn(text, 'total-cycle-length'), cycleS);
+    compare('coordinated', valueIn(text, 'coordinate-mode'), set('Control Type') === '3');
     for (const row of rows) {
       const name = valueIn(row, 'name');
       const written = (attribute: string) => Number(valueIn(row, attribute));
-      same(`gap of ${name}`, written('vehext'), filed('VehExt', name));
-      same(`amber of ${name}`, written('yellow'), filed('Yellow', name));
+      compare(`gap of ${name}`, written('vehext'), utdfValue('VehExt', name));
+      compare(`amber of ${name}`, written('yellow'), utdfValue('Yellow', name));
       if (row.includes('G'))
-        same(`minimum green of ${name}`, written('minDur'), filed('MinGreen', name));
-      const splitS = (filed('End', name) - filed('Start', name) + cycleS) % cycleS || cycleS;
+        compare(`minimum green of ${name}`, written('minDur'), utdfValue('MinGreen', name));
+      const splitS = (utdfValue('End', name) - utdfValue('Start', name) + cycleS) % cycleS || cycleS;
       const lastsS = written('maxDur') + written('yellow') + written('red');
-      same(`split of ${name}`, lastsS.toFixed(2), splitS.toFixed(2));
-      if (written('red') < filed('AllRed', name))
+      compare(`split of ${name}`, lastsS.toFixed(2), splitS.toFixed(2));
+      if (written('red') < utdfValue('AllRed', name))
         differences.push(`${id} red clearance of ${name}`);
     }
     for (const ring of ['ring1', 'ring2']) {
       const order = list(ring).filter((name) => name !== '0');
       order.forEach((name, k) => {
         const next = order[(k + 1) % order.length] ?? '';
-        same(`${ring} after ${name}`, filed('Start', next) % cycleS, filed('End', name) % cycleS);
+        compare(`${ring} after ${name}`, utdfValue('Start', next) % cycleS, utdfValue('End', name) % cycleS);
       });
     }
     for (const barrier of ['barrierPhases', 'barrier2Phases']) {
       const [one = '', other = ''] = list(barrier);
-      same(barrier, filed('End', one), filed('End', other));
+      compare(barrier, utdfValue('End', one), utdfValue('End', other));
     }
-    const recalls = (value: number) => inUse.filter((name) => filed('Recall', name) === value);
-    same('maximum recalls', list('maxRecall'), recalls(3));
+    const recalls = (value: number) => inUse.filter((name) => utdfValue('Recall', name) === value);
+    compare('maximum recalls', list('maxRecall'), recalls(3));
     const lacking = recalls(1).filter((name) => !list('minRecall').includes(name));
-    same('missing minimum recalls', lacking, []);
+    compare('missing minimum recalls', lacking, []);
     if (set('Control Type') !== '3') continue;
     const coordinated = list('barrier2Phases');
     const references = set('Reference Phase').split('0').filter(Boolean);
-    same(
+    compare(
       'references',
       references.filter((name) => !coordinated.includes(name)),
       [],
     );
     const offsetS = Number(valueIn(text, 'offset'));
-    const later = coordinated.map((name) => (filed('Start', name) - offsetS + cycleS) % cycleS);
-    same('first coordinated green after the offset', Math.min(...later), 0);
+    const later = coordinated.map((name) => (utdfValue('Start', name) - offsetS + cycleS) % cycleS);
+    compare('first coordinated green after the offset', Math.min(...later), 0);
   }
   return { differences, count: texts.length };
 };

@@ -8,23 +8,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { sumoExport } from '../../../../integrations/sumo/export/export-sumo.ts';
+import { exportSumo } from '../../../../integrations/sumo/export/export-sumo.ts';
 import { findSumo } from '../../../../integrations/sumo/program.ts';
 import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
-import { isInstalled, tellSumoLeftOut } from '../../../simulation/traffic/small-town.ts';
-import { comparedRings } from './filed-rings.ts';
+import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
+import { compareRings } from './filed-rings.ts';
 
-tellSumoLeftOut('actuated programs in SUMO');
+warnIfSumoMissing('actuated programs in SUMO');
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-nema-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
 /** Exports the programs of a UTDF file for a network, and returns them with the warnings. */
-const exported = async (utdf: string, network: string) => {
+const exportNema = async (utdf: string, network: string) => {
   const checked = checkDistrict(importUtdf(readFileSync(utdf, 'utf8'), { name: 'x' }).district);
   if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));
-  const made = await sumoExport(checked.district, network, { file: utdf, plan: undefined });
+  const made = await exportSumo(checked.district, network, { file: utdf, plan: undefined });
   writeFileSync(join(folder, 'nema.add.xml'), made.text);
   return made;
 };
@@ -44,7 +44,7 @@ const run = (network: string, additional: readonly string[], endS: number): stri
 
 test.runIf(isInstalled)('greens are extended while traffic arrives, within the cycle', async () => {
   const network = path('main-street.net.xml');
-  await exported(path('../../synchro/main-street.csv'), network);
+  await exportNema(path('../../synchro/main-street.csv'), network);
   const flow = (id: string, from: string, to: string, every: number) =>
     `<flow id="${id}" from="${from}" to="${to}" begin="0" end="900" period="${every}"/>`;
   writeFileSync(
@@ -99,8 +99,8 @@ test.runIf(isInstalled && hasTempe)(
       { stdio: 'pipe' },
     );
     const utdf = join(tempe, 'UTDF.csv');
-    const { text, warnings } = await exported(utdf, network);
-    const { differences, count } = comparedRings(readFileSync(utdf, 'utf8'), text);
+    const { text, warnings } = await exportNema(utdf, network);
+    const { differences, count } = compareRings(readFileSync(utdf, 'utf8'), text);
     expect(differences).toEqual([]);
     expect(count).toBe(171);
     const fixed = warnings.filter(({ message }) =>

@@ -5,12 +5,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
-import { programFile } from '../../../../integrations/sumo/program-file.ts';
+import { formatProgramFile } from '../../../../integrations/sumo/program-file.ts';
 import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
-import { actuatedControllers } from '../../../../integrations/synchro/actuation.ts';
+import { readActuatedControllers } from '../../../../integrations/synchro/actuation.ts';
 import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { rawLights } from '../raw-network.ts';
-import { comparedRings } from './filed-rings.ts';
+import { compareRings } from './filed-rings.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 const streets = read('main-street.net.xml');
@@ -20,19 +20,19 @@ const nemaExport = async (utdf = timing) =>
   exportPrograms(
     importUtdf(utdf, { name: 'main' }).district.intersections,
     await readSumoNetwork([streets]),
-    actuatedControllers(utdf),
+    readActuatedControllers(utdf),
   );
 
 test('rings, gaps, splits, recalls and offsets match the UTDF file', async () => {
   const { programs, warnings } = await nemaExport();
-  expect(comparedRings(timing, programFile(programs))).toEqual({ differences: [], count: 2 });
+  expect(compareRings(timing, formatProgramFile(programs))).toEqual({ differences: [], count: 2 });
   expect(warnings).toEqual([]);
 });
 
 test('the comparison detects differences', async () => {
   const { programs } = await nemaExport();
   const other = timing.replace('VehExt,2,3,', 'VehExt,2,4,').replace('Start,1,12.5', 'Start,1,11');
-  const { differences } = comparedRings(other, programFile(programs));
+  const { differences } = compareRings(other, formatProgramFile(programs));
   expect(differences).toContain('2 gap of 1: 3, not 4');
   expect(differences).toContain('1 ring1 after 4: 11, not 12.5');
 });
@@ -75,13 +75,13 @@ test('phases that end at the same barrier turn red together, as SUMO requires', 
   expect(warnings.map(({ place, message }) => `${place} ${message}`)).toEqual([
     '1 phase 4 turns red 0.5 s earlier, to cross the barrier together with the other ring',
   ]);
-  expect(comparedRings(utdf, programFile(programs)).differences).toEqual([]);
+  expect(compareRings(utdf, formatProgramFile(programs)).differences).toEqual([]);
 });
 
 test('the program file round-trips', async () => {
   const { programs } = await nemaExport();
-  const again = await readSumoNetwork(['<net>', programFile(programs), '</net>']);
-  expect(again.programs).toEqual(programs);
+  const reparsed = await readSumoNetwork(['<net>', formatProgramFile(programs), '</net>']);
+  expect(reparsed.programs).toEqual(programs);
 });
 
 test.each([
@@ -95,8 +95,8 @@ test.each([
   ['BRP,1,111,112', 'BRP,1,112,111', 'SUMO requires coordinated phases to end at a barrier'],
   ['MinGreen,1,5,10', 'MinGreen,1,10,10', 'the minimum green of phase 1 exceeds its split'],
   ['VehExt,1,1.5,3,', 'VehExt,1,1.5,,', 'phase 2 has no VehExt in the UTDF file'],
-])('replacing %s with %s exports a fixed-time program instead', async (filed, other, reason) => {
-  const { programs, warnings } = await nemaExport(timing.replace(filed, other));
+])('replacing %s with %s exports a fixed-time program instead', async (original, other, reason) => {
+  const { programs, warnings } = await nemaExport(timing.replace(original, other));
   expect(programs.map(({ type }) => type)).toEqual(['static', 'NEMA']);
   expect(warnings[0]?.message).toContain(reason);
   expect(warnings[0]?.message).toContain('a fixed-time program is exported instead');

@@ -3,7 +3,7 @@
  * red.
  */
 import { expect, test } from 'vitest';
-import { withRightOfWay } from '../../../../integrations/sumo/export/right-of-way.ts';
+import { resolveRightOfWay } from '../../../../integrations/sumo/export/right-of-way.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
 
 /**
@@ -35,5 +35,5 @@ test.each([
   ['if neither link must yield, one turns red', [], 'GG', 'Gr', [1]],
   ['a red link conflicts with no other link', [], 'Gr', 'Gr', []],
 ])('%s', (_, yielding, letters, state, parted) => {
-  expect(withRightOfWay(light(yielding), [...letters])).toEqual({ state, parted });
+  expect(resolveRightOfWay(light(yielding), [...letters])).toEqual({ state, parted });
 });

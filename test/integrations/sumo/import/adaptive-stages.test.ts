@@ -1,6 +1,6 @@
 /** Tests the additional stages that the importer generates for adaptive control. */
 import { expect, test } from 'vitest';
-import { adaptiveStages } from '../../../../integrations/sumo/import/adaptive-stages.ts';
+import { generateAdaptiveStages } from '../../../../integrations/sumo/import/adaptive-stages.ts';
 import type { GroupedLight } from '../../../../integrations/sumo/import/stages.ts';
 import type { SumoEdge } from '../../../../integrations/sumo/sumo-network.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
@@ -8,19 +8,19 @@ import { conflictsOf } from '../../../../protocol/district/check-intersection.ts
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { importText, twoLights } from '../read-fixture.ts';
 
-const imported = async (): Promise<readonly Intersection[]> => {
+const importIntersections = async (): Promise<readonly Intersection[]> => {
   const { district } = await importText(twoLights, {});
   expect(checkDistrict(district)).toHaveProperty('district');
   return district.intersections;
 };
 
 test('every pair of compatible vehicle groups has a stage in which both have a protected green', async () => {
-  for (const { id, groups, stages, adaptiveStages = [], ...pairs } of await imported()) {
+  for (const { id, groups, stages, adaptiveStages = [], ...pairs } of await importIntersections()) {
     const table = conflictsOf(pairs);
     const all = [...stages, ...adaptiveStages];
-    const driven = groups.filter(({ kind }) => kind !== 'pedestrian').map((group) => group.id);
-    const apart = driven.flatMap((a) =>
-      driven
+    const vehicleGroups = groups.filter(({ kind }) => kind !== 'pedestrian').map((group) => group.id);
+    const apart = vehicleGroups.flatMap((a) =>
+      vehicleGroups
         .filter((b) => table.allows(a, false, b, false))
         .filter((b) => !all.some(({ green }) => green.includes(a) && green.includes(b)))
         .map((b) => `${id}: ${a} with ${b}`),
@@ -30,7 +30,7 @@ test('every pair of compatible vehicle groups has a stage in which both have a p
 });
 
 test('generated stages are maximal, and give no pedestrian greens beyond those in the program', async () => {
-  for (const { groups, stages, adaptiveStages = [], ...pairs } of await imported()) {
+  for (const { groups, stages, adaptiveStages = [], ...pairs } of await importIntersections()) {
     const table = conflictsOf(pairs);
     const walks = new Set(groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id));
     const walkers = (green: readonly string[]) => green.filter((id) => walks.has(id)).join(' ');
@@ -52,7 +52,7 @@ test('generated stages are maximal, and give no pedestrian greens beyond those i
 test('generated stages do not duplicate the stages of the program', async () => {
   const content = ({ green, permissive = [] }: Intersection['stages'][number]) =>
     JSON.stringify([[...green].sort(), [...permissive].sort()]);
-  for (const { stages, adaptiveStages = [] } of await imported()) {
+  for (const { stages, adaptiveStages = [] } of await importIntersections()) {
     const all = [...stages, ...adaptiveStages].map(content);
     expect(new Set(all).size).toBe(all.length);
   }
@@ -110,7 +110,7 @@ const crossing = (): { light: GroupedLight; edges: Map<string, SumoEdge> } => {
 test('no stage combines movements of crossing streets, even if they are compatible', () => {
   const { light, edges } = crossing();
   const through = { id: 's1', green: ['N-s', 'S-s'] };
-  const stages = adaptiveStages(light, [through], edges).map(({ green }) => [...green].sort());
+  const stages = generateAdaptiveStages(light, [through], edges).map(({ green }) => [...green].sort());
   expect(stages).toEqual([
     ['N-l', 'N-s'],
     ['N-l', 'S-l'],

@@ -1,13 +1,13 @@
 /** Tests the import of traffic lights on a small hand-written network. */
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
-import { crossing, importText, twoLights } from '../read-fixture.ts';
+import { importTwoLights, importText, twoLights } from '../read-fixture.ts';
 
 const NIGHT = 'GGgrGGG';
 
 describe('importing a network', () => {
   test('the district is valid and has one node per traffic light', async () => {
-    const { district } = await crossing();
+    const { district } = await importTwoLights();
     expect(checkDistrict(district)).toHaveProperty('district');
     expect(district.intersections.map(({ id, node }) => [id, node])).toEqual([
       ['west', 'n1'],
@@ -37,11 +37,11 @@ describe('importing a network', () => {
   });
 
   test('the import is deterministic', async () => {
-    expect((await crossing()).district).toEqual((await crossing()).district);
+    expect((await importTwoLights()).district).toEqual((await importTwoLights()).district);
   });
 
   test('links from one edge that always show the same state form one signal group', async () => {
-    const { west } = await crossing();
+    const { west } = await importTwoLights();
     expect(
       west.groups.map(({ id, movements = [] }) => [id, movements.map(({ link }) => link)]),
     ).toEqual([
@@ -55,7 +55,7 @@ describe('importing a network', () => {
   });
 
   test('foes become conflicts, and permissive turns in safe stages become yields', async () => {
-    const { west } = await crossing();
+    const { west } = await importTwoLights();
     expect(west.conflicts).toEqual([
       ['E-s', 'S-l'],
       ['E-l', 'S-l'],
@@ -74,7 +74,7 @@ describe('importing a network', () => {
   });
 
   test('a group may be permissive in one stage and protected in another', async () => {
-    const { west } = await crossing();
+    const { west } = await importTwoLights();
     expect(west.stages).toEqual([
       { id: 's1', green: ['E-s', 'W-r', 'W-s'], permissive: ['E-l', 'S-r'] },
       { id: 's2', green: ['E-s', 'E-l', 'S-r'] },
@@ -94,7 +94,7 @@ describe('importing a network', () => {
   });
 
   test('lanes that leave one edge and merge are listed as merges, not as conflicts', async () => {
-    const { east } = await crossing();
+    const { east } = await importTwoLights();
     expect(east.merges).toEqual([['N-r1', 'N-r2']]);
     expect(east.stages[0]?.green).toEqual(['N-r1', 'N-r2', 'W-l']);
     expect(east.conflicts.map((pair) => pair.join(' '))).not.toContain('N-r1 N-r2');
@@ -104,20 +104,20 @@ describe('importing a network', () => {
     const text = twoLights
       .replace('response="0000000" foes="0001000"', 'response="0000000" foes="0001010"')
       .replace('response="1110000" foes="1111000"', 'response="1110001" foes="1111001"');
-    const { west } = await crossing(text);
+    const { west } = await importTwoLights(text);
     expect(west.conflicts).toContainEqual(['E-s', 'E-l']);
     expect(west.yields).toContainEqual(['E-l', 'E-s']);
     expect(west.merges).toBeUndefined();
   });
 
   test('a crossing becomes a pedestrian group whose clearance time is the crossing time', async () => {
-    const { east } = await crossing();
+    const { east } = await importTwoLights();
     const crossed = east.groups.find(({ id }) => id === 'N-ped');
     expect(crossed).toMatchObject({ kind: 'pedestrian', amberS: 8 });
   });
 
   test('a turn on red after stopping is imported as red, and flagged on its movement', async () => {
-    const { west } = await crossing();
+    const { west } = await importTwoLights();
     const turns = west.groups.flatMap(({ movements = [] }) => movements);
     expect(turns.filter((turn) => turn.stopThenTurn).map(({ link }) => link)).toEqual([4]);
     const last = west.stages.find(({ id }) => id === 's3');
@@ -125,7 +125,7 @@ describe('importing a network', () => {
   });
 
   test('signal times are taken from the programs', async () => {
-    const { west, east } = await crossing();
+    const { west, east } = await importTwoLights();
     const times = west.groups.map((group) => [group.id, group.minGreenS, group.maxGreenS]);
     expect(times).toContainEqual(['W-s', 4, 55]);
     expect(times).toContainEqual(['S-l', 5, 50]);
@@ -142,7 +142,7 @@ describe('importing a network', () => {
   });
 
   test('timing options override the times in the programs', async () => {
-    const { west, east } = await crossing(twoLights, {
+    const { west, east } = await importTwoLights(twoLights, {
       amberS: 2,
       redClearanceS: 1.5,
       minGreenS: 60,
@@ -154,7 +154,7 @@ describe('importing a network', () => {
   });
 
   test('links run from stop line to stop line, through unsignalised junctions', async () => {
-    const { district } = await crossing();
+    const { district } = await importTwoLights();
     expect(district.links).toEqual([
       {
         from: 'west',
@@ -180,7 +180,7 @@ describe('importing a network', () => {
 
 describe('edge cases in networks', () => {
   test('a program whose states differ in length is skipped', async () => {
-    const { west, warnings } = await crossing(twoLights.replace(NIGHT, `${NIGHT}r`));
+    const { west, warnings } = await importTwoLights(twoLights.replace(NIGHT, `${NIGHT}r`));
     expect(west.programs?.map(({ id }) => id)).toEqual(['day']);
     expect(warnings).toEqual([
       {
@@ -191,7 +191,7 @@ describe('edge cases in networks', () => {
   });
 
   test('signals that are switched off are imported as red, with a warning', async () => {
-    const { west, warnings } = await crossing(twoLights.replaceAll('rrGG', 'ooGG'));
+    const { west, warnings } = await importTwoLights(twoLights.replaceAll('rrGG', 'ooGG'));
     expect(west.stages.map(({ green }) => green)).toContainEqual(['S-r', 'S-l']);
     expect(warnings).toContainEqual({
       place: 'west program day',
@@ -200,7 +200,7 @@ describe('edge cases in networks', () => {
   });
 
   test('a stage is generated for a group that is never green in any program', async () => {
-    const { west, warnings } = await crossing(twoLights.replaceAll('rrGG', 'rrGr'));
+    const { west, warnings } = await importTwoLights(twoLights.replaceAll('rrGG', 'rrGr'));
     expect(west.stages.at(-1)).toEqual({ id: 's4', green: ['S-l', 'S-r', 'W-r'] });
     expect(warnings.map(({ message }) => message)).toContain(
       'no safe stage of the network gives green to S-l; generated stage s4 for it',
@@ -208,7 +208,7 @@ describe('edge cases in networks', () => {
   });
 
   test('spaces and slashes in an id are replaced, with a warning', async () => {
-    const { district, warnings } = await crossing(twoLights.replaceAll('"west"', '"J 1/west"'));
+    const { district, warnings } = await importTwoLights(twoLights.replaceAll('"west"', '"J 1/west"'));
     expect(district.intersections[0]?.id).toBe('J_1_west');
     expect(warnings).toContainEqual({ place: 'J 1/west', message: 'is renamed to J_1_west' });
     expect(district.links?.map(({ from, to }) => `${from} ${to}`)).toEqual([

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { drive } from '../../../../integrations/sumo/drive/drive-run.ts';
-import { districtOf } from '../../../../integrations/sumo/drive/driven-district.ts';
+import { buildScenarioDistrict } from '../../../../integrations/sumo/drive/driven-district.ts';
 import { findSumo } from '../../../../integrations/sumo/program.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 
@@ -54,7 +54,7 @@ const signalsIn = (network: string): ReadonlyMap<string, ReadonlySet<number>> =>
   return used;
 };
 
-export interface Compared {
+export interface StateComparison {
   readonly lights: number;
   /**
    * For each traffic light with differences, the number of seconds in which the states differed.
@@ -69,7 +69,7 @@ export interface Compared {
  * Runs the comparison. `programs` is an additional file with signal programs. Actuated programs are
  * run as static programs.
  */
-export const compareStates = async (network: string, programs?: string): Promise<Compared> => {
+export const compareStates = async (network: string, programs?: string): Promise<StateComparison> => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-states-'));
   try {
     return await compareIn(folder, network, programs);
@@ -78,7 +78,7 @@ export const compareStates = async (network: string, programs?: string): Promise
   }
 };
 
-const compareIn = async (folder: string, network: string, programs?: string): Promise<Compared> => {
+const compareIn = async (folder: string, network: string, programs?: string): Promise<StateComparison> => {
   const bytes = readFileSync(network);
   const text = (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString();
   const lights = new Set([...text.matchAll(/<tlLogic id="([^"]+)"/g)].map(([, id = '']) => id));
@@ -99,16 +99,16 @@ const compareIn = async (folder: string, network: string, programs?: string): Pr
     return config;
   };
   const states = join(folder, 'states.xml');
-  const unsensed = text.replaceAll(/(<tlLogic [^>]*type=")(actuated|delay_based)"/g, '$1static"');
+  const staticNetwork = text.replaceAll(/(<tlLogic [^>]*type=")(actuated|delay_based)"/g, '$1static"');
   const quiet = ['--no-step-log', 'true', '--no-warnings', 'true', '--xml-validation', 'never'];
-  const own = configFor('own', unsensed);
+  const own = configFor('own', staticNetwork);
   execFileSync(findSumo('sumo', process.env), ['-c', own, ...quiet], { stdio: 'pipe' });
   renameSync(states, join(folder, 'theirs.xml'));
 
   const scenario = await readScenario(configFor('driven', text));
   const warned: string[] = [];
   const times = { redClearance: 0, minGreen: 5, forecasts: true };
-  const district = districtOf(scenario, { control: 'fixed', ...times }, (warnings) =>
+  const district = buildScenarioDistrict(scenario, { control: 'fixed', ...times }, (warnings) =>
     warned.push(...warnings.map(({ place }) => place)),
   );
   const run = { scenario, district, sensing: 'vehicles' as const, seed: 1, teleportS: 300 };

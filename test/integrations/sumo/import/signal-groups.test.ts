@@ -1,12 +1,12 @@
 /** Tests how links are combined into signal groups for difficult signal programs. */
 import { expect, test } from 'vitest';
-import { approachNames } from '../../../../integrations/sumo/import/approach-names.ts';
+import { nameApproaches } from '../../../../integrations/sumo/import/approach-names.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
-import { phasesInForce } from '../../../../integrations/sumo/import/phases.ts';
-import { groupSignals, pairGroups } from '../../../../integrations/sumo/import/signal-groups.ts';
+import { selectSafePhases } from '../../../../integrations/sumo/import/phases.ts';
+import { groupSignals, computeGroupRelations } from '../../../../integrations/sumo/import/signal-groups.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { conflictsOf } from '../../../../protocol/district/check-intersection.ts';
-import { numbered } from '../../../../runtime/import/group-names.ts';
+import { numberDuplicates } from '../../../../runtime/import/group-names.ts';
 import { importText, twoLights } from '../read-fixture.ts';
 
 /**
@@ -48,15 +48,15 @@ const light = (yields: readonly string[], states: readonly string[]): Light => (
   }),
 });
 
-const grouped = (given: Light) => {
-  const { phases } = phasesInForce(given);
-  const groups = groupSignals(given, phases, new Map());
+const buildGroups = (trafficLight: Light) => {
+  const { phases } = selectSafePhases(trafficLight);
+  const groups = groupSignals(trafficLight, phases, new Map());
   const links = groups.map(({ signals }) => signals.map(({ link }) => link));
-  return { links, groups, pairs: pairGroups(given, groups, phases), phases };
+  return { links, groups, pairs: computeGroupRelations(trafficLight, groups, phases), phases };
 };
 
 test('two approaches form two groups if one always yields to the other', () => {
-  const { links, pairs } = grouped(light(['0 2', '1 3'], ['ggGG']));
+  const { links, pairs } = buildGroups(light(['0 2', '1 3'], ['ggGG']));
   expect(links).toEqual([
     [0, 1],
     [2, 3],
@@ -65,7 +65,7 @@ test('two approaches form two groups if one always yields to the other', () => {
 });
 
 test('groups whose links yield in opposite directions are split, so that their safe stage is preserved', () => {
-  const { links, groups, pairs, phases } = grouped(light(['0 2', '3 1'], ['gggg']));
+  const { links, groups, pairs, phases } = buildGroups(light(['0 2', '3 1'], ['gggg']));
   expect(phases[0]?.lit.size).toBe(4);
   expect(links).toEqual([[0], [1], [2], [3]]);
   const [a0, a1, b0, b1] = groups.map(({ id }) => id);
@@ -78,7 +78,7 @@ test('groups whose links yield in opposite directions are split, so that their s
 test('no yield relation is created that would allow conflicting greens without right of way', () => {
   // The first phase is safe because link 0 yields to 2 and link 1 is red. Link 1 does not yield, so
   // the approach as a whole cannot.
-  const { groups, pairs } = grouped(light(['0 2'], ['grGG', 'Grrr', 'GGrr']));
+  const { groups, pairs } = buildGroups(light(['0 2'], ['grGG', 'Grrr', 'GGrr']));
   const ids = groups.map(({ id }) => id);
   const table = conflictsOf(pairs);
   expect(table.allows(ids[0] ?? '', true, ids[2] ?? '', false)).toBe(true);
@@ -86,7 +86,7 @@ test('no yield relation is created that would allow conflicting greens without r
 });
 
 test('two permissive groups may be green together if one of them yields', () => {
-  const { pairs, groups } = grouped(light(['0 2', '1 3'], ['gggg']));
+  const { pairs, groups } = buildGroups(light(['0 2', '1 3'], ['gggg']));
   expect(pairs.yields).toEqual([[groups[0]?.id, groups[1]?.id]]);
 });
 
@@ -105,10 +105,10 @@ test('a link index that controls conflicting movements is never green', async ()
 
 test('approaches are named after four compass points if these are distinct, and after eight otherwise', () => {
   const named = (...bearings: number[]) => [
-    ...approachNames(bearings.map((bearing, k) => ({ edge: `e${k}`, bearing }))).values(),
+    ...nameApproaches(bearings.map((bearing, k) => ({ edge: `e${k}`, bearing }))).values(),
   ];
   expect(named(10, 95, 200, 280)).toEqual(['N', 'E', 'S', 'W']);
   expect(named(350, 40)).toEqual(['NE', 'N']);
   expect(named(0, 5, 180)).toEqual(['N1', 'N2', 'S']);
-  expect(numbered(['a', 'b', 'a'])).toEqual(['a1', 'b', 'a2']);
+  expect(numberDuplicates(['a', 'b', 'a'])).toEqual(['a1', 'b', 'a2']);
 });

@@ -19,7 +19,7 @@ if (!isInstalled) console.log('skipped the OpenStreetMap import: netconvert is n
 const map = readFileSync(fileURLToPath(new URL('crossroads.osm', import.meta.url)), 'utf8');
 const silent = { text: () => {}, told: () => {} };
 
-const importing = (name: string, text: string) => {
+const importMap = (name: string, text: string) => {
   const file = join(folder, name);
   writeFileSync(file, text);
   return runImport(file, { output: join(folder, 'town.json') }, silent);
@@ -28,7 +28,7 @@ const importing = (name: string, text: string) => {
 test.runIf(isInstalled)(
   'a map with two signals yields two intersections, even if its file name has special characters',
   async () => {
-    await importing('a, b; $(c) .osm', map);
+    await importMap('a, b; $(c) .osm', map);
     const { name, intersections, links } = readDistrict(join(folder, 'town.json'));
     expect(name).toBe('a, b; $(c) ');
     expect(intersections).toHaveLength(2);
@@ -42,7 +42,7 @@ test.runIf(isInstalled).each([
   ['a DOCTYPE', map.replace('<osm', '<!DOCTYPE osm>\n<osm'), 'the file has a DOCTYPE'],
   ['truncated XML', map.slice(0, 900), 'the file is truncated'],
 ])('a map with %s is rejected', async (_, text, reason) => {
-  await expect(importing('wrong.osm', text)).rejects.toThrow(reason);
+  await expect(importMap('wrong.osm', text)).rejects.toThrow(reason);
 });
 
 test('if netconvert is missing, the error explains how to install it', async () => {
@@ -50,7 +50,7 @@ test('if netconvert is missing, the error explains how to install it', async () 
   try {
     process.env['PATH'] = folder;
     delete process.env['SUMO_HOME'];
-    await expect(importing('town.osm', map)).rejects.toThrow('apt-get install sumo');
+    await expect(importMap('town.osm', map)).rejects.toThrow('apt-get install sumo');
   } finally {
     process.env['PATH'] = PATH;
     if (SUMO_HOME !== undefined) process.env['SUMO_HOME'] = SUMO_HOME;

@@ -3,7 +3,7 @@
  * cycle length.
  */
 import { describe, expect, test } from 'vitest';
-import type { TimesWanted } from '../../../../integrations/sumo/import/signal-times.ts';
+import type { TimingOverrides } from '../../../../integrations/sumo/import/signal-times.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { importText, twoLights } from '../read-fixture.ts';
 
@@ -13,9 +13,9 @@ type Phase = readonly [seconds: number, state: string, more?: string];
  * Imports a program for the traffic light `east`, where pedestrian link 3 conflicts with links 0 to
  * 2.
  */
-const eastWith = async (
+const importEast = async (
   list: readonly Phase[],
-  wanted: TimesWanted = { asFiled: true },
+  overrides: TimingOverrides = { asFiled: true },
   type = 'static',
 ) => {
   const phases = list.map(
@@ -24,7 +24,7 @@ const eastWith = async (
   const program = `<tlLogic id="east" type="${type}" programID="a" offset="0">${phases.join('')}</tlLogic>`;
   const { district, warnings } = await importText(
     twoLights.replace('</net>', `${program}</net>`),
-    wanted,
+    overrides,
   );
   const east = district.intersections[1];
   if (!east) throw new Error('expected two traffic lights');
@@ -44,7 +44,7 @@ const eastWith = async (
 
 describe('the timetable of a program', () => {
   test('preserves staggered ends of green, and all-red intervals', async () => {
-    const { timetable, lit } = await eastWith([
+    const { timetable, lit } = await importEast([
       [20, 'GGGrr'],
       [3, 'GGyrr'],
       [4, 'GGrrr'],
@@ -60,7 +60,7 @@ describe('the timetable of a program', () => {
   });
 
   test('preserves short greens by lowering the minimum green', async () => {
-    const { lit } = await eastWith([
+    const { lit } = await importEast([
       [2, 'GGGrr'],
       [3, 'yyyrr'],
       [9, 'rrrGr'],
@@ -77,18 +77,18 @@ describe('the timetable of a program', () => {
       [9, 'rrrGr', 'minDur="5"'],
       [3, 'rrryr'],
     ];
-    const { timetable, lit, messages } = await eastWith(list, undefined, 'actuated');
+    const { timetable, lit, messages } = await importEast(list, undefined, 'actuated');
     expect(lit(0).minGreenS).toBe(8);
     expect(timetable).toBeUndefined();
     expect(messages).toEqual([
       'cannot be run with its exact timing because N-r1 is green for 6 s, less than its minimum of 8 s; ' +
         'its stages are run instead',
     ]);
-    expect((await eastWith(list, { minGreenS: 7 })).timetable).toBeUndefined();
+    expect((await importEast(list, { minGreenS: 7 })).timetable).toBeUndefined();
   });
 
   test('takes the time for a missing amber from the following red, or else from the green', async () => {
-    const { timetable, lit, messages } = await eastWith([
+    const { timetable, lit, messages } = await importEast([
       [20, 'GGGrr'],
       [5, 'rrrrr'],
       [20, 'rrrGr'],
@@ -108,11 +108,11 @@ describe('the timetable of a program', () => {
       [20, 'rrrGr'],
       [3, 'rrryr'],
     ];
-    const file = await eastWith(list);
+    const file = await importEast(list);
     expect(file.lit(0)).toMatchObject({ amberS: 5, greens: [{ untilS: 20 }] });
-    const shorter = await eastWith(list, { asFiled: true, amberS: 2 });
+    const shorter = await importEast(list, { asFiled: true, amberS: 2 });
     expect(shorter.lit(0)).toMatchObject({ amberS: 2, greens: [{ fromS: 0, untilS: 20 }] });
-    const longer = await eastWith(list, { amberS: 6 });
+    const longer = await importEast(list, { amberS: 6 });
     expect(longer.lit(0)).toMatchObject({ amberS: 6, greens: [{ fromS: 0, untilS: 19 }] });
     expect(longer.timetable?.cycleS).toBe(48);
   });
@@ -124,8 +124,8 @@ describe('the timetable of a program', () => {
       [15, 'rrrGr'],
       [3, 'rrrrr'],
     ];
-    expect((await eastWith(list)).lit(3)).toMatchObject({ amberS: 3, greens: [{ untilS: 38 }] });
-    const { timetable, lit } = await eastWith(list, {});
+    expect((await importEast(list)).lit(3)).toMatchObject({ amberS: 3, greens: [{ untilS: 38 }] });
+    const { timetable, lit } = await importEast(list, {});
     expect(lit(3)).toMatchObject({ amberS: 8, minGreenS: 5, greens: [{ fromS: 23, untilS: 33 }] });
     expect(timetable?.cycleS).toBe(41);
   });

@@ -2,19 +2,19 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { type PipeListener, TraciClient } from '../../../../integrations/sumo/traci/client.ts';
 import { get, setTrafficLight } from '../../../../integrations/sumo/traci/commands.ts';
-import { MessageReader, messageOf } from '../../../../integrations/sumo/traci/frames.ts';
+import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
 import { trafficLight } from '../../../../integrations/sumo/traci/variables.ts';
 import { bytesOf, clock, hexOf, recorded } from './recorded-answers.ts';
 
 /** Creates a client, and returns it with controls for the server end of its pipe. */
-const connected = (answerMsMax?: number) => {
+const connect = (answerMsMax?: number) => {
   const sent: string[] = [];
   const reader = new MessageReader();
   let listener: PipeListener | undefined;
   let isEnded = false;
   const client = new TraciClient({
-    open: (hears) => {
-      listener = hears;
+    open: (pipeListener) => {
+      listener = pipeListener;
       return {
         write: (bytes) => reader.read(bytes, (message) => sent.push(hexOf(message))),
         end: () => {
@@ -24,7 +24,7 @@ const connected = (answerMsMax?: number) => {
     },
     ...(answerMsMax !== undefined && { answerMsMax }),
   });
-  const answer = (hex: string) => listener?.received(messageOf([bytesOf(hex)]));
+  const answer = (hex: string) => listener?.received(encodeMessage([bytesOf(hex)]));
   onTestFinished(() => void client.close().catch(() => undefined));
   return {
     client,
@@ -39,8 +39,8 @@ const connected = (answerMsMax?: number) => {
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 test('the handshake requests the version and then sets the client order', async () => {
-  const { client, sent, answer } = connected();
-  const greeting = client.greet(3);
+  const { client, sent, answer } = connect();
+  const greeting = client.handshake(3);
   expect(sent).toEqual(['0200']);
   answer(recorded.version.answer);
   await turn();
@@ -50,19 +50,19 @@ test('the handshake requests the version and then sets the client order', async 
 });
 
 test('a SUMO version that is too old is rejected, and the connection is closed', async () => {
-  const { client, answer, isEnded } = connected();
-  const greeting = client.greet();
+  const { client, answer, isEnded } = connect();
+  const greeting = client.handshake();
   answer('07000000000000 0a00 00000013 00000000');
   await expect(greeting).rejects.toMatchObject({ fault: 'version' });
   expect(isEnded()).toBe(true);
 });
 
 test('responses are matched to requests in order, regardless of the chunk size', async () => {
-  const { client, receive } = connected();
-  const state = client.askAll(recorded.refused.commands);
-  const links = client.ask(get(trafficLight, 'controlledLinks', 'C'));
+  const { client, receive } = connect();
+  const state = client.requestAll(recorded.refused.commands);
+  const links = client.request(get(trafficLight, 'controlledLinks', 'C'));
   const stream = [recorded.refused, recorded.links].flatMap(({ answer }) => [
-    ...messageOf([bytesOf(answer)]),
+    ...encodeMessage([bytesOf(answer)]),
   ]);
   for (const byte of stream) receive(Uint8Array.of(byte));
   expect(await links).toHaveLength(12);
@@ -70,17 +70,17 @@ test('responses are matched to requests in order, regardless of the chunk size',
 });
 
 test('a rejected command fails only its own request', async () => {
-  const { client, answer } = connected();
-  const asked = client.askAll(recorded.refused.commands);
+  const { client, answer } = connect();
+  const asked = client.requestAll(recorded.refused.commands);
   answer(recorded.refused.answer);
   expect(await asked).toMatchObject([{ refused: { fault: 'refused' } }, { value: 'oooOOooooOOo' }]);
-  const alone = client.ask(get(trafficLight, 'state', 'nobody'));
+  const alone = client.request(get(trafficLight, 'state', 'nobody'));
   answer(recorded.refused.answer.split('\n')[0] ?? '');
   await expect(alone).rejects.toMatchObject({ fault: 'refused' });
 });
 
 test('a step is sent in the same message as the preceding commands', async () => {
-  const { client, sent, answer } = connected();
+  const { client, sent, answer } = connect();
   const step = client.step([setTrafficLight('nobody', 'state', 'r')], 26);
   expect(sent).toEqual([
     '13c220' + '000000066e6f626f6479' + '0c0000000172' + '0a02403a000000000000',
@@ -97,7 +97,7 @@ test.each([
   ['truncated', '0703000000'],
   ['for another command', '07030000000000'],
 ])('a response that is %s closes the connection and fails all requests', async (_, hex) => {
-  const { client, answer, isEnded } = connected();
+  const { client, answer, isEnded } = connect();
   const outcomes = Promise.allSettled([client.step(), client.step()]);
   answer(hex);
   for (const outcome of await outcomes) {
@@ -108,7 +108,7 @@ test.each([
 });
 
 test('an invalid message length closes the connection', async () => {
-  const { client, receive, isEnded } = connected();
+  const { client, receive, isEnded } = connect();
   const step = client.step();
   receive(bytesOf('00000001'));
   await expect(step).rejects.toMatchObject({ fault: 'malformed' });
@@ -116,14 +116,14 @@ test('an invalid message length closes the connection', async () => {
 });
 
 test('an unsolicited response closes the connection', async () => {
-  const { client, answer, isEnded } = connected();
+  const { client, answer, isEnded } = connect();
   answer(recorded.order.answer);
   expect(isEnded()).toBe(true);
   await expect(client.step()).rejects.toMatchObject({ fault: 'malformed' });
 });
 
 test('a timeout closes the connection and reports the pending command', async () => {
-  const { client, isEnded } = connected(20);
+  const { client, isEnded } = connect(20);
   await expect(client.step()).rejects.toMatchObject({
     fault: 'late',
     message: 'step: no response within 20 ms',
@@ -132,21 +132,21 @@ test('a timeout closes the connection and reports the pending command', async ()
 });
 
 test('a disconnect rejects pending requests with its reason', async () => {
-  const { client, end } = connected();
+  const { client, end } = connect();
   const step = client.step();
   end('SUMO exited with code 1');
   await expect(step).rejects.toMatchObject({ fault: 'closed', message: 'SUMO exited with code 1' });
 });
 
 test('close reports whether SUMO acknowledged it', async () => {
-  const taken = connected();
-  const closing = taken.client.close();
-  expect(taken.sent).toEqual(['027f']);
-  taken.answer('077f0000000000');
+  const acknowledged = connect();
+  const closing = acknowledged.client.close();
+  expect(acknowledged.sent).toEqual(['027f']);
+  acknowledged.answer('077f0000000000');
   expect(await closing).toBe(true);
-  expect(taken.isEnded()).toBe(true);
+  expect(acknowledged.isEnded()).toBe(true);
 
-  const gone = connected();
-  gone.end('gone');
-  expect(await gone.client.close()).toBe(false);
+  const disconnected = connect();
+  disconnected.end('gone');
+  expect(await disconnected.client.close()).toBe(false);
 });

@@ -4,16 +4,16 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
-  askVersion,
+  getVersion,
   closeSimulation,
   get,
-  readAnswers,
+  parseResponses as readAnswers,
   setOrder,
   setTrafficLight,
   stepTo,
 } from '../../../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../../../integrations/sumo/traci/error.ts';
-import { MessageReader, messageOf } from '../../../../integrations/sumo/traci/frames.ts';
+import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
 import type { Observations } from '../../../../integrations/sumo/traci/observations.ts';
 import { junction, lane, trafficLight } from '../../../../integrations/sumo/traci/variables.ts';
 import {
@@ -30,13 +30,13 @@ import {
 
 const answersTo = ({ commands, answer }: Recorded) => readAnswers(bytesOf(answer), commands);
 
-const answerTo = (one: Recorded, place = 0): unknown => {
-  const outcome = answersTo(one)[place];
+const parseResponse = (one: Recorded, index = 0): unknown => {
+  const outcome = answersTo(one)[index];
   if (!outcome || 'refused' in outcome) throw outcome?.refused ?? new Error('no response');
   return outcome.value;
 };
 
-const observed = (one: Recorded, place = 0) => answerTo(one, place) as Observations;
+const observed = (one: Recorded, index = 0) => parseResponse(one, index) as Observations;
 
 /**
  * Returns the error raised when the bytes are parsed as the response to `commands` (by default, a
@@ -52,11 +52,11 @@ const errorOf = (hex: string, commands: Recorded['commands'] = [stepTo()]): Trac
   throw new Error('expected a TraciError');
 };
 
-const forEver = 'c1d0000000000000'.repeat(2);
+const unboundedInterval = 'c1d0000000000000'.repeat(2);
 
 describe('a command', () => {
   test.each([
-    ['requests the version', askVersion, '02 00'],
+    ['requests the version', getVersion, '02 00'],
     ['sets the client order', setOrder(2), '06 03 00000002'],
     ['advances one step', stepTo(), '0a 02 0000000000000000'],
     ['advances to a target time', stepTo(2.5), '0a 02 4004000000000000'],
@@ -70,11 +70,11 @@ describe('a command', () => {
       setTrafficLight('C', 'phaseDurationS', 2.5),
       '11 c2 24 00000001 43 0b 4004000000000000',
     ],
-    ['subscribes to variables', nearby.on('we.0'), `1d d4 ${forEver} 00000004 77652e30 02 40 51`],
+    ['subscribes to variables', nearby.on('we.0'), `1d d4 ${unboundedInterval} 00000004 77652e30 02 40 51`],
     [
       'subscribes to a context',
       nearby.around(junction, 'C', 200),
-      `23 89 ${forEver} 00000001 43 a4 4069000000000000 02 40 51`,
+      `23 89 ${unboundedInterval} 00000001 43 a4 4069000000000000 02 40 51`,
     ],
   ])('%s', (_, { bytes }, expected) => {
     expect(hexOf(bytes)).toBe(expected.replaceAll(' ', ''));
@@ -96,7 +96,7 @@ describe('a command', () => {
   });
 
   test('is batched with other commands in one length-prefixed message', () => {
-    expect(hexOf(messageOf([askVersion.bytes, setOrder(1).bytes]))).toBe(
+    expect(hexOf(encodeMessage([getVersion.bytes, setOrder(1).bytes]))).toBe(
       '0000000c' + '0200' + '060300000001',
     );
   });
@@ -104,12 +104,12 @@ describe('a command', () => {
 
 describe('a response', () => {
   test('contains the version', () => {
-    expect(answerTo(recorded.version)).toEqual({ api: 20, software: 'SUMO 1.15.0' });
+    expect(parseResponse(recorded.version)).toEqual({ api: 20, software: 'SUMO 1.15.0' });
   });
 
   test('has no value for a successful command that requests none', () => {
-    expect(answerTo(recorded.order)).toBeUndefined();
-    expect(answerTo(recorded.set)).toBeUndefined();
+    expect(parseResponse(recorded.order)).toBeUndefined();
+    expect(parseResponse(recorded.set)).toBeUndefined();
   });
 
   test('that rejects a command contains the reason, and later responses are still parsed', () => {
@@ -129,14 +129,14 @@ describe('a response', () => {
   });
 
   test('contains the links of a traffic light by index', () => {
-    const links = answerTo(recorded.links) as unknown[][];
+    const links = parseResponse(recorded.links) as unknown[][];
     expect(links).toHaveLength(12);
     expect(links[0]).toEqual([{ from: 'NC_0', to: 'CW_0', via: ':C_0_0' }]);
     expect(links[11]).toEqual([{ from: 'WC_1', to: 'CN_0', via: ':C_11_0' }]);
   });
 
   test('contains the programs of a traffic light', () => {
-    const [program] = answerTo(recorded.programs) as { phases: unknown[] }[];
+    const [program] = parseResponse(recorded.programs) as { phases: unknown[] }[];
     expect(program).toMatchObject({ id: '0', type: 0, phase: 0, parameters: {} });
     expect(program?.phases).toHaveLength(6);
     const times = { durationS: 38, minS: 38, maxS: 38 };
@@ -160,7 +160,7 @@ describe('a response', () => {
       'we.1',
       'we.2',
     ]);
-    expect(seen.troubles).toEqual([]);
+    expect(seen.errors).toEqual([]);
   });
 
   test('to a subscription contains the current values, and so does the response to the next step', () => {
@@ -190,7 +190,7 @@ describe('a response', () => {
         0000000015 e4 00000001 61 01 40 ff 0c 00000002 6e6f`,
     });
     expect(nearby.in(seen).size).toBe(0);
-    expect(seen.troubles).toEqual(['vehicle a, speedMps: no']);
+    expect(seen.errors).toEqual(['vehicle a, speedMps: no']);
   });
 });
 
@@ -247,7 +247,7 @@ describe('a malformed response raises a TraciError with its offset', () => {
   ])('when it %s', (_, hex, message) => {
     const error = errorOf(hex);
     expect(error).toMatchObject({ fault: 'malformed', message });
-    expect(error.place.offset).toBeTypeOf('number');
+    expect(error.location.offset).toBeTypeOf('number');
   });
 
   test('when it does not match the request', () => {
@@ -266,36 +266,36 @@ describe('a malformed response raises a TraciError with its offset', () => {
 });
 
 describe('the stream', () => {
-  const heardIn = (pieces: readonly Uint8Array[], bytesMax?: number): string[] => {
+  const readMessages = (pieces: readonly Uint8Array[], bytesMax?: number): string[] => {
     const reader = new MessageReader(bytesMax);
-    const heard: string[] = [];
-    for (const piece of pieces) reader.read(piece, (message) => heard.push(hexOf(message)));
-    return heard;
+    const received: string[] = [];
+    for (const piece of pieces) reader.read(piece, (message) => received.push(hexOf(message)));
+    return received;
   };
 
   test('is split into messages regardless of the chunk size', () => {
     const stream = bytesOf('00000005aa 00000004 00000007010203');
     const messages = ['aa', '', '010203'];
-    expect(heardIn([stream])).toEqual(messages);
-    expect(heardIn(Array.from(stream, (byte) => Uint8Array.of(byte)))).toEqual(messages);
+    expect(readMessages([stream])).toEqual(messages);
+    expect(readMessages(Array.from(stream, (byte) => Uint8Array.of(byte)))).toEqual(messages);
   });
 
   test('delivers nothing for an incomplete message', () => {
-    expect(heardIn([bytesOf('00000005')])).toEqual([]);
-    expect(heardIn([bytesOf('000000')])).toEqual([]);
+    expect(readMessages([bytesOf('00000005')])).toEqual([]);
+    expect(readMessages([bytesOf('000000')])).toEqual([]);
   });
 
   test.each(['00000003', '00000000', 'ffffffff', '80000000'])(
     'is rejected if a message length is %s',
     (hex) => {
-      expect(() => heardIn([bytesOf(hex)])).toThrow(TraciError);
+      expect(() => readMessages([bytesOf(hex)])).toThrow(TraciError);
     },
   );
 
   test('is rejected before an oversized message is buffered', () => {
-    expect(() => heardIn([bytesOf('00000011')], 16)).toThrow(
+    expect(() => readMessages([bytesOf('00000011')], 16)).toThrow(
       'a message of 17 bytes exceeds the size limit',
     );
-    expect(heardIn([bytesOf('00000010')], 16)).toEqual([]);
+    expect(readMessages([bytesOf('00000010')], 16)).toEqual([]);
   });
 });

@@ -1,9 +1,9 @@
 /** Fuzzes the TraCI parser: any input either yields values or raises a `TraciError`. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readAnswers } from '../../../../integrations/sumo/traci/commands.ts';
+import { parseResponses } from '../../../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../../../integrations/sumo/traci/error.ts';
-import { MessageReader, messageOf } from '../../../../integrations/sumo/traci/frames.ts';
+import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
 import { bytesOf, type Recorded, recorded } from './recorded-answers.ts';
 
 /**
@@ -21,14 +21,14 @@ const anyRecorded = fc.constantFrom(...all);
  * Returns true if the bytes were parsed. Any error other than a `TraciError` with an offset fails
  * the test.
  */
-const isRead = (bytes: Uint8Array, { commands }: Recorded): boolean => {
+const canParse = (bytes: Uint8Array, { commands }: Recorded): boolean => {
   try {
-    readAnswers(bytes, commands);
+    parseResponses(bytes, commands);
     return true;
   } catch (error) {
     expect(error).toBeInstanceOf(TraciError);
     expect((error as TraciError).fault).toBe('malformed');
-    expect((error as TraciError).place.offset).toBeLessThanOrEqual(bytes.length);
+    expect((error as TraciError).location.offset).toBeLessThanOrEqual(bytes.length);
     return false;
   }
 };
@@ -37,13 +37,13 @@ const check = (property: Parameters<typeof fc.assert>[0]) =>
   fc.assert(property, { seed: SEED, numRuns: RUNS });
 
 test('every recorded response is parsed', () => {
-  expect(all.map((one) => isRead(one.bytes, one))).toEqual(all.map(() => true));
+  expect(all.map((one) => canParse(one.bytes, one))).toEqual(all.map(() => true));
 });
 
 test('random bytes are either parsed or rejected', () => {
   check(
     fc.property(fc.uint8Array({ maxLength: 200 }), anyRecorded, (bytes, one) => {
-      isRead(bytes, one);
+      canParse(bytes, one);
     }),
   );
 });
@@ -53,8 +53,8 @@ test('a recorded response with mutated bytes is either parsed or rejected', () =
   check(
     fc.property(anyRecorded, fc.array(change, { minLength: 1, maxLength: 4 }), (one, changes) => {
       const bytes = Uint8Array.from(one.bytes);
-      for (const [place, value] of changes) bytes[place % bytes.length] = value;
-      isRead(bytes, one);
+      for (const [offset, value] of changes) bytes[offset % bytes.length] = value;
+      canParse(bytes, one);
     }),
   );
 });
@@ -65,9 +65,9 @@ test('a recorded response that is truncated or has trailing bytes is rejected', 
   check(
     fc.property(whole, fc.nat(), fc.uint8Array({ maxLength: 8 }), (one, cut, more) => {
       const end = cut % one.bytes.length;
-      expect(isRead(one.bytes.subarray(0, end), one)).toBe(false);
+      expect(canParse(one.bytes.subarray(0, end), one)).toBe(false);
       if (more.length > 0)
-        expect(isRead(Uint8Array.from([...one.bytes, ...more]), one)).toBe(false);
+        expect(canParse(Uint8Array.from([...one.bytes, ...more]), one)).toBe(false);
     }),
   );
 });
@@ -78,7 +78,7 @@ test('a recorded response with a range copied to another offset is either parsed
       const bytes = Uint8Array.from(one.bytes);
       const size = bytes.length;
       bytes.copyWithin(to % size, from % size, (from % size) + length);
-      isRead(bytes, one);
+      canParse(bytes, one);
     }),
   );
 });
@@ -87,16 +87,16 @@ test('the same messages are read regardless of how the stream is chunked', () =>
   const messages = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 });
   check(
     fc.property(messages, fc.array(fc.nat(60), { maxLength: 12 }), (sent, cuts) => {
-      const stream = Uint8Array.from(sent.flatMap((one) => [...messageOf([one])]));
-      const places = [...cuts.map((cut) => cut % (stream.length + 1)), 0, stream.length];
-      places.sort((a, b) => a - b);
+      const stream = Uint8Array.from(sent.flatMap((one) => [...encodeMessage([one])]));
+      const offsets = [...cuts.map((cut) => cut % (stream.length + 1)), 0, stream.length];
+      offsets.sort((a, b) => a - b);
       const reader = new MessageReader();
-      const heard: Uint8Array[] = [];
-      places.forEach((place, k) => {
-        const piece = stream.subarray(places[k - 1] ?? 0, place);
-        reader.read(piece, (message) => heard.push(Uint8Array.from(message)));
+      const received: Uint8Array[] = [];
+      offsets.forEach((offset, k) => {
+        const piece = stream.subarray(offsets[k - 1] ?? 0, offset);
+        reader.read(piece, (message) => received.push(Uint8Array.from(message)));
       });
-      expect(heard).toEqual(sent);
+      expect(received).toEqual(sent);
     }),
   );
 });

@@ -5,13 +5,13 @@
  */
 import type { Command } from '../../../../integrations/sumo/traci/commands.ts';
 import {
-  askVersion,
+  getVersion,
   get,
   setOrder,
   setTrafficLight,
   stepTo,
 } from '../../../../integrations/sumo/traci/commands.ts';
-import { watch } from '../../../../integrations/sumo/traci/observations.ts';
+import { createSubscription } from '../../../../integrations/sumo/traci/observations.ts';
 import {
   inductionLoop,
   junction,
@@ -29,11 +29,11 @@ export const bytesOf = (hex: string): Uint8Array =>
 export const hexOf = (bytes: Uint8Array): string =>
   [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-export const loops = watch(inductionLoop, ['vehicles', 'vehicleData', 'sinceDetectionS']);
-export const areas = watch(laneArea, ['vehicles', 'halting', 'jamM']);
-export const clock = watch(simulation, ['timeS', 'departed', 'arrived', 'loaded']);
-export const drivers = watch(vehicle, ['speedMps', 'lane', 'signalsAhead']);
-export const nearby = watch(vehicle, ['speedMps', 'lane']);
+export const loops = createSubscription(inductionLoop, ['vehicles', 'vehicleData', 'sinceDetectionS']);
+export const areas = createSubscription(laneArea, ['vehicles', 'halting', 'jamM']);
+export const clock = createSubscription(simulation, ['timeS', 'departed', 'arrived', 'loaded']);
+export const drivers = createSubscription(vehicle, ['speedMps', 'lane', 'signalsAhead']);
+export const nearby = createSubscription(vehicle, ['speedMps', 'lane']);
 
 export interface Recorded {
   readonly commands: readonly Command<unknown>[];
@@ -42,7 +42,7 @@ export interface Recorded {
 
 export const recorded = {
   version: {
-    commands: [askVersion],
+    commands: [getVersion],
     answer: '070000000000001500000000140000000b53554d4f20312e31352e30',
   },
   order: { commands: [setOrder(1)], answer: '07030000000000' },
@@ -55,7 +55,7 @@ export const recorded = {
   },
   // A rejected subscription is followed by an extra response whose value is the reason.
   refusedWatch: {
-    commands: [watch(vehicle, ['speedMps']).on('nobody')],
+    commands: [createSubscription(vehicle, ['speedMps']).on('nobody')],
     answer: `41d4ff0000003a436f756c64206e6f742061646420737562736372697074696f6e2e2056656869636c65
       20276e6f626f647927206973206e6f74206b6e6f776e2e0000000036e4000000066e6f626f64790140ff0c0000
       001e56656869636c6520276e6f626f647927206973206e6f74206b6e6f776e2e`,

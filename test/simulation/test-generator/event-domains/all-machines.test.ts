@@ -4,7 +4,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { originOfOwnMachine } from '../../../../integrations/generated-tests/machine-modules.ts';
+import { builtInMachineSource } from '../../../../integrations/generated-tests/machine-modules.ts';
 import { allMachines } from '../../../../simulation/test-generator/event-domains/all-machines.ts';
 import { generatePaths } from '../../../../simulation/test-generator/generate.ts';
 import { sourceOf } from '../../../../simulation/test-generator/test-source.ts';
@@ -17,7 +17,7 @@ describe.each(allMachines)('the machine $name', (subject) => {
   const { suite, coverage } = generatePaths(subject.name, subject.machine, subject.eventDomain);
 
   test('has generated tests that are up to date (npm run generate)', () => {
-    const text = sourceOf(suite, originOfOwnMachine(subject, FOLDER));
+    const text = sourceOf(suite, builtInMachineSource(subject, FOLDER));
     expect(read(`${FOLDER}/${subject.name}.test.ts`) === text).toBe(true);
   });
 
@@ -27,11 +27,11 @@ describe.each(allMachines)('the machine $name', (subject) => {
   });
 
   test('has the same coverage in the data file of the web UI', () => {
-    const told = JSON.parse(read('visualizer/views/statecharts/coverage.json')) as {
+    const published = JSON.parse(read('visualizer/views/statecharts/coverage.json')) as {
       machine: string;
     }[];
     const { machine, uncovered } = coverage;
-    expect(told.find((one) => one.machine === machine)).toEqual({
+    expect(published.find((one) => one.machine === machine)).toEqual({
       machine,
       uncovered,
       counts: suite.counts,

@@ -1,0 +1,58 @@
+/** The names that release 0.1 exported for what has since been renamed. They remain supported. */
+import { type SensorListener } from './actors/sensors.ts';
+import { type SocketAddress } from './cabinet/address.ts';
+import { createSafetyChecker, type SafetyChecker, type LampObservation, type SafetyViolation, type SafetyResult } from './protocol/cabinet/lamp-safety-judge.ts';
+import { type SensorFrame } from './protocol/cabinet/sensor-readings.ts';
+import { type LampDriverAddress } from './runtime/lamp-driver-client.ts';
+import { type ExitReason } from './runtime/run-node.ts';
+import { createSimulation, type Simulation, type SimulationOptions } from './simulation/district/city.ts';
+import { type SimulatedNode } from './simulation/district/city-node.ts';
+import { createDistrict, type DistrictOptions } from './simulation/district/town.ts';
+
+/** @deprecated Use {@link SensorListener}. */
+export type HearSensors = SensorListener;
+
+/** @deprecated Use {@link SocketAddress}. */
+export type Door = SocketAddress;
+
+/** @deprecated Use {@link createSafetyChecker}. */
+export const createJudge: typeof createSafetyChecker = createSafetyChecker;
+
+/** @deprecated Use {@link SafetyChecker}. */
+export type Judge = SafetyChecker;
+
+/** @deprecated Use {@link LampObservation}. */
+export type LampsSeen = LampObservation;
+
+/** @deprecated Use {@link SafetyViolation}. */
+export type Unsafe = SafetyViolation;
+
+/** @deprecated Use {@link SafetyResult}. */
+export type Verdict = SafetyResult;
+
+/** @deprecated Use {@link SensorFrame}. */
+export type Read = SensorFrame;
+
+/** @deprecated Use {@link LampDriverAddress}. */
+export type LampDoor = LampDriverAddress;
+
+/** @deprecated Use {@link ExitReason}. */
+export type End = ExitReason;
+
+/** @deprecated Use {@link createSimulation}. */
+export const createCity: typeof createSimulation = createSimulation;
+
+/** @deprecated Use {@link Simulation}. */
+export type City = Simulation;
+
+/** @deprecated Use {@link SimulationOptions}. */
+export type CityOptions = SimulationOptions;
+
+/** @deprecated Use {@link SimulatedNode}. */
+export type Place = SimulatedNode;
+
+/** @deprecated Use {@link createDistrict}. */
+export const town: typeof createDistrict = createDistrict;
+
+/** @deprecated Use {@link DistrictOptions}. */
+export type TownOptions = DistrictOptions;
