@@ -13,8 +13,8 @@ import { createLifecycle, reportFailures, watchForRestart } from './node-lifecyc
 import type { GreenwaveNode, NodeOptions, Reading } from './node-types.ts';
 import { NodeWiring, type ResolvedNodeOptions } from './node-wiring.ts';
 import { createJournal } from './observability/journal.ts';
-import { createStatusClient } from './observability/status-client.ts';
-import { createStatusResponder } from './observability/status-responder.ts';
+import { createStatusClient } from './status-client.ts';
+import { createStatusResponder } from './status-responder.ts';
 import { RequestClient } from './request-client.ts';
 
 export type { GreenwaveNode, NodeOptions };

@@ -24,12 +24,12 @@ import type {
   LampsSequence,
   Timeline,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { createSafetyChecker, type SafetyChecker } from '../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type SafetyChecker } from '../protocol/cabinet/lamp-safety-checker.ts';
 import { LATCHED_PREFIX } from '../protocol/cabinet/latch-refusal.ts';
 import type { LastSequence } from '../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import { DriverTimer, type DriverClock, readClock } from './alarm.ts';
+import { DriverTimer, type DriverClock, readClock } from './driver-timer.ts';
 import { validateSchedules, MAX_HORIZON_MS } from './check-sequence.ts';
 import { CommandFence, commanderOf } from './command-fence.ts';
 import { computeStartUpRedMs } from './conflict-table.ts';

@@ -2,7 +2,7 @@
  * The host's clocks. The lamp driver uses the monotonic clock that all processes on the host share,
  * so timestamps remain valid when a driver restarts.
  */
-import type { DriverClock } from './alarm.ts';
+import type { DriverClock } from './driver-timer.ts';
 
 /** The host's monotonic clock, in milliseconds since boot. */
 export const hostClock: DriverClock = {

@@ -6,7 +6,7 @@
 
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../protocol/district/district.ts';
-import type { DriverClock } from './alarm.ts';
+import type { DriverClock } from './driver-timer.ts';
 import { type Bulbs, bulbsFor, describeMismatch, isFlashing, perceiveLamp } from './bulbs.ts';
 import type { Hardware } from './hardware.ts';
 

@@ -6,7 +6,7 @@
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
-import type { DriverClock } from './alarm.ts';
+import type { DriverClock } from './driver-timer.ts';
 import { type Bulbs, bulbsFor, describeMismatch } from './bulbs.ts';
 import type { Hardware } from './hardware.ts';
 import { hostClock } from './host-clock.ts';

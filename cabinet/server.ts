@@ -23,7 +23,7 @@ import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
 import type { SocketAddress } from './address.ts';
-import type { DriverClock } from './alarm.ts';
+import type { DriverClock } from './driver-timer.ts';
 import {
   type ConnectedClient,
   authoriseClear,
@@ -34,11 +34,11 @@ import { createDriver, type Driver } from './driver.ts';
 import type { Hardware } from './hardware.ts';
 import { type HardwareLock, lockHardware } from './hardware-lock.ts';
 import { CabinetInputs } from './inputs.ts';
-import { MonitoredSocket, waitForPreviousDriver } from './kept-socket.ts';
+import { MonitoredSocket, waitForPreviousDriver } from './monitored-socket.ts';
 import { LampOutput } from './lamp-output.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { readSocketLines } from './lines.ts';
-import { type TimerLag, readProcessMetrics } from './process-figures.ts';
+import { type TimerLag, readProcessMetrics } from './process-metrics.ts';
 
 /** Maximum number of concurrent connections. */
 const CLIENTS_MAX = 256;

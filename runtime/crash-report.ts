@@ -9,7 +9,7 @@
  */
 
 import { join } from 'node:path';
-import type { District } from '../protocol/district/whole-district.ts';
+import type { District } from '../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';

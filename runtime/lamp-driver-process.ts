@@ -1,9 +1,9 @@
 /** Finds the lamp driver of a node's intersection, or starts one in a separate process. */
 import type { ChildProcess } from 'node:child_process';
 import { cabinetSocket, isListening } from '../cabinet/address.ts';
-import { queryDriverProcess } from '../cabinet/kept-socket.ts';
+import { queryDriverProcess } from '../cabinet/monitored-socket.ts';
 import type { Intersection } from '../protocol/district/district.ts';
-import type { District } from '../protocol/district/whole-district.ts';
+import type { District } from '../protocol/district/resolved-district.ts';
 import { startGreenwave } from './io/process-io.ts';
 
 /**

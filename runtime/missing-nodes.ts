@@ -6,7 +6,7 @@
 import type { Clock } from '../actors/bus/clock.ts';
 import type { Emitted } from '../protocol/cluster/event.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
-import type { District } from '../protocol/district/whole-district.ts';
+import type { District } from '../protocol/district/resolved-district.ts';
 import { multicastAdvice } from './multicast-advice.ts';
 
 /** Interval at which the node's peers and leader are checked. */

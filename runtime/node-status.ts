@@ -4,7 +4,7 @@
  * The counters persist across incarnations within the same process.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
-import { TimerLag, readProcessMetrics } from '../cabinet/process-figures.ts';
+import { TimerLag, readProcessMetrics } from '../cabinet/process-metrics.ts';
 import { boundAt, type Estimate } from '../machines/consensus/clock-estimate.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../machines/consensus/timekeeper.ts';

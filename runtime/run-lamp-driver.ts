@@ -4,17 +4,17 @@
  * (`docs/lamp-driver.md`).
  */
 import { CabinetError, cabinetSocket, createSocketDirectory } from '../cabinet/address.ts';
-import type { DriverClock } from '../cabinet/alarm.ts';
+import type { DriverClock } from '../cabinet/driver-timer.ts';
 import type { OperatorAuthenticator } from '../cabinet/connected-client.ts';
 import type { Driver } from '../cabinet/driver.ts';
 import { latchFile } from '../cabinet/file-latch.ts';
 import type { Hardware } from '../cabinet/hardware.ts';
 import { hostClock, hostTimestamp } from '../cabinet/host-clock.ts';
-import { TimerLag } from '../cabinet/process-figures.ts';
+import { TimerLag } from '../cabinet/process-metrics.ts';
 import { type Cabinet, openCabinet, type Report } from '../cabinet/server.ts';
 import type { LampsShowing } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../protocol/district/district.ts';
-import type { District } from '../protocol/district/whole-district.ts';
+import type { District } from '../protocol/district/resolved-district.ts';
 import { OperatorError } from './files/operator-error.ts';
 import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';

@@ -14,7 +14,7 @@ import { cabinetSocket, sensorSocket, statusSocket } from '../cabinet/address.ts
 import type { AlarmKind } from '../protocol/alarms.ts';
 import { ConfigError } from '../protocol/assert.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
-import type { District } from '../protocol/district/whole-district.ts';
+import type { District } from '../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import { validateUnicastAddress } from '../transport/host-addresses.ts';
 import type { Keyring } from '../transport/keyring.ts';

@@ -8,7 +8,7 @@
  */
 import { createServer, type Socket } from 'node:net';
 import { isListening, createSocketDirectory } from '../cabinet/address.ts';
-import { MonitoredSocket } from '../cabinet/kept-socket.ts';
+import { MonitoredSocket } from '../cabinet/monitored-socket.ts';
 import type { NodeStatus } from '../protocol/host-status.ts';
 
 /** Maximum number of concurrent clients. Each can hold one status line in memory. */

@@ -9,8 +9,8 @@
  * is reported only if the intervals of two checks do not overlap.
  */
 import { uptime } from 'node:os';
-import type { DriverClock } from '../cabinet/alarm.ts';
-import type { TimerLag } from '../cabinet/process-figures.ts';
+import type { DriverClock } from '../cabinet/driver-timer.ts';
+import type { TimerLag } from '../cabinet/process-metrics.ts';
 
 /**
  * The threshold for reporting a clock jump. Smaller jumps accumulate until their sum exceeds it.

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import * as library from '../index.ts';
 import { concerns } from '../machines/node.ts';
 import { createNode } from '../runtime/create-node.ts';
-import { createSimulation } from '../simulation/district/city.ts';
+import { createSimulation } from '../simulation/district/simulation.ts';
 import { ROOT } from './source-text.ts';
 
 const source = readFileSync(join(ROOT, 'index.ts'), 'utf8');

@@ -11,7 +11,7 @@
 import { type AnyActorRef, type AnyStateMachine, type EventObject, fromCallback } from 'xstate';
 import type { BusEvent, Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { Trace } from './causality.ts';
-import { withTimestamp } from './stamps.ts';
+import { withTimestamp } from './event-timestamp.ts';
 
 /** Publishes an event on the bus. An event without a timestamp is stamped with the node's clock. */
 export type Deliver = (event: Emitted | InboundMessage) => void;

@@ -30,7 +30,7 @@ import {
 } from '../../transport/transport.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
-import { withTimestamp } from '../bus/stamps.ts';
+import { withTimestamp } from '../bus/event-timestamp.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
 import { isHighPriority } from './message-priority.ts';

@@ -10,7 +10,7 @@ import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { AlarmAcknowledgement } from '../../runtime/operator/alarm-acknowledgement.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { districtArgument, operatorOptions } from '../options/options.ts';
-import { withDistrict } from '../options/reach-district.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {

@@ -14,7 +14,7 @@ import {
   generateScenarios,
 } from '../../integrations/sumo/benchmark/scenario-files.ts';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { BASELINE_CONTROLS } from '../../integrations/sumo/own-programs.ts';
+import { BASELINE_CONTROLS } from '../../integrations/sumo/baseline-programs.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';

@@ -5,7 +5,7 @@
 import { formatDuration } from '../../runtime/durations.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { setCabinetInput } from '../../runtime/operator/cabinet-input.ts';
-import { selectIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { districtArgument } from '../options/options.ts';
 

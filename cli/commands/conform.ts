@@ -11,8 +11,8 @@ import { readDistrict, shippedDistrict } from '../../runtime/files/district-file
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { type KeyOptions, loadKeyring } from '../../runtime/keys/keyring.ts';
-import { runConformanceTest } from '../../simulation/conformance/trial.ts';
-import type { RequirementResult } from '../../simulation/conformance/verdicts.ts';
+import { runConformanceTest } from '../../simulation/conformance/conformance-run.ts';
+import type { RequirementResult } from '../../simulation/conformance/requirement-results.ts';
 import type { Address } from '../../transport/transport.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';

@@ -12,14 +12,14 @@ import {
   openCabinetLog,
 } from '../../integrations/event-log/cabinet/read-cabinet-log.ts';
 import { serveEventLog } from '../../integrations/event-log/cabinet/serve-event-log.ts';
-import { parseTimestamp } from '../../integrations/event-log/formats/clock-text.ts';
+import { parseTimestamp } from '../../integrations/event-log/formats/timestamp-text.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../integrations/event-log/writing/csv-text.ts';
 import { formatDetectorsCsv } from '../../integrations/event-log/writing/detectors-text.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { selectIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { districtArgument, eventLogOption, integerInRange } from '../options/options.ts';
 

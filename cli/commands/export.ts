@@ -6,14 +6,14 @@ import { writeFileSync } from 'node:fs';
 import { Option } from 'commander';
 import { exportGeojson } from '../../integrations/geojson/export-geojson.ts';
 import { exportSumo } from '../../integrations/sumo/export/export-sumo.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import { withWriteErrors } from '../../runtime/files/written-district.ts';
+import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { pluralise } from '../output/counted-noun.ts';
+import { pluralise } from '../output/pluralise.ts';
 
 interface ExportArguments {
   readonly output: string;

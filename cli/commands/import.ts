@@ -19,13 +19,13 @@ import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../runtime/files/written-district.ts';
+import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { type ImportResult, isCity } from '../../runtime/import/import-result.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { reachOption } from '../options/options.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
-import { type OutputWriter, stdioWriter } from '../output/outlet.ts';
+import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 
 /**
  * Raw command-line options. Numbers are still strings, so that a parse error can include the option

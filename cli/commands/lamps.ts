@@ -26,7 +26,7 @@ import {
 import { untilStopped } from '../../runtime/lamp-driver-lifetime.ts';
 import { createHardware, type LampsKind } from '../../runtime/lamp-hardware.ts';
 import { type RunningLamps, runLamps } from '../../runtime/run-lamp-driver.ts';
-import { selectIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   crashesOption,

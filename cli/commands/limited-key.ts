@@ -5,7 +5,7 @@
 import { Command, Option } from 'commander';
 import { LIMITED_COMMANDS, type OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { createLimitedKey } from '../../runtime/keys/key-creation.ts';
-import { commaSeparatedList } from '../options/word-list.ts';
+import { commaSeparatedList } from '../options/list-option.ts';
 
 interface Options {
   readonly commands: readonly string[];

@@ -10,7 +10,7 @@ import {
 import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
 import { openFaultChannel } from '../../runtime/fault-injection.ts';
@@ -24,7 +24,7 @@ import {
   openLog,
 } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { waitForRelease } from '../../runtime/io/supervised.ts';
+import { waitForRelease } from '../../runtime/io/supervision.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { lampsAt } from '../../runtime/lamp-driver-client.ts';
 import { findOrStartLampDriver } from '../../runtime/lamp-driver-process.ts';

@@ -15,7 +15,7 @@ import { readPlanFile } from '../../runtime/operator/plan-file.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { operatorOptions, positiveNumberUpTo } from '../options/options.ts';
 import { parseOffsets, parseSplits } from '../options/plan-options.ts';
-import { withDistrict } from '../options/reach-district.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { formatPlanResult, formatPlanRelease } from '../output/plan-text.ts';
 import { printResult } from '../output/result.ts';
 

@@ -6,17 +6,17 @@
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { resolveLegs, parseRoute } from '../../runtime/operator/command-targets.ts';
 import type { DistrictClient } from '../../runtime/operator/district-client.ts';
-import { trackCalls } from '../../runtime/operator/follow-preemption.ts';
+import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { clearCalls, preemptLocally } from '../../runtime/operator/preemption.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { operatorOptions, parseShortDuration } from '../options/options.ts';
-import { withDistrict } from '../options/reach-district.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { formatPreemptionCall, formatClearedCall, formatLocalCall } from '../output/preemption-text.ts';
 import { printResult } from '../output/result.ts';
 

@@ -11,7 +11,7 @@ import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { districtArgument, operatorOptions, parseShortDuration } from '../options/options.ts';
-import { withDistrict } from '../options/reach-district.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { printResult } from '../output/result.ts';
 
 const DEFAULT_DURATION_S = 45;

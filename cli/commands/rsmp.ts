@@ -20,7 +20,7 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError, createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { loadAndWatchKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
-import { selectIntersections } from '../options/chosen-intersections.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import {
   districtArgument,
@@ -29,7 +29,7 @@ import {
   integerInRange,
 } from '../options/options.ts';
 import { parseSupervisorAddress } from '../options/rsmp-options.ts';
-import { commaSeparatedList } from '../options/word-list.ts';
+import { commaSeparatedList } from '../options/list-option.ts';
 
 interface Options extends KeyOptions, SiteOptions {
   readonly intersection: readonly string[];

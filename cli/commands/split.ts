@@ -9,7 +9,7 @@ import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { readCity } from '../../runtime/files/city-file.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
-import { type OutputWriter, stdioWriter } from '../output/outlet.ts';
+import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 import { formatSplit, summariseSplit } from '../output/split-text.ts';
 
 interface Options {

@@ -6,12 +6,12 @@
 
 import pc from 'picocolors';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { multicastAdvice } from '../../runtime/multicast-advice.ts';
 import { computeStatus, isIsolated } from '../../runtime/operator/district-status.ts';
-import { ReceivedStatuses } from '../../runtime/operator/heard-nodes.ts';
+import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
 import { type Survey, surveyNodes } from '../../runtime/operator/status-survey.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { natsOptions } from '../options/nats-options.ts';

@@ -4,7 +4,7 @@
  */
 
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import type { NodesPerIntersection } from '../../simulation/district/shared-town.ts';
+import type { NodesPerIntersection } from '../../simulation/district/shared-district.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
 import type { SimulateOptions } from '../../simulation/scenarios/run-seed.ts';
 

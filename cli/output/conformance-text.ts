@@ -2,8 +2,8 @@
 
 import Table from 'cli-table3';
 import pc from 'picocolors';
-import type { ConformanceReport } from '../../simulation/conformance/trial.ts';
-import type { RequirementResult } from '../../simulation/conformance/verdicts.ts';
+import type { ConformanceReport } from '../../simulation/conformance/conformance-run.ts';
+import type { RequirementResult } from '../../simulation/conformance/requirement-results.ts';
 import type { Address } from '../../transport/transport.ts';
 
 export const formatMissingNode = ({ ended, others }: ConformanceReport, { host, port }: Address): string => {

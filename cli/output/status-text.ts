@@ -4,7 +4,7 @@ import Table from 'cli-table3';
 import pc from 'picocolors';
 import { isUrgent, type MergedAlarm } from '../../protocol/alarm-rows.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type {
   ClusterStatus,
   DistrictStatus,

@@ -2,7 +2,7 @@
 
 import Table from 'cli-table3';
 import type { Timetable } from '../../protocol/cluster/timetable.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
 
 export const formatTimetable = (timetable: Timetable | undefined, { plans }: District): string => {

@@ -3,7 +3,7 @@
  * clock. Vehicles obey the lamp states that the lamp driver reports. Nodes read the simulated
  * sensors from a socket, as they would read real sensors.
  */
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { SensorSockets } from '../../runtime/sensor-socket.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';

@@ -4,7 +4,7 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { startGreenwave } from '../../runtime/io/process-io.ts';
-import { supervisedEnvironment } from '../../runtime/io/supervised.ts';
+import { supervisedEnvironment } from '../../runtime/io/supervision.ts';
 import { keyFileArguments } from '../options/options.ts';
 import type { SocketAddress } from '../options/rsmp-options.ts';
 import { type NodeOptions, type DistrictFiles, captureStderr, stopChild } from './child-process.ts';

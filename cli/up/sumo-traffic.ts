@@ -18,7 +18,7 @@ import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { findSumo } from '../../integrations/sumo/program.ts';
+import { findSumo } from '../../integrations/sumo/executables.ts';
 import { Results } from '../../integrations/sumo/results.ts';
 import {
   type RunningScenario,
@@ -28,7 +28,7 @@ import {
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { Trips } from '../../integrations/sumo/trips.ts';
 import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { formatDistrict } from '../../runtime/files/district-text.ts';

@@ -10,12 +10,12 @@ import { createInterface } from 'node:readline';
 import { computeMaxShutdownMs } from '../../cabinet/conflict-table.ts';
 import { createMetricsHandler } from '../../integrations/prometheus/endpoints.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { journalNotice, createLivePrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
-import { releaseChild } from '../../runtime/io/supervised.ts';
+import { releaseChild } from '../../runtime/io/supervision.ts';
 import { generateToken, startWebUi } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import {

@@ -6,9 +6,9 @@
  * intersection, and the other intersections are positioned relative to it.
  */
 import { numbersOf } from '../../protocol/district/numbers.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { readIntersectionStatuses } from './present-state.ts';
+import { readIntersectionStatuses } from './intersection-status.ts';
 
 const DEGREE_M = 111_320;
 /** Excludes the polar regions, where the length of a degree of longitude approaches zero. */

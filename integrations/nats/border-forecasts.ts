@@ -15,7 +15,7 @@
  */
 import type { Forecast } from '../../machines/vehicle-detection/platoon-forecast.ts';
 import { messages } from '../../protocol/cluster/event.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { decodeJson } from './messages.ts';

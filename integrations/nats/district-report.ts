@@ -8,7 +8,7 @@ import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import { type Command, isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { SUMMARY_ALARMS_MAX, type CityEvent, type DistrictMap, type Summary } from './messages.ts';
 
 /** The publishing district and gateway, and the time on the gateway's clock. */

@@ -7,7 +7,7 @@ import { createActor } from 'xstate';
 import type { Alarm, DistrictAlarm } from '../../protocol/alarms.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import {
   entryToEvent,
   diffAlarms,

@@ -4,7 +4,7 @@
  * processes expected on this host.
  */
 import type { ServerResponse } from 'node:http';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { sendText, sendRejection } from '../../runtime/http/local-http.ts';
 import { HostReader, type HostReading } from './host-reader.ts';
 

@@ -13,7 +13,7 @@ import {
   parseLineFromDriver,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { type NodeStatus, parseNodeStatus } from '../../protocol/host-status.ts';
 
 /** Maximum time to wait for a response from a node or lamp driver. In milliseconds. */

@@ -1,7 +1,7 @@
 /** The HTTP server for the Prometheus metrics and health checks of one host. */
 
 import { createServer } from 'node:http';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { listenOnFreePort, sendRejection, checkRequest, requestTimeouts } from '../../runtime/http/local-http.ts';
 import { createMetricsHandler } from './endpoints.ts';

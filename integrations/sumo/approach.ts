@@ -5,7 +5,7 @@
 
 import { SENSOR_RANGE_M } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { createInternalLengthLookup } from './junction-insides.ts';
+import { createInternalLengthLookup } from './internal-lanes.ts';
 import type { SumoConnection, SumoLane, SumoNetwork } from './sumo-network.ts';
 
 /** One lane of the path that leads to a stop line. */

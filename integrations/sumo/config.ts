@@ -4,7 +4,7 @@
  * variables (`${NAME}`) and percent-encoding (`%20`).
  */
 import { SumoError } from './error.ts';
-import type { Environment } from './program.ts';
+import type { Environment } from './executables.ts';
 import { parseSumoTime } from './time.ts';
 import { createXmlReader } from './xml.ts';
 

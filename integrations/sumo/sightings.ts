@@ -3,7 +3,7 @@
  * are used for the statistics and diagrams of a run; nodes never receive them.
  */
 import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
-import type { VehicleObservation } from '../../simulation/traffic/sighting.ts';
+import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
 import type { MatchedLight } from './signal-heads.ts';
 import type { Command } from './traci/commands.ts';
 import { type Observations, createSubscription } from './traci/observations.ts';

@@ -17,7 +17,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { SumoError } from './error.ts';
-import { type Environment, findSumo, type SumoExecutable } from './program.ts';
+import { type Environment, findSumo, type SumoExecutable } from './executables.ts';
 import { TraciClient } from './traci/client.ts';
 import type { Version } from './traci/commands.ts';
 import { TraciError } from './traci/error.ts';

@@ -12,7 +12,7 @@ import {
   type Warning,
 } from '../../runtime/import/imported-district.ts';
 import { type Controller, readControllers, type Movement, wrapToCycle } from './controllers.ts';
-import { findGreenConflicts } from './crossing-greens.ts';
+import { findGreenConflicts } from './green-conflicts.ts';
 import { buildSignalGroups, computeConflicts } from './signal-groups.ts';
 import { buildStaging } from './stages.ts';
 import { type ImportedController, findLinks, unitsOf } from './streets.ts';

@@ -4,7 +4,7 @@
  */
 import { ALL, CHUNK_CHARS_MAX, type InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { lastIndexOf, termAt } from './log.ts';
-import { followerOf, buildAppendMessage } from './primary.ts';
+import { followerOf, buildAppendMessage } from './replica-leader.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
 
 /**

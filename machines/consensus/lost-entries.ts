@@ -16,7 +16,7 @@
  *   the model checker.
  */
 import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
-import { isFromOtherLeader } from './backup.ts';
+import { isFromOtherLeader } from './replica-follower.ts';
 import { termAt } from './log.ts';
 import type { Replica, Step } from './replica-state.ts';
 

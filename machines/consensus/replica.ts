@@ -33,7 +33,7 @@ import {
   followLeader,
   handleLeaderHeartbeat,
   receiveChunk,
-} from './backup.ts';
+} from './replica-follower.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
 import { lastIndexOf } from './log.ts';
 import { buildLossReport, detectLostEntries } from './lost-entries.ts';
@@ -47,7 +47,7 @@ import {
   propose,
   type ProposalResult,
   writeUnsent,
-} from './primary.ts';
+} from './replica-leader.ts';
 import {
   buildVoterEvents,
   type Replica,

@@ -28,7 +28,7 @@ import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withPair } from '../collections/immutable-map.ts';
 import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
-import { applyTimetable } from './ordered-hours.ts';
+import { applyTimetable } from './timetable-hours.ts';
 import {
   coversDistrict,
   findBetterPlan,

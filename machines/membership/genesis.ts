@@ -42,7 +42,7 @@ import {
   type Message,
   type Proposal,
 } from '../../protocol/cluster/event.ts';
-import { createClusterName } from '../../protocol/cluster/group-name.ts';
+import { createClusterName } from '../../protocol/cluster/cluster-name.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';

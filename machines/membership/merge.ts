@@ -1,7 +1,7 @@
 /**
  * Merges clusters of the same district that were bootstrapped or recovered separately. A node moves
  * to another cluster when that cluster's leader responds to it and one of two conditions holds: the
- * other cluster ranks higher than its own (`protocol/cluster/group-name.ts`), or the node has had
+ * other cluster ranks higher than its own (`protocol/cluster/cluster-name.ts`), or the node has had
  * no leader for longer than an election can take.
  *
  * To move, a node erases its store, assigns the store a new id and writes the other cluster's name
@@ -28,7 +28,7 @@
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { ALL, type Emitted, type FactOf, type InboundMessageOf } from '../../protocol/cluster/event.ts';
-import { ranksAbove } from '../../protocol/cluster/group-name.ts';
+import { ranksAbove } from '../../protocol/cluster/cluster-name.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 
 export interface MergeInput {

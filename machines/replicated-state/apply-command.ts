@@ -22,7 +22,7 @@ import { contractDifferences } from '../../protocol/district/timing.ts';
 import { createLruCache } from '../collections/lru-cache.ts';
 import { applyContractCommand, validateContractCommand } from './contract-commands.ts';
 import { endOrders, validateOrderEnd, applyOrder, validateOrder } from './orders.ts';
-import { applyFlashInterval, applyOrderReady, validateOrderReady, validateFlashInterval } from './rest.ts';
+import { applyFlashInterval, applyOrderReady, validateOrderReady, validateFlashInterval } from './flash-intervals.ts';
 import {
   removeRegistration,
   registerNode,

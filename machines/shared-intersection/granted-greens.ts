@@ -16,7 +16,7 @@ import type { Group, Intersection } from '../../protocol/district/district.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { boundAt, type Estimate } from '../consensus/clock-estimate.ts';
 import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
-import type { TimedCall } from '../intersection-model/standing-calls.ts';
+import type { TimedCall } from '../intersection-model/active-calls.ts';
 import { maxDriftMs, createOverlapCheck, rightOf } from '../replicated-state/right-of-way.ts';
 import { MIN_LEAD_TIME_MS, LATE_MS, tailMs } from './grant.ts';
 import { type LitSpan, buildGroupTimeline } from './lamp-timeline.ts';

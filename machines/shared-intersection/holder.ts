@@ -36,9 +36,9 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Estimate, withEstimate } from '../consensus/clock-estimate.ts';
-import { firstActiveCall, nextBoundaryMs } from '../intersection-model/standing-calls.ts';
+import { firstActiveCall, nextBoundaryMs } from '../intersection-model/active-calls.ts';
 import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
-import { isReadyToFlash } from '../replicated-state/rest.ts';
+import { isReadyToFlash } from '../replicated-state/flash-intervals.ts';
 import { computeSettlingTimeMs } from '../replicated-state/right-of-way.ts';
 import {
   buildGrantedSequence,
@@ -50,7 +50,7 @@ import {
   computeActualReleases,
   filterUncommittedReleases,
 } from './granted-greens.ts';
-import { isSameFlash, computeFlashOverride } from './ordered-lamps.ts';
+import { isSameFlash, computeFlashOverride } from './flash-override.ts';
 import { listPreemptionCalls, type ReceivedTimes, updateReceivedTimes } from './preemptions.ts';
 
 export interface HolderInput {

@@ -10,7 +10,7 @@
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lookUp } from '../collections/immutable-map.ts';
-import { sortByServiceOrder, type TimedCall, preemptionPeriod } from '../intersection-model/standing-calls.ts';
+import { sortByServiceOrder, type TimedCall, preemptionPeriod } from '../intersection-model/active-calls.ts';
 import { computeClearTimeMs, createOverlapCheck, rightOf } from '../replicated-state/right-of-way.ts';
 
 /**

@@ -13,7 +13,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../collections/immutable-map.ts';
-import { firstActiveCall, findExpiredCalls } from '../intersection-model/standing-calls.ts';
+import { firstActiveCall, findExpiredCalls } from '../intersection-model/active-calls.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import type { TransitCall } from './grant-priority.ts';

@@ -26,11 +26,11 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../collections/immutable-map.ts';
 import { initialState, intersectionsOf, applyEventToState } from '../replicated-state/apply-command.ts';
-import { findFlashOrder } from '../replicated-state/rest.ts';
+import { findFlashOrder } from '../replicated-state/flash-intervals.ts';
 import { maxDriftMs, newestTimescaleOf } from '../replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import { computeNextGrant } from './next-grant.ts';
-import { computeNextFlashInterval } from './next-rest.ts';
+import { computeNextFlashInterval } from './next-flash-interval.ts';
 import { type ReceivedTimes, updateReceivedTimes } from './preemptions.ts';
 import {
   type CabinetReports,

@@ -53,7 +53,7 @@ import {
   type Green,
   buildSequence,
 } from '../intersection-model/stage-sequence.ts';
-import { isCallActive, nextBoundaryMs, findExpiredCalls } from '../intersection-model/standing-calls.ts';
+import { isCallActive, nextBoundaryMs, findExpiredCalls } from '../intersection-model/active-calls.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import {
   checkForecast,

@@ -12,7 +12,7 @@
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Command, Preemption } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { firstActiveCall, type TimedCall, preemptionPeriod } from '../intersection-model/standing-calls.ts';
+import { firstActiveCall, type TimedCall, preemptionPeriod } from '../intersection-model/active-calls.ts';
 
 /** Maximum number of district and transit calls. Beyond this limit, the oldest call is dropped. */
 const CALLS_MAX = 64;

@@ -6,8 +6,8 @@
 
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { Context as Holder } from '../shared-intersection/holder.ts';
-import { type NextGreen, nextGreens, extractGreenIntervals } from './lit-spans.ts';
-import type { Change, Changes } from './situation.ts';
+import { type NextGreen, nextGreens, extractGreenIntervals } from './green-intervals.ts';
+import type { Change, Changes } from './forecast-types.ts';
 
 /**
  * Tolerance in milliseconds for treating two end times as the end of the same stage. It allows for

@@ -9,9 +9,9 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { type Call, activePreemption } from '../signal-control/preemption-calls.ts';
 import { GREEN_DELAY_MS_MAX } from '../signal-control/sensor-control.ts';
 import { splitsOf } from '../signal-control/splits.ts';
-import { computeGreenIntervals, type NextGreen, nextGreens } from './lit-spans.ts';
-import { type Assumptions, rollOutPlan } from './planned-course.ts';
-import type { Change, Changes, ForecastInput } from './situation.ts';
+import { computeGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';
+import { type Assumptions, rollOutPlan } from './planned-rollout.ts';
+import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 
 /** Assumed maximum change in the estimate of cluster time, in milliseconds. */
 const CLOCK_UNCERTAINTY_MS = 50;

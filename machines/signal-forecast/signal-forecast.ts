@@ -11,8 +11,8 @@ import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
 import { sensorControlMode } from '../signal-control/sensor-control.ts';
 import { forecastPlannedChanges } from './planned-changes.ts';
-import { forecastSensorChanges } from './sensed-changes.ts';
-import type { Change, Changes, ForecastInput } from './situation.ts';
+import { forecastSensorChanges } from './sensor-changes.ts';
+import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 
 /** Resolution of a forecast in milliseconds. Bounds are rounded outwards to a multiple of it. */
 const RESOLUTION_MS = 100;

@@ -30,7 +30,7 @@ import {
   withForcedPedestrians,
 } from './forced-sensors.ts';
 import { type GreenUtilisation, greenUtilisationOf, initialGreenUtilisation, updateGreenUtilisation } from './green-utilisation.ts';
-import { findNewPedestrianCalls, pedestrianLanes } from './people-waiting.ts';
+import { findNewPedestrianCalls, pedestrianLanes } from './pedestrian-demand.ts';
 import {
   advancePlatoons,
   applyForecast,

@@ -20,7 +20,7 @@ import { DAY_PATTERN, HOLIDAY_PATTERN, TIME_OF_DAY_PATTERN, type Plan, planSchem
 import { nodesOf } from './queries.ts';
 import { checkTimeZone } from './time-zone.ts';
 import { checkTiming, lan, type Timing } from './timing.ts';
-import { type District, withDefaults } from './whole-district.ts';
+import { type District, withDefaults } from './resolved-district.ts';
 
 const districtValidator = schemaCheck(districtSchema);
 

@@ -13,7 +13,7 @@ import {
 } from 'jsonc-parser';
 import { type Problem, formatProblemPath } from '../../protocol/assert.ts';
 import { checkDistrict, SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { decodeText, EncodingError } from '../../protocol/input-text.ts';
 import { resolvePackagePath } from './installation.ts';
 import { MissingFileError, OperatorError } from './operator-error.ts';

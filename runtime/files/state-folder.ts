@@ -6,7 +6,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { digestOf } from '../../protocol/digest.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 
 export const latchFolder = ({ name, discovery }: District): string => {
   const { XDG_STATE_HOME: state } = process.env;

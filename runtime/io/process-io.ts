@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../files/installation.ts';
-import { onSupervisorLost } from './supervised.ts';
+import { onSupervisorLost } from './supervision.ts';
 
 /**
  * Creates a function that prints lines to standard output. After the reader closes the stream,

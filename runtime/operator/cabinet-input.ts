@@ -11,7 +11,7 @@ import {
   serialiseLampLine,
   parseLineFromDriver,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 /** Timeout for the lamp driver's response. */

@@ -8,7 +8,7 @@ import { cabinetSocket, isListening } from '../../cabinet/address.ts';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
 import { formatClearChallenge, serialiseLampLine, parseLineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';

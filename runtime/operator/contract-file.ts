@@ -2,7 +2,7 @@
 
 import { checkDistrict, validateTimingSchema } from '../../protocol/district/check-district.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import {
   type ParsedFile,
   parseFile,

@@ -10,9 +10,9 @@ import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
-import type { ReceivedStatuses, ReceivedStatus } from './heard-nodes.ts';
+import type { ReceivedStatuses, ReceivedStatus } from './received-statuses.ts';
 
 export interface NodeStatus {
   readonly node: string;

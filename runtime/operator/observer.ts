@@ -23,7 +23,7 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';

@@ -3,7 +3,7 @@
 import { validatePlanSchema } from '../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import {
   type ParsedFile,
   parseFile,

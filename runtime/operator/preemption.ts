@@ -3,11 +3,11 @@
  * this host. `preemption-tracking.ts` tracks a call until the lamps are green.
  */
 import { createPreemptCommand, type Leg, type Stop } from '../../protocol/cluster/route.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { setCabinetInput } from './cabinet-input.ts';
 import { resolveLegs } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
-import { GREEN_TIMEOUT_MS } from './follow-preemption.ts';
+import { GREEN_TIMEOUT_MS } from './preemption-tracking.ts';
 import { type JoinOptions, withObserver } from './observer.ts';
 
 /** The result at one cabinet. `greenMs` is null if the lamps did not follow in time. */

@@ -16,7 +16,7 @@ import {
 import type { Keyring } from '../../transport/keyring.ts';
 import type { Handlers, Origin, Port } from '../../transport/transport.ts';
 import { newIncarnation } from '../store/level-store.ts';
-import { ReceivedStatuses } from './heard-nodes.ts';
+import { ReceivedStatuses } from './received-statuses.ts';
 
 const WRONG_KEYS_ADVICE =
   'A district was found, but it uses different keys: pass its key file with --key-file. ' +

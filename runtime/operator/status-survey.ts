@@ -6,13 +6,13 @@
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { Message, Only } from '../../protocol/cluster/event.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Address } from '../../transport/transport.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
-import type { ReceivedStatuses } from './heard-nodes.ts';
+import type { ReceivedStatuses } from './received-statuses.ts';
 import { StatusListener } from './status-listener.ts';
 
 /**

@@ -4,7 +4,7 @@
 
 import type { Switch, Timetable } from '../../protocol/cluster/timetable.ts';
 import { TIME_OF_DAY_PATTERN } from '../../protocol/district/plan.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];

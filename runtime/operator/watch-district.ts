@@ -4,7 +4,7 @@
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { ObservedJournal } from './observed-journal.ts';
 import { type JoinOptions, withObserver } from './observer.ts';

@@ -9,7 +9,7 @@
  * never lights conflicting lamps.
  */
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -21,7 +21,7 @@ import {
   entryKeyOf,
   createClusterRecord,
   type ObservedNode,
-} from './group-record.ts';
+} from './cluster-record.ts';
 import { RightOfWayChecker, rightOfWayInvariants } from './right-of-way-invariants.ts';
 
 /** Maps the name of each invariant to its description. The names are stable identifiers. */

@@ -13,7 +13,7 @@ import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import type { ObservedNode } from './group-record.ts';
+import type { ObservedNode } from './cluster-record.ts';
 
 type GrantRights = Extract<Command, { kind: 'right.grant' }>;
 type GrantRecord = Pick<GrantRights, 'intersection' | 'term'> & {

@@ -3,7 +3,7 @@
  * responses of the reference node.
  */
 import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
-import { type Exchange, describeMismatch, stripHeader, isResponse, hasAllResponses, formatMessage } from './answers.ts';
+import { type Exchange, describeMismatch, stripHeader, isResponse, hasAllResponses, formatMessage } from './responses.ts';
 import type { FakePeer } from './fake-peer.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { NodeStatus } from './reference-node.ts';

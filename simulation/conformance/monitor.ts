@@ -6,7 +6,7 @@ import type { Message, Only } from '../../protocol/cluster/event.ts';
 import { isOfType, type ReceivedMessage, type NodeUnderTest } from './recorder.ts';
 import type { ReferenceNode } from './reference-node.ts';
 import type { RequirementId } from './requirements.ts';
-import type { RequirementResults } from './verdicts.ts';
+import type { RequirementResults } from './requirement-results.ts';
 
 /**
  * Maximum ratio of a message timestamp to the current Unix time. Timestamps are informational and a

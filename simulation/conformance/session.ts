@@ -11,7 +11,7 @@ import { Monitor } from './monitor.ts';
 import { isOfType, type ReceivedMessage, Recorder, type NodeUnderTest } from './recorder.ts';
 import { ReferenceNode } from './reference-node.ts';
 import { type Script, ScriptRunner } from './script-runner.ts';
-import { RequirementResults } from './verdicts.ts';
+import { RequirementResults } from './requirement-results.ts';
 
 export interface SessionOptions extends FakeClusterOptions {
   readonly transports: readonly [Transport, Transport];

@@ -4,7 +4,7 @@
  * `CONVERGENCE_MS_MAX` of the last fault.
  */
 import { type Pairs, valueAt } from '../../machines/collections/immutable-map.ts';
-import type { Simulation } from '../district/city.ts';
+import type { Simulation } from '../district/simulation.ts';
 
 /**
  * The convergence deadline, which every seed must meet. It covers the failure timeout (3 s), two

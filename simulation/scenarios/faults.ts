@@ -3,7 +3,7 @@
  * Every fault has a start time, and most end automatically after a duration.
  */
 import type { Faults as NetworkConditions } from '../../transport/memory.ts';
-import type { Simulation } from '../district/city.ts';
+import type { Simulation } from '../district/simulation.ts';
 import { canLoseDisk } from './survivable-losses.ts';
 
 /** A fault without its start time and duration. */

@@ -4,12 +4,12 @@
  */
 
 import { isShared } from '../../protocol/district/queries.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Violation } from '../checks/invariants.ts';
-import { type Simulation, createSimulation } from '../district/city.ts';
-import { generateNodeCounts, createUniformNodeCounts, type NodesPerIntersection, createSharedDistrict } from '../district/shared-town.ts';
-import { createDistrict } from '../district/town.ts';
+import { type Simulation, createSimulation } from '../district/simulation.ts';
+import { generateNodeCounts, createUniformNodeCounts, type NodesPerIntersection, createSharedDistrict } from '../district/shared-district.ts';
+import { createDistrict } from '../district/generated-district.ts';
 import { CONVERGENCE_MS_MAX, progressOf, findConvergenceProblem } from './convergence.ts';
 import {
   clockErrorsOf,

@@ -4,7 +4,7 @@
  */
 import { concerns } from '../../machines/node.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import { type Simulation, createSimulation } from '../district/city.ts';
+import { type Simulation, createSimulation } from '../district/simulation.ts';
 import { proposePlans } from './workload.ts';
 
 const PREEMPTION_INTERVAL_MS = 60_000;

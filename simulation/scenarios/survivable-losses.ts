@@ -2,7 +2,7 @@
  * Decides which disks a simulation may wipe. A cluster only survives the loss of a minority of its
  * voters' disks, so fault injection must not exceed that.
  */
-import type { Simulation } from '../district/city.ts';
+import type { Simulation } from '../district/simulation.ts';
 
 type StoredCluster = { readonly group: string } | undefined;
 

@@ -6,7 +6,7 @@
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/coordination/plan-builder.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import type { Simulation } from '../district/city.ts';
+import type { Simulation } from '../district/simulation.ts';
 
 /** The id prefix of the plans and preemption calls that the workload generates. */
 export const WORKLOAD_PREFIX = 'load.';

@@ -5,7 +5,7 @@
  * the traffic, regardless of queues. The measure is independent of the nodes' own sensors.
  */
 
-import type { VehicleObservation } from './sighting.ts';
+import type { VehicleObservation } from './vehicle-observation.ts';
 
 /**
  * Distance from the stop line at which vehicles are detected. A vehicle that starts closer is

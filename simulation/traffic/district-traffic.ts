@@ -14,11 +14,11 @@
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { RoadsRecord, TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
 import type { TrafficStatistics } from './delays.ts';
-import type { RandomStreams } from './drivers.ts';
+import type { RandomStreams } from './demand-generator.ts';
 import { QueueModel } from './queue-model.ts';
 import { QueueSensors } from './queue-sensors.ts';
 import { STEP_MS } from './vehicle.ts';

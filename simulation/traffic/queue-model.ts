@@ -24,7 +24,7 @@ import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { DelayTracker, type TrafficStatistics } from './delays.ts';
-import { type RandomStreams, DemandGenerator } from './drivers.ts';
+import { type RandomStreams, DemandGenerator } from './demand-generator.ts';
 import { Entrances } from './entrances.ts';
 import { type TurnChoice, type Lane, type Road, type RoadNetwork, buildRoadNetwork } from './roads.ts';
 import { StopLine } from './stop-line.ts';

@@ -1,7 +1,7 @@
 /** Tests when a node may start sending commands to its lamp driver. */
 import { expect, test } from 'vitest';
 import { lan } from '../../protocol/district/timing.ts';
-import { TestDistrict } from './town.ts';
+import { TestDistrict } from './test-district.ts';
 
 test('a node sends no lamp commands until it has checked that no other node uses its id', async () => {
   const town = new TestDistrict(1);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
-import { TestDistrict } from './town.ts';
+import { TestDistrict } from './test-district.ts';
 
 test('a preempt input that is forced on holds its green until the override ends, and observers see the override and the lamps', async () => {
   const town = new TestDistrict(1);

@@ -10,7 +10,7 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../transport/memory.ts';
 import { seeded } from '../transport/seeded-random.ts';
-import { settle, createDistrictConfig } from './town.ts';
+import { settle, createDistrictConfig } from './test-district.ts';
 
 const MINUTE_MS = 60_000;
 const SPRING = '2026-03-29';

@@ -13,7 +13,7 @@ import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import { only, MachineRunner } from '../machines/play.ts';
+import { only, MachineRunner } from '../machines/machine-runner.ts';
 import { crossroads } from '../machines/signal-control/two-stage-intersection.ts';
 
 const MINUTE_MS = 60_000;

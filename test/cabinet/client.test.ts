@@ -6,7 +6,7 @@ import { ClockComparison } from '../../cabinet/clock-comparison.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type Cabinet, openCabinet } from '../../cabinet/server.ts';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
 const close = async (cabinet: Cabinet) => {

@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Claim, claimOf, createConflictTable } from '../../cabinet/conflict-table.ts';
 import { isLit, type Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { crossing } from './crossing.ts';
 

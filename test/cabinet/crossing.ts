@@ -3,12 +3,12 @@
  * yields to south, and east conflicts with all three. Also provides a fixture that runs a driver on
  * a virtual clock and passes its lamp states to a safety checker.
  */
-import { readClock } from '../../cabinet/alarm.ts';
+import { readClock } from '../../cabinet/driver-timer.ts';
 import { createDriver } from '../../cabinet/driver.ts';
 import { type Latch, memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 

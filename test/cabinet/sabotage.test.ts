@@ -13,7 +13,7 @@ import {
   type Sabotage,
 } from '../simulation/model-checker/sabotaged-copy.ts';
 import { setUpDriver, type CompactTimeline } from './crossing.ts';
-import { shortest, litIntervals } from './lit-spells.ts';
+import { shortest, litIntervals } from './lit-intervals.ts';
 
 /**
  * Number of slow-or-fast choices that are tried in every combination. Later choices repeat them.

@@ -13,7 +13,7 @@ import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));

@@ -8,7 +8,7 @@ import { type Green, buildSequence } from '../../machines/intersection-model/sta
 import type { Stage } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { setUpDriver, crossing, sharedCrossing } from './crossing.ts';
-import { shortest, litIntervals } from './lit-spells.ts';
+import { shortest, litIntervals } from './lit-intervals.ts';
 
 /** Runs two alternating stages whose greens last one second longer than their minimum of 5 s. */
 const run = (switchMs: () => number) => {

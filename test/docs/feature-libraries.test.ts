@@ -10,7 +10,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hasSumo } from '../../integrations/sumo/program.ts';
+import { hasSumo } from '../../integrations/sumo/executables.ts';
 import { makeSquare } from '../integrations/sumo/square-network.ts';
 import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
-import { createSimulation } from '../../simulation/district/city.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { createSimulation } from '../../simulation/district/simulation.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 

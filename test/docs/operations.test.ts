@@ -15,7 +15,7 @@ import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { INSECURE_WARNING } from '../../runtime/keys/keyring.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT, readFolder, type Source } from '../source-text.ts';
-import { argumentsAt, stringLiteralsIn } from './sayings.ts';
+import { argumentsAt, stringLiteralsIn } from './string-literals.ts';
 
 const operationsPage = readFileSync(join(ROOT, 'docs/operations.md'), 'utf8');
 const alarmsPage = readFileSync(join(ROOT, 'docs/alarms.md'), 'utf8');

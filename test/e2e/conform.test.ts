@@ -12,7 +12,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import type { RequirementId } from '../../simulation/conformance/requirements.ts';
-import { type ConformanceReport, runConformanceTest } from '../../simulation/conformance/trial.ts';
+import { type ConformanceReport, runConformanceTest } from '../../simulation/conformance/conformance-run.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';
 import { Sandbox, discoveryPort } from './processes.ts';

@@ -4,7 +4,7 @@
  * outdated file learns the active configuration.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
 import { waitForPeers, type RunningDistrict, startDistrict } from './district.ts';

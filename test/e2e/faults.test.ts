@@ -1,6 +1,6 @@
 /** Kills, stops and restarts processes of a running district. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { crossroads } from './crossroads.ts';
 import { waitForPeers, isPlan, opensTerm, type RunningDistrict, startDistrict } from './district.ts';
 import { Sandbox, discoveryPort, type Process } from './processes.ts';

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';

@@ -3,7 +3,7 @@
  * matches the lamps, and an invalid command is rejected with a list of valid values.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';
 import { Sandbox, discoveryPort, type Process } from './processes.ts';

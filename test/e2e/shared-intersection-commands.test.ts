@@ -5,10 +5,10 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { formatPreemptionCall } from '../../cli/output/preemption-text.ts';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { resolveLegs } from '../../runtime/operator/command-targets.ts';
-import { trackCalls } from '../../runtime/operator/follow-preemption.ts';
+import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { withObserver } from '../../runtime/operator/observer.ts';
 import { createLampDistrict } from '../../tools/bench/lamp-district.ts';
 import { Sandbox, discoveryPort, type Process } from './processes.ts';

@@ -17,7 +17,7 @@ import { quickCrossing } from '../cabinet/quick-district.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { isSkipped, python } from '../network/prerequisites.ts';
 import { ROOT } from '../source-text.ts';
-import { httpRequest } from './metrics/web.ts';
+import { httpRequest } from './metrics/http-client.ts';
 import { Sandbox, discoveryPort, type Process } from './processes.ts';
 
 const program = join(ROOT, 'dist/bin/greenwave.js');

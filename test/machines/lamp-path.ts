@@ -6,13 +6,13 @@
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { phasesMachine } from '../../machines/signal-control/phases.ts';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import type { Random } from './any-intersection.ts';
-import { only, MachineRunner } from './play.ts';
+import { only, MachineRunner } from './machine-runner.ts';
 
 /** Creates a lamp driver and a safety checker that observes all of its lamp changes. */
 export const createCabinet = (intersection: Intersection, lateMs: () => number = () => 0) => {

@@ -10,7 +10,7 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { seeded } from '../transport/seeded-random.ts';
 import { anyIntersection } from './any-intersection.ts';
-import { contract } from './play.ts';
+import { contract } from './machine-runner.ts';
 
 const input: NodeInput = {
   id: 'n1',

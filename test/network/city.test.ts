@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { CityEvent, LogChunk } from '../../integrations/nats/messages.ts';
 import { centreStreams, streamsOf } from '../../integrations/nats/subjects.ts';
-import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { hasNats } from '../e2e/city/nats.ts';
 import { CityHosts } from './city-hosts.ts';
 import { isSkipped, missingForHosts } from './prerequisites.ts';

@@ -7,7 +7,7 @@ import { setTimeout as pass } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { HostCluster } from './host-cluster.ts';
-import { randomStopMs, waitIntoGreenOf } from './random-moments.ts';
+import { randomStopMs, waitIntoGreenOf } from './random-timing.ts';
 import { scenarios } from './scenarios.ts';
 
 const isAccepted = (line: JournalLine): boolean =>

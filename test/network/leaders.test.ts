@@ -5,7 +5,7 @@
  */
 import { expect } from 'vitest';
 import { machineMs } from './lamp-record.ts';
-import { waitRandomly } from './random-moments.ts';
+import { waitRandomly } from './random-timing.ts';
 import { scenarios } from './scenarios.ts';
 
 scenarios('leader failures', ['four', 'own'], ({ scenario, rounds }) => {

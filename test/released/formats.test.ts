@@ -9,7 +9,7 @@ import { Compile } from 'typebox/schema';
 import { expect, test } from 'vitest';
 import { decode } from '../../protocol/cluster/codec.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createSimulation } from '../../simulation/district/city.ts';
+import { createSimulation } from '../../simulation/district/simulation.ts';
 import { example } from '../protocol/fuzz-values.ts';
 import { ROOT } from '../source-text.ts';
 import { seeded } from '../transport/seeded-random.ts';

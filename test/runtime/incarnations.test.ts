@@ -11,7 +11,7 @@ import { createNode } from '../../actors/node.ts';
 import type { Store } from '../../actors/storage.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { runIncarnations, createStoreOpener } from '../../runtime/incarnations.ts';
-import { TestDistrict } from '../actors/town.ts';
+import { TestDistrict } from '../actors/test-district.ts';
 
 let folder: string;
 beforeEach(() => {

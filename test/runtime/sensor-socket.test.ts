@@ -5,7 +5,7 @@ import { sensorSocket } from '../../cabinet/address.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { SensorSockets, sensorsAt } from '../../runtime/sensor-socket.ts';
-import { createDistrict } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/generated-district.ts';
 
 /** Creates a district with a unique name, so that no other test uses its sockets. */
 const district = () => ({

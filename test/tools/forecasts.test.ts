@@ -6,14 +6,14 @@
  */
 import { describe, expect, test } from 'vitest';
 import { CONTROLS, type Control } from '../../protocol/district/district.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
-import { createSharedDistrict } from '../../simulation/district/shared-town.ts';
-import { createDistrict } from '../../simulation/district/town.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { createSharedDistrict } from '../../simulation/district/shared-district.ts';
+import { createDistrict } from '../../simulation/district/generated-district.ts';
 import {
   isWithinBounds,
   type ForecastOutcome,
   evaluateForecasts,
-} from '../../tools/bench/forecasts/judged-city.ts';
+} from '../../tools/bench/forecasts/forecast-evaluation.ts';
 
 const createDistrictWith = (control: Control): District => {
   const plain = createDistrict(3);

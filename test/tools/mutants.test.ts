@@ -5,7 +5,7 @@
  * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
-import { findSurvivors } from '../../tools/mutation/judge.ts';
+import { findSurvivors } from '../../tools/mutation/batch-runner.ts';
 import { TEST_SUITES, generateMutations, roundsOf, SUBJECTS } from '../../tools/mutation/subjects.ts';
 import { survivors, listSurvivors } from '../../tools/mutation/survivors.ts';
 

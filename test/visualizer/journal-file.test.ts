@@ -3,10 +3,10 @@
  * line number.
  */
 import { expect, test } from 'vitest';
-import { createDistrict } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { roleOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { SimulationRun } from '../../visualizer/sources/city-run.ts';
+import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 import { decodeJournal, serialiseJournal, parseJournal } from '../../visualizer/sources/file-source.ts';
 import { simulateJournal } from './simulated-journal.ts';
 

@@ -1,7 +1,7 @@
 /** Generates simulation journals for tests of the journal model and the views. */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type Simulation, createSimulation } from '../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../simulation/district/simulation.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import { type DistrictView, createEmptyView } from '../../visualizer/model/district-view.ts';
 import type { JournalSnapshot } from '../../visualizer/model/snapshot.ts';

@@ -8,7 +8,7 @@ import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createDistrict } from '../../simulation/district/town.ts';
+import { createDistrict } from '../../simulation/district/generated-district.ts';
 import {
   findGreenPeriods,
   type LampInterval,
@@ -24,7 +24,7 @@ import {
   type CorridorDirection,
 } from '../../visualizer/model/time-space/corridor.ts';
 import { computeBands, computePlannedBand, findLongestBands } from '../../visualizer/model/time-space/green-band.ts';
-import { SimulationRun } from '../../visualizer/sources/city-run.ts';
+import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';
 import {

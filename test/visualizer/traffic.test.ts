@@ -8,7 +8,7 @@ import { findCorridors } from '../../visualizer/model/time-space/corridor.ts';
 import { TrajectoryReader } from '../../visualizer/model/time-space/trajectories.ts';
 import type { TrafficView } from '../../visualizer/model/traffic-view.ts';
 import { applyTraffic, interpolateVehicles } from '../../visualizer/model/traffic-view.ts';
-import { SimulationRun } from '../../visualizer/sources/city-run.ts';
+import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
 
 const roads: JournalLine = {

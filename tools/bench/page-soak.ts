@@ -9,10 +9,10 @@
  */
 import Table from 'cli-table3';
 import type { Page } from 'playwright-core';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createSimulation } from '../../simulation/district/city.ts';
-import { createDistrict } from '../../simulation/district/town.ts';
+import { createSimulation } from '../../simulation/district/simulation.ts';
+import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { launchBrowser, serveStatic } from './browser.ts';

@@ -5,7 +5,7 @@
 import { mkdirSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
-import type { PastAction } from '../../visualizer/sources/city-messages.ts';
+import type { PastAction } from '../../visualizer/sources/simulation-messages.ts';
 import { launchBrowser, serveStatic } from '../bench/browser.ts';
 
 const WIDTH = 1200;

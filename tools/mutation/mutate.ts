@@ -6,7 +6,7 @@
 import { Command } from 'commander';
 import { integerInRange } from '../../cli/options/options.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
-import { findSurvivors } from './judge.ts';
+import { findSurvivors } from './batch-runner.ts';
 import type { Mutation } from './mutations.ts';
 import { TEST_SUITES, type TestSuite, generateMutations, roundsOf, SUBJECTS, type Subject } from './subjects.ts';
 import { survivors, listSurvivors } from './survivors.ts';

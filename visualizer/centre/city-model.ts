@@ -10,7 +10,7 @@ import {
   type Condition,
   classifyCondition,
 } from '../../integrations/nats/centre/condition.ts';
-import { type TimelineEvent, insertTimelineEvent } from '../../integrations/nats/centre/happenings.ts';
+import { type TimelineEvent, insertTimelineEvent } from '../../integrations/nats/centre/timeline.ts';
 import { compareNames, layOutDistricts, type DistrictOffset } from '../../integrations/nats/centre/layout.ts';
 import type { CentreMessage } from '../../integrations/nats/centre/page-messages.ts';
 import type { DistrictMap } from '../../integrations/nats/messages.ts';

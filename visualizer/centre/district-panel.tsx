@@ -3,7 +3,7 @@
  */
 import { useEffect, useRef } from 'preact/hooks';
 import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
-import type { TimelineEvent } from '../../integrations/nats/centre/happenings.ts';
+import type { TimelineEvent } from '../../integrations/nats/centre/timeline.ts';
 import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
 import { mergeAlarms, formatAlarm, isUrgent } from '../../protocol/alarm-rows.ts';
 import { Icon } from '../elements/icon.tsx';

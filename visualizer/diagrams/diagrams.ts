@@ -6,7 +6,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type VehicleSnapshot, computePercentOnGreen, type Recording } from '../../integrations/sumo/drive/recording.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { findGreenPeriods, type TimeRange, buildShownStrip } from '../../simulation/traffic/lamp-strip.ts';
 import { type Corridor, findCorridors, type CorridorDirection } from '../model/time-space/corridor.ts';

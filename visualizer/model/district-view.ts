@@ -17,7 +17,7 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { type NetworkView, faultFreeNetwork } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
 

@@ -9,11 +9,11 @@
  */
 import { timingSafeEqual } from 'node:crypto';
 import type { RawData, WebSocket } from 'ws';
-import type { District } from '../../protocol/district/whole-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/connected-pages.ts';
+import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/websocket-clients.ts';
 import { type Action, type ActionKind, actionSchema } from '../model/actions.ts';
 import { extractStreets } from '../model/district-view.ts';
 import { History } from '../model/history.ts';

@@ -3,7 +3,7 @@
 import type { Source } from '../sources/source.ts';
 import type { SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
-import { useKeyboardShortcuts } from './keys.ts';
+import { useKeyboardShortcuts } from './keyboard-shortcuts.ts';
 import { NoticeLine } from './notice-line.tsx';
 import { Panes } from './panes.tsx';
 import { SidePanel } from './side-panel.tsx';

@@ -6,14 +6,14 @@
 import { LogError } from '../../integrations/event-log/log-error.ts';
 import { Icon } from '../elements/icon.tsx';
 import { leaderOf, listActiveOrders } from '../model/district-view.ts';
-import { parseSimulationQuery } from '../sources/city-link.ts';
+import { parseSimulationQuery } from '../sources/simulation-link.ts';
 import { districts, isDistrictName } from '../sources/districts.ts';
 import { openEventLogs } from '../sources/event-log-source.ts';
 import { decodeJournal, FILE_BYTES_MAX, FileSource, parseJournal } from '../sources/file-source.ts';
 import type { Source } from '../sources/source.ts';
 import { isServedLive, resolveLiveAddress, type SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
-import { SHORTCUTS } from './keys.ts';
+import { SHORTCUTS } from './keyboard-shortcuts.ts';
 import { panes } from './panes.tsx';
 import { theme, cycleTheme } from './theme.ts';
 

@@ -3,8 +3,8 @@ import arterial from '../../districts/arterial.json' with { type: 'json' };
 import shared from '../../districts/shared.json' with { type: 'json' };
 import { ConfigError } from '../../protocol/assert.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
-import type { District } from '../../protocol/district/whole-district.ts';
-import { createDistrict } from '../../simulation/district/town.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { createDistrict } from '../../simulation/district/generated-district.ts';
 
 const parseDistrict = (file: unknown): District => {
   const result = checkDistrict(file);

@@ -3,7 +3,7 @@ import type { Detector } from '../../integrations/event-log/detectors.ts';
 import { parseDetectors } from '../../integrations/event-log/formats/detector-table.ts';
 import { detectReader } from '../../integrations/event-log/formats/log-format.ts';
 import type { LogSource } from '../../integrations/event-log/formats/log-source.ts';
-import { withDetectedDateOrder } from '../../integrations/event-log/formats/proven-order.ts';
+import { withDetectedDateOrder } from '../../integrations/event-log/formats/date-order.ts';
 import { LogError } from '../../integrations/event-log/log-error.ts';
 import { compareEvents, type LogEvent } from '../../integrations/event-log/log-event.ts';
 import { convertEventLog } from './event-log-journal.ts';

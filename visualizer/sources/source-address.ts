@@ -3,9 +3,9 @@
  * of a live district sets.
  */
 
-import { parseSimulationQuery } from './city-link.ts';
-import type { SimulationSpec } from './city-messages.ts';
-import { SimulationSource } from './city-source.ts';
+import { parseSimulationQuery } from './simulation-link.ts';
+import type { SimulationSpec } from './simulation-messages.ts';
+import { SimulationSource } from './simulation-source.ts';
 import { LiveSource } from './live-source.ts';
 import type { Source } from './source.ts';
 

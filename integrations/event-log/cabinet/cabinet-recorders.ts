@@ -9,7 +9,7 @@ import {
   numbersOf,
   createPlanNumberLookup,
 } from '../../../protocol/district/numbers.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { crashFolder } from '../../../runtime/crash-report.ts';
 import { CLOCK_UPDATED, POWER_RESTORED } from '../event-codes.ts';
 import { cabinetFile } from '../files/cabinet-files.ts';

@@ -2,13 +2,13 @@
 
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { formatReadError } from '../../../runtime/files/system-errors.ts';
 import { openCabinetRecords } from '../files/cabinet-files.ts';
 import type { LogEvent } from '../log-event.ts';
 import { mergeRecords } from '../recording/merge-records.ts';
-import { createLocalTimeConverter } from '../recording/wall-clock.ts';
+import { createLocalTimeConverter } from '../recording/local-time.ts';
 
 interface CabinetLogOptions {
   readonly district: District;

@@ -13,7 +13,7 @@ import {
   checkRequest,
   requestTimeouts,
 } from '../../../runtime/http/local-http.ts';
-import { parseTimestamp } from '../formats/clock-text.ts';
+import { parseTimestamp } from '../formats/timestamp-text.ts';
 import { LATE_MS_MAX } from '../recording/merge-records.ts';
 import { MAXTIME_BEGIN, MAXTIME_END, formatMaxtimeEvents } from '../writing/maxtime-text.ts';
 import type { CabinetLog } from './read-cabinet-log.ts';

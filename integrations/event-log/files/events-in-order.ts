@@ -5,7 +5,7 @@
  * minutes of events are buffered.
  */
 import { compareEvents, type LogEvent } from '../log-event.ts';
-import type { ScannedLog } from './survey.ts';
+import type { ScannedLog } from './log-scan.ts';
 
 const SLICE_MS = 5 * 60_000;
 

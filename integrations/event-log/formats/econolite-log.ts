@@ -5,7 +5,7 @@
  */
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
-import { parseTimestamp } from './clock-text.ts';
+import { parseTimestamp } from './timestamp-text.ts';
 import { decodeLatin1 } from './latin1.ts';
 import type { LogReader } from './log-source.ts';
 

@@ -2,7 +2,7 @@
 
 import { LogError } from '../log-error.ts';
 import { EVENT_NUMBER_MAX, type LogEvent } from '../log-event.ts';
-import { type DateOrder, guessDateOrder } from './clock-text.ts';
+import { type DateOrder, guessDateOrder } from './timestamp-text.ts';
 import type { ColumnSpec } from './csv-reader.ts';
 import { TimestampParser } from './log-clock.ts';
 

@@ -9,7 +9,7 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
 import { createJournalEvents } from '../recording/journal-events.ts';
-import { createLocalTimeConverter } from '../recording/wall-clock.ts';
+import { createLocalTimeConverter } from '../recording/local-time.ts';
 import { decodeText } from './csv-log.ts';
 import type { LogReader, LogSource } from './log-source.ts';
 

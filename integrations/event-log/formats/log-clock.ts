@@ -9,7 +9,7 @@ import {
   parseTimestamp,
   detectDateOrder,
   parseTimeOfDay,
-} from './clock-text.ts';
+} from './timestamp-text.ts';
 
 /**
  * Thrown when a date shows that earlier dates were parsed with the wrong order of day and month.

@@ -1,7 +1,7 @@
 /** The input and output types that all log format readers share. */
 import type { Compressors } from 'hyparquet';
 import type { LogEvent } from '../log-event.ts';
-import type { DateOrder } from './clock-text.ts';
+import type { DateOrder } from './timestamp-text.ts';
 
 /**
  * The bytes of a log. A log is read twice: first to find its time range, then to compute measures.

@@ -5,7 +5,7 @@ import { readDetectors } from '../files/detector-file.ts';
 import { mergeLogs } from '../files/events-in-order.ts';
 import { withReadErrors } from '../files/read-errors.ts';
 import { type EventLogOptions, scanLogs } from '../files/read-event-logs.ts';
-import type { ScannedLog } from '../files/survey.ts';
+import type { ScannedLog } from '../files/log-scan.ts';
 import { MEASURES } from './all-measures.ts';
 import { type AggregationSettings, createEventAggregator } from './count-events.ts';
 import type { Measure, MeasureInfo, MeasureName, Value } from './measure.ts';

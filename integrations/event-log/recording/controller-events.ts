@@ -15,7 +15,7 @@ import { ALARM_OFF, ALARM_ON } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import { createCallEvents } from './call-events.ts';
 import { createDetectorEvents } from './detector-events.ts';
-import { createTerminationEvents } from './green-end-events.ts';
+import { createTerminationEvents } from './termination-events.ts';
 import { createPlanEvents } from './plan-events.ts';
 import { createPreemptionEvents } from './preemption-events.ts';
 

@@ -5,7 +5,7 @@
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import { type DistrictNumbers, createPlanNumberLookup } from '../../../protocol/district/numbers.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { LogEvent } from '../log-event.ts';
 import type { CabinetEvent } from './cabinet-event.ts';

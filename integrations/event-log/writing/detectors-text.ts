@@ -1,7 +1,7 @@
 /** Formats the detectors of an intersection as a CSV file for `greenwave measures --detectors`. */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 
 /** Returns one CSV row for each combination of a lane's loop and a phase that serves the lane. */
 export const formatDetectorsCsv = (district: District, { id, groups }: Intersection): string => {

@@ -7,7 +7,7 @@ import { connectToNats, type NatsOptions } from '../client/connection.ts';
 import { CityReader } from './city-reader.ts';
 import type { CityState, DistrictUpdate } from './city-state.ts';
 import type { CityStream } from './city-stream.ts';
-import type { TimelineEvent } from './happenings.ts';
+import type { TimelineEvent } from './timeline.ts';
 
 /** An entry of the control centre's log. */
 export type CentreLine =

@@ -9,7 +9,7 @@ import type { NatsConnection } from '@nats-io/transport-node';
 import { applyEventToState } from '../../../machines/replicated-state/apply-command.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
 import type {
@@ -19,16 +19,16 @@ import type {
   LampStatus,
 } from '../../../runtime/operator/district-client.ts';
 import type { Keyring } from '../../../transport/keyring.ts';
-import { LIFETIME_MS_MAX, type RemoteCommand, buildSignedText } from '../order-desk.ts';
+import { LIFETIME_MS_MAX, type RemoteCommand, buildSignedText } from '../order-authoriser.ts';
 import {
   type GatewayResponses,
   responseChecks,
   type GatewayQuery,
   type RelayedEvent,
   errorResponseCheck,
-} from '../questions.ts';
+} from '../queries.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
-import { sendRequest, NoResponseError } from './answers.ts';
+import { sendRequest, NoResponseError } from './request-reply.ts';
 import { connectToNats, type NatsOptions } from './connection.ts';
 
 /** Request timeouts. Orders have a longer timeout because the response follows the commit. */

@@ -11,7 +11,7 @@
  * field, and with it the log.
  */
 import { findCorridors } from '../../../machines/coordination/corridors.ts';
-import { applyTimetable } from '../../../machines/coordination/ordered-hours.ts';
+import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import { applyPlanChanges } from '../../../machines/coordination/plan-changes.ts';
 import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';

@@ -9,7 +9,7 @@ import type { NatsConnection } from '@nats-io/transport-node';
 import { type Actor, createActor } from 'xstate';
 import { getDayNames, createLocalTimeConverter } from '../../../actors/bus/clock.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
 import { corridorMachine } from '../corridor/corridor.ts';
 import { corridorCheck } from '../corridor/corridor-messages.ts';

@@ -6,7 +6,7 @@
 import type { NatsConnection, Subscription } from '@nats-io/transport-node';
 import type { GreenwaveNode } from '../../../actors/node.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { BorderForecasts } from '../border-forecasts.ts';
 import { encodeJson } from '../messages.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';

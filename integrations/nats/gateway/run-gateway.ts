@@ -6,14 +6,14 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { type JoinOptions, withObserver } from '../../../runtime/operator/observer.ts';
 import { connectToNats, type NatsOptions } from '../client/connection.ts';
 import { Gateway } from '../gateway.ts';
 import { CorridorMember } from './corridor-member.ts';
 import { forwardLogs, type LogSource } from './log-forwarder.ts';
-import { OperatorService } from './operators-desk.ts';
+import { OperatorService } from './operator-service.ts';
 import { exchangePlatoons } from './platoon-exchange.ts';
 import { StreamEngine } from './stream-engine.ts';
 

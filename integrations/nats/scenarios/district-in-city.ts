@@ -6,8 +6,8 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Violation } from '../../../simulation/checks/invariants.ts';
-import { createSimulation } from '../../../simulation/district/city.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import {
   clockErrorsOf,
   generateSchedule,
@@ -15,8 +15,8 @@ import {
 } from '../../../simulation/scenarios/fault-schedule.ts';
 import { injectFaults } from '../../../simulation/scenarios/faults.ts';
 import { proposeOverrides, proposePlans } from '../../../simulation/scenarios/workload.ts';
-import { DistrictRecorder, type ExpectedEntry } from './city-record.ts';
-import { SimulatedGateway } from './gateway-runs.ts';
+import { DistrictRecorder, type ExpectedEntry } from './district-recorder.ts';
+import { SimulatedGateway } from './simulated-gateway.ts';
 import { SimulatedEngine } from './simulated-engine.ts';
 
 /** Intervals between proposed plans and between operator orders, in virtual time. */

@@ -6,7 +6,7 @@ import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
-import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../../runtime/files/written-district.ts';
+import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../../runtime/files/district-writer.ts';
 
 export interface DistrictFilesOptions {
   /** The path of the city file, for error messages. */

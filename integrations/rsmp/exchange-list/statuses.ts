@@ -3,7 +3,7 @@
  * read their values. The status table in docs/rsmp.md is generated from this file.
  */
 import type { BinarySignal, Controller, Forecast, SignalGroup, TrafficData } from './controller.ts';
-import { encodeSignalGroupStatus } from './group-letters.ts';
+import { encodeSignalGroupStatus } from './signal-group-status.ts';
 import { formatTimeTables, formatWeekTable } from './time-tables.ts';
 import { encodeByNumber, type RawValue, formatTimestamp } from './values.ts';
 import { isInVersionRange, type SxlVersion, type VersionRange } from './versions.ts';

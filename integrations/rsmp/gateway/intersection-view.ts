@@ -15,7 +15,7 @@ import {
   type IntersectionNumbers,
   numbersOf,
 } from '../../../protocol/district/numbers.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ExpectedChange, GroupForecast } from '../../../protocol/signal-forecast.ts';
 import { VERSION } from '../../../runtime/version.ts';
 import type {
@@ -27,7 +27,7 @@ import type {
 } from '../exchange-list/controller.ts';
 import { type DetectorLogic, deriveDetectorLogics } from './detectors.ts';
 import { type Input, deriveInputs } from './inputs.ts';
-import { PositionTracker } from './lamp-position.ts';
+import { PositionTracker } from './position-tracker.ts';
 import { numberOfPlan, toTimePlans } from './time-plans.ts';
 import { getCurrentTables } from './timetables.ts';
 import { TrafficCounts } from './traffic-counts.ts';

@@ -6,7 +6,7 @@ import { realClock } from '../../../actors/bus/clock.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
 import { type JoinOptions, type Observer, withObserver } from '../../../runtime/operator/observer.ts';
 import { SiteRunner, type SiteSettings } from './site-runner.ts';

@@ -2,7 +2,7 @@
 
 import type { ConnectionOptions } from 'node:tls';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { checkWritableFolder } from '../../../runtime/files/system-errors.ts';

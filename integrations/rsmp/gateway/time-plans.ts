@@ -6,7 +6,7 @@ import { planNameOf } from '../../../machines/coordination/plan-selection.ts';
 import { type Days, computePrecedence, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { TimeTableEntry, TimePlan } from '../exchange-list/controller.ts';
 
 /**

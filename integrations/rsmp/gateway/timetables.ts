@@ -4,11 +4,11 @@
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { TimeTableEntry, WeekTables } from '../exchange-list/controller.ts';
 import { buildWeekTables, withTimeTables, withWeekTable } from '../exchange-list/time-tables.ts';
-import type { PlanContext } from './plan-orders.ts';
+import type { PlanContext } from './plan-commands.ts';
 import { buildWeekSchedule } from './time-plans.ts';
 
 export const getCurrentTables = (

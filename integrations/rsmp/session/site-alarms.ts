@@ -4,7 +4,7 @@ import { alarms } from '../exchange-list/alarms.ts';
 import { formatTimestamp } from '../exchange-list/values.ts';
 import { type AlarmChange, alarmMachine } from './alarm.ts';
 import type { Component, RaisedAlarm } from './equipment.ts';
-import type { PersistedAlarm } from './site-memory.ts';
+import type { PersistedAlarm } from './persisted-state.ts';
 
 /**
  * How long an alarm that was restored after a restart stays active without confirmation. The

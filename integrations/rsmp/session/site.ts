@@ -18,13 +18,13 @@ import {
   negotiateCoreVersion,
 } from '../exchange-list/versions.ts';
 import { type MessageOf, parseSupervisorMessage, type SupervisorMessage } from '../messages/messages.ts';
-import { CommandProcessor } from './command-desk.ts';
+import { CommandProcessor } from './command-processor.ts';
 import type { Equipment, SiteNames } from './equipment.ts';
 import { Outbox } from './outbox.ts';
 import { type SessionTiming, sessionMachine } from './session.ts';
 import { type AlarmReport, SiteAlarms } from './site-alarms.ts';
-import type { PersistedSiteState } from './site-memory.ts';
-import { StatusProcessor } from './status-desk.ts';
+import type { PersistedSiteState } from './persisted-state.ts';
+import { StatusProcessor } from './status-processor.ts';
 import type { Update } from './subscriptions.ts';
 
 export interface SiteClock {

@@ -5,10 +5,10 @@ import { basename } from 'node:path';
 import type { Control } from '../../../protocol/district/district.ts';
 import { toSumoTeleportS } from '../drive/drive-options.ts';
 import { asOperatorError } from '../operator-errors.ts';
-import type { BaselineControl } from '../own-programs.ts';
+import type { BaselineControl } from '../baseline-programs.ts';
 import { readScenario } from '../scenario.ts';
 import type { AnyControl, BenchmarkRow } from './means.ts';
-import { runBaselinePrograms } from './own-runs.ts';
+import { runBaselinePrograms } from './baseline-run.ts';
 
 /** The parameters that differ between the runs of a benchmark. */
 export interface BenchmarkRun<C extends AnyControl = Control> {

@@ -2,7 +2,7 @@
  * The results of the runs of a traffic benchmark, and their means per scenario and control mode.
  */
 import type { Control } from '../../../protocol/district/district.ts';
-import type { BaselineControl } from '../own-programs.ts';
+import type { BaselineControl } from '../baseline-programs.ts';
 
 export type AnyControl = Control | BaselineControl;
 

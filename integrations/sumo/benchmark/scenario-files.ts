@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { formatReadError } from '../../../runtime/files/system-errors.ts';
 import { asOperatorError } from '../operator-errors.ts';
-import { generateScenario } from './fresh-towns.ts';
+import { generateScenario } from './random-scenario.ts';
 
 export interface GenerateOptions {
   readonly seed: string;

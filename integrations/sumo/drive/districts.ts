@@ -1,7 +1,7 @@
 /** Runs one simulation for each district of a scenario and keeps them at the same virtual time. */
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
-import { Simulation, type SimulationOptions } from '../../../simulation/district/city.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
+import { Simulation, type SimulationOptions } from '../../../simulation/district/simulation.ts';
 
 export class Districts {
   readonly all: readonly Simulation[];

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
 import { compareEvents, type LogEvent } from '../../event-log/log-event.ts';

@@ -13,7 +13,7 @@ import {
   validateDriveOptions,
 } from './drive-options.ts';
 import type { DriveSetup } from './drive-run.ts';
-import { importScenarioDistrict, validateScenarioDistrict } from './driven-district.ts';
+import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
 import { parseFaults } from './fault-script.ts';
 
 /**

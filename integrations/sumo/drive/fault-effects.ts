@@ -3,7 +3,7 @@
  * periods. They are reported together with the traffic statistics.
  */
 import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Simulation } from '../../../simulation/district/city.ts';
+import type { Simulation } from '../../../simulation/district/simulation.ts';
 
 export interface Leader {
   readonly leader: string;

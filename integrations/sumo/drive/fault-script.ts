@@ -5,9 +5,9 @@
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import type { Simulation } from '../../../simulation/district/city.ts';
+import type { Simulation } from '../../../simulation/district/simulation.ts';
 import { findLeader } from './fault-effects.ts';
 
 /** Delay before a killed node restarts, unless `--kill` specifies an end time. */

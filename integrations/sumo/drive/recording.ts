@@ -4,7 +4,7 @@
  */
 
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ArrivalRecorder } from '../../../simulation/traffic/arrivals-on-green.ts';
 import {
   type LampChange,
@@ -12,7 +12,7 @@ import {
   type TimeRange,
   buildShownStrip,
 } from '../../../simulation/traffic/lamp-strip.ts';
-import type { VehicleObservation } from '../../../simulation/traffic/sighting.ts';
+import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 
 /** The positions of all vehicles at one point in time. */

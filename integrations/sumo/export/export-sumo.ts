@@ -1,7 +1,7 @@
 /**
  * Implements `greenwave export --sumo`: exports a district's signal programs for a SUMO network.
  */
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { unreadableFileError } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { TextFileError } from '../../../runtime/files/text-stream.ts';

@@ -8,7 +8,7 @@ import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { type Light, extractLights, type Signal } from '../import/lights.ts';
 import type { SignalHead } from '../signal-heads.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
-import { createSignalFinder } from './signal-places.ts';
+import { createSignalFinder } from './signal-links.ts';
 
 /** A traffic light of the network, and the intersection that controls it. */
 export interface FittedLight {

@@ -28,7 +28,7 @@ import { groupSignals, computeGroupRelations, type SignalGroup } from './signal-
 import { assignSignalNumbers } from './signal-numbers.ts';
 import { type TimingOverrides, computeGroupTimes } from './signal-times.ts';
 import { buildStages } from './stages.ts';
-import { type ImportedLight, findIntersectionLinks } from './streets.ts';
+import { type ImportedLight, findIntersectionLinks } from './intersection-links.ts';
 import { extractGreens, findChangeTimes, withTimetable } from './timetable.ts';
 
 export interface ImportOptions extends TimingOverrides, DistrictNameOptions {

@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SumoError } from '../error.ts';
 import { streamNetworkText } from '../files.ts';
-import { findSumo } from '../program.ts';
+import { findSumo } from '../executables.ts';
 import { readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
 import { createXmlReader } from '../xml.ts';
 

@@ -7,7 +7,7 @@ import {
   createRoutingTable,
 } from '../../../actors/bus/bus.ts';
 import { concerns } from '../../../machines/node.ts';
-import { TestDistrict } from '../town.ts';
+import { TestDistrict } from '../test-district.ts';
 
 describe('the event queue', () => {
   test('delivers an event to all receivers before any event that was emitted in response', () => {

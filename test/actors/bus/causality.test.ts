@@ -1,7 +1,7 @@
 /** Tests that the journal records the id, cause and payload of each message. */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { TestDistrict } from '../town.ts';
+import { TestDistrict } from '../test-district.ts';
 
 type SentLine = Extract<JournalLine, { kind: 'said' }>;
 type ReceivedLine = Extract<JournalLine, { kind: 'heard' }>;

@@ -15,7 +15,7 @@ import {
 } from 'xstate';
 import { InspectorFeed } from '../../../actors/observability/inspector-feed.ts';
 import { concerns, nodeMachine } from '../../../machines/node.ts';
-import { RecordingViewer, InspectedDistrict, type InspectorMessage, type InspectorMessageOf } from './inspected-town.ts';
+import { RecordingViewer, InspectedDistrict, type InspectorMessage, type InspectorMessageOf } from './inspected-district.ts';
 
 const EFFECTS = ['bus', 'clock', 'storage', 'lamps', 'sensors', 'wire'];
 const ACTORS = ['node', ...EFFECTS, ...Object.keys(concerns)];

@@ -9,7 +9,7 @@ import { createJournal } from '../../../actors/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
 import { type Fact, facts } from '../../../protocol/cluster/event.ts';
 import { type JournalLine, journalSchema, UNJOURNALED_FACTS } from '../../../protocol/journal/journal.ts';
-import { TestDistrict } from '../town.ts';
+import { TestDistrict } from '../test-district.ts';
 
 const line = Compile(journalSchema);
 

@@ -14,7 +14,7 @@ import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../../transport/memory.ts';
 import type { Port } from '../../../transport/transport.ts';
 import { seeded } from '../../transport/seeded-random.ts';
-import { settle } from '../town.ts';
+import { settle } from '../test-district.ts';
 
 export const input = (rest: Partial<NodeInput> = {}): NodeInput => ({
   id: 'n1',

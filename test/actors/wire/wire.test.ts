@@ -6,7 +6,7 @@ import { decode, encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Emitted, type InboundMessage } from '../../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { DATAGRAM_BYTES_MAX, type Port } from '../../../transport/transport.ts';
-import { settle } from '../town.ts';
+import { settle } from '../test-district.ts';
 
 import { announce, beat, injectMessage, createWireInCluster, input, sender, createWire } from './wire-fixture.ts';
 

@@ -12,9 +12,9 @@ import { subjectsOf } from '../../../integrations/nats/subjects.ts';
 import type { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { blocksOf } from '../../docs/blocks.ts';
-import { event, summary } from '../../integrations/nats/centre/told.ts';
+import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
 import { Sandbox, type Process } from '../processes.ts';
-import { createDocumentedServer } from './manual-server.ts';
+import { createDocumentedServer } from './documented-server.ts';
 import { hasNats } from './nats.ts';
 
 const sandbox = new Sandbox();

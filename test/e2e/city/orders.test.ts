@@ -5,7 +5,7 @@
 
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { sendRequest } from '../../../integrations/nats/client/answers.ts';
+import { sendRequest } from '../../../integrations/nats/client/request-reply.ts';
 import { subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.ts';
 import { createKeys, createLimitedKey } from '../../../runtime/keys/key-creation.ts';
 import { crossroads } from '../crossroads.ts';

@@ -8,10 +8,10 @@ import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.t
 import type { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { blocksOf } from '../../docs/blocks.ts';
-import { summary } from '../../integrations/nats/centre/told.ts';
+import { summary } from '../../integrations/nats/centre/district-messages.ts';
 import { Sandbox } from '../processes.ts';
 import { hasOpenssl, createCertificate } from '../rsmp/certificates.ts';
-import { createDocumentedServer } from './manual-server.ts';
+import { createDocumentedServer } from './documented-server.ts';
 import { hasNats } from './nats.ts';
 
 const description = 'NATS TLS tests';

@@ -11,12 +11,12 @@ import {
 } from '../../../integrations/event-log/event-codes.ts';
 import { readDetectors } from '../../../integrations/event-log/files/detector-file.ts';
 import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
-import { scanLog } from '../../../integrations/event-log/files/survey.ts';
+import { scanLog } from '../../../integrations/event-log/files/log-scan.ts';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
 import { arrivalOnGreen } from '../../../integrations/event-log/measures/arrival-on-green.ts';
 import type { Row } from '../../../integrations/event-log/measures/measure.ts';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
-import { buildScenarioDistrict } from '../../../integrations/sumo/drive/driven-district.ts';
+import { buildScenarioDistrict } from '../../../integrations/sumo/drive/scenario-district.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import {
   isInstalled,

@@ -14,7 +14,7 @@ import { promtool, runPromtool } from '../../integrations/prometheus/prometheus-
 import { crossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { Sandbox, discoveryPort, type Process } from '../processes.ts';
-import { httpRequest, metricValue } from './web.ts';
+import { httpRequest, metricValue } from './http-client.ts';
 
 if (!promtool) console.log('skipping metric validation: promtool is not installed');
 

@@ -11,7 +11,7 @@ import { prometheus } from '../../integrations/prometheus/prometheus-tools.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
 import { Sandbox, discoveryPort, type Process } from '../processes.ts';
-import { httpRequest } from './web.ts';
+import { httpRequest } from './http-client.ts';
 
 if (!prometheus) console.log('skipping the Prometheus test: prometheus is not installed');
 

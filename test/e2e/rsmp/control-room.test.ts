@@ -5,7 +5,7 @@
 import { chmodSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { Sandbox, discoveryPort, type Process } from '../processes.ts';

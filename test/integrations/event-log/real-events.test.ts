@@ -8,7 +8,7 @@ import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
-import { scanLog } from '../../../integrations/event-log/files/survey.ts';
+import { scanLog } from '../../../integrations/event-log/files/log-scan.ts';
 import { MEASURES } from '../../../integrations/event-log/measures/all-measures.ts';
 import { createEventAggregator } from '../../../integrations/event-log/measures/count-events.ts';
 import type { Row } from '../../../integrations/event-log/measures/measure.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
-import { scanLog } from '../../../integrations/event-log/files/survey.ts';
+import { scanLog } from '../../../integrations/event-log/files/log-scan.ts';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
 
 export interface ReadLog {

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { BorderForecasts } from '../../../integrations/nats/border-forecasts.ts';
 import { encodeJson } from '../../../integrations/nats/messages.ts';
 import type { Border } from '../../../protocol/district/district.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 
 /**
  * The east district contains x1 and x2. A two-way street connects x1 to y1 in the west district, a

@@ -15,7 +15,7 @@ import { encodeJson, messageChecks, decodeJson } from '../../../integrations/nat
 import { streamsOf, subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { withDefaults } from '../../../protocol/district/whole-district.ts';
+import { withDefaults } from '../../../protocol/district/resolved-district.ts';
 import { crossroads } from '../../e2e/crossroads.ts';
 
 const district = withDefaults(crossroads(3, 5007));

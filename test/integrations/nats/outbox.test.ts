@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { type StorageEngine, Gateway } from '../../../integrations/nats/gateway.ts';
 import type { CityEvent, DistrictMap, Summary } from '../../../integrations/nats/messages.ts';
 import { QUEUED_EVENTS_MAX } from '../../../integrations/nats/outbox.ts';
-import { withDefaults } from '../../../protocol/district/whole-district.ts';
+import { withDefaults } from '../../../protocol/district/resolved-district.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { crossroads } from '../../e2e/crossroads.ts';

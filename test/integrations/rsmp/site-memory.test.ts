@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import {
   type PersistedSiteState,
   persistedSiteStateSchema,
-} from '../../../integrations/rsmp/session/site-memory.ts';
+} from '../../../integrations/rsmp/session/persisted-state.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
-import { SiteHarness, type RsmpMessage } from './played-site.ts';
+import { SiteHarness, type RsmpMessage } from './site-harness.ts';
 
 const component = { kind: 'detector', number: 1 } as const;
 const alarm = { component, code: 'A0302', details: { type: 'loop' }, isAcknowledged: false };

@@ -5,7 +5,7 @@ import { commands } from '../../../integrations/rsmp/exchange-list/commands.ts';
 import { statuses } from '../../../integrations/rsmp/exchange-list/statuses.ts';
 import type { Component } from '../../../integrations/rsmp/session/equipment.ts';
 import { hasOfficialSchemas, officialErrors } from './official-schemas.ts';
-import { SiteHarness, type RsmpMessage } from './played-site.ts';
+import { SiteHarness, type RsmpMessage } from './site-harness.ts';
 import { names } from './sample-equipment.ts';
 
 if (!hasOfficialSchemas) {

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { findSumo } from '../../../integrations/sumo/program.ts';
+import { findSumo } from '../../../integrations/sumo/executables.ts';
 
 /**
  * Generates a scenario with one intersection, `A0`, and returns its configuration file. `routes`

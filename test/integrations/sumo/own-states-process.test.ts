@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { findSumo, hasSumo } from '../../../integrations/sumo/program.ts';
+import { findSumo, hasSumo } from '../../../integrations/sumo/executables.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
-import { compareStates } from './import/shown-states.ts';
+import { compareStates } from './import/state-comparison.ts';
 import { hasScenarios, SCENARIOS, scenarioFile, warnIfScenariosMissing } from './read-fixture.ts';
 
 const canRun = isInstalled && hasSumo('netgenerate', process.env);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { Simulation } from '../../../simulation/district/city.ts';
+import { Simulation } from '../../../simulation/district/simulation.ts';
 import { importText, twoLights } from './read-fixture.ts';
 
 const phases = (list: readonly [number, string, string?][]) =>

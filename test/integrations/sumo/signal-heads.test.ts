@@ -3,7 +3,7 @@
  * is rejected.
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { SumoTrafficLight } from '../../../integrations/sumo/lantern.ts';
+import { SumoTrafficLight } from '../../../integrations/sumo/traffic-light.ts';
 import {
   type ControlledLinksByLight,
   type MatchedLight,
@@ -15,7 +15,7 @@ import type { ControlledLink } from '../../../integrations/sumo/traci/value-type
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { importText, twoLights } from './read-fixture.ts';
-import { hexOf } from './traci/recorded-answers.ts';
+import { hexOf } from './traci/recorded-responses.ts';
 
 let network: SumoNetwork;
 let intersections: readonly Intersection[];

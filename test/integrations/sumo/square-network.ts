@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { findSumo } from '../../../integrations/sumo/program.ts';
+import { findSumo } from '../../../integrations/sumo/executables.ts';
 
 /**
  * Generates a 2 × 2 grid of traffic lights, 250 m apart, with six traffic flows. Returns the

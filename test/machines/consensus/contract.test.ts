@@ -5,10 +5,10 @@
 import { describe, expect, test } from 'vitest';
 import { type ContractInput, contractMachine } from '../../../machines/consensus/contract.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { MachineRunner } from '../play.ts';
+import { MachineRunner } from '../machine-runner.ts';
 import { isPlain, prove, type Row, type Step, runSteps } from '../table.ts';
-import { stateWith, change, first, prepare, ready, second, switching } from './contract-words.ts';
-import { elected, lost } from './log-words.ts';
+import { stateWith, change, first, prepare, ready, second, switching } from './contract-fixtures.ts';
+import { elected, lost } from './replica-fixtures.ts';
 
 type ContractStep = Step<typeof contractMachine>;
 const { retryMs, settleMs } = first;

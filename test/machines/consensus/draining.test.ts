@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, sent } from '../play.ts';
+import { receivedFrom, only, sent } from '../machine-runner.ts';
 import { prove, sends, runStep, runSteps } from '../table.ts';
 import {
   ack,
@@ -25,7 +25,7 @@ import {
   request,
   voter,
   written,
-} from './log-words.ts';
+} from './replica-fixtures.ts';
 
 const { probeTimeoutMs } = lan();
 const stopping = { type: 'node.stopping' as const };

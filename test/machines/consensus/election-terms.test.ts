@@ -27,7 +27,7 @@ import {
   vote,
   voter,
   written,
-} from './election-words.ts';
+} from './election-fixtures.ts';
 
 const FOLLOWER_OF_A: readonly ElectionStep[] = [beat('a', 2, 'a')];
 /**

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { ALL } from '../../../protocol/cluster/event.ts';
-import { receivedFrom } from '../play.ts';
+import { receivedFrom } from '../machine-runner.ts';
 import { isPlain, sends, runStep, runSteps } from '../table.ts';
 import {
   REQUESTING_VOTES,
@@ -32,7 +32,7 @@ import {
   voter,
   voters,
   written,
-} from './election-words.ts';
+} from './election-fixtures.ts';
 
 const drained = (...holders: string[]) => ({ type: 'replica.drained' as const, holders });
 

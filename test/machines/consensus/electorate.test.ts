@@ -9,9 +9,9 @@ import {
 } from '../../../machines/consensus/electorate.ts';
 import type { Command, Member, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, MachineRunner } from '../play.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 import { isPlain, runStep, runSteps } from '../table.ts';
-import { admitting, changing, elected, lost, voter } from './log-words.ts';
+import { admitting, changing, elected, lost, voter } from './replica-fixtures.ts';
 
 const timing = lan();
 const NOW = 100_000;

@@ -16,7 +16,7 @@ import {
   vote,
   voter,
   written,
-} from './election-words.ts';
+} from './election-fixtures.ts';
 
 const three = ['a', 'c', 'd'].map(voter);
 /** Starts node b with a voter set that excludes it. `former` is the voter set before the change. */

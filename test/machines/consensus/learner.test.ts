@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, sent } from '../play.ts';
+import { only, sent } from '../machine-runner.ts';
 import { runStep, runSteps } from '../table.ts';
 import {
   ack,
@@ -24,7 +24,7 @@ import {
   request,
   voter,
   written,
-} from './log-words.ts';
+} from './replica-fixtures.ts';
 
 const others = ['a', 'c', 'd'].map((node) => voter(node));
 const promoted = { term: 1, command: changing([...others, voter('b')]) };

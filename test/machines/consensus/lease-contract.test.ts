@@ -22,7 +22,7 @@ import {
   renewed,
   timing,
   voters,
-} from './lease-words.ts';
+} from './lease-fixtures.ts';
 
 describe('after a change of the cluster configuration, a leader', () => {
   const longer = { ...timing, leaseMs: leaseMs + 200 };

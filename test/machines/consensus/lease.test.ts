@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { leaseMachine } from '../../../machines/consensus/lease.ts';
-import { only, MachineRunner, sent, typesOf } from '../play.ts';
+import { only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
 import { isPlain, prove, type Row, sends, runSteps } from '../table.ts';
 import {
   advanced,
@@ -30,7 +30,7 @@ import {
   voter,
   voters,
   WAKES,
-} from './lease-words.ts';
+} from './lease-fixtures.ts';
 
 const rows = (...table: Row<typeof leaseMachine>[]) => prove(() => startLease(), table);
 

@@ -12,7 +12,7 @@ import {
   replaceAfter,
   termAt,
 } from '../../../machines/consensus/log.ts';
-import { entry } from './log-words.ts';
+import { entry } from './replica-fixtures.ts';
 
 const empty: Log = { offset: 0, offsetTerm: 0, entries: [] };
 /** Entries 11, 12 and 13 with terms 2, 2 and 3, following a snapshot at term 1, index 10. */

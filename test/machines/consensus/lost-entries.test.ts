@@ -17,7 +17,7 @@ import {
   type ReplicaRow,
   replica,
   written,
-} from './log-words.ts';
+} from './replica-fixtures.ts';
 
 const appended = { type: 'replica.appended' };
 const stores = { type: 'storage.write' };

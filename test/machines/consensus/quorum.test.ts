@@ -30,7 +30,7 @@ import {
   voter,
   voters,
   written,
-} from './election-words.ts';
+} from './election-fixtures.ts';
 
 describe('a vote', () => {
   rows(

@@ -6,7 +6,7 @@
 import { describe } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom } from '../play.ts';
+import { receivedFrom } from '../machine-runner.ts';
 import { prove, sends } from '../table.ts';
 import {
   ack,
@@ -27,7 +27,7 @@ import {
   request,
   voters,
   written,
-} from './log-words.ts';
+} from './replica-fixtures.ts';
 
 const timing = lan();
 const { retryMs } = timing;

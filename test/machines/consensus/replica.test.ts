@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, MachineRunner } from '../play.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 import { prove, sends, runStep, runSteps } from '../table.ts';
 import {
   acked,
@@ -20,7 +20,7 @@ import {
   termsOf,
   voters,
   written,
-} from './log-words.ts';
+} from './replica-fixtures.ts';
 
 const timing = lan();
 const appended = (index: number, term: number, matched: number, commit = 0) => ({

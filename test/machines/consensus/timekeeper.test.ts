@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { boundAt } from '../../../machines/consensus/clock-estimate.ts';
 import { timekeeperMachine } from '../../../machines/consensus/timekeeper.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
 
 const timing = lan();
 const INCARNATION = 7;

@@ -11,7 +11,7 @@ import { computePlanOffsets } from '../../../machines/coordination/offsets.ts';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { findOptimum, type GreenWindow, measureBands, type Street, type Widths } from './exhaustive-bandwidth.ts';
 

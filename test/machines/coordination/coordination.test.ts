@@ -9,7 +9,7 @@ import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
-import { only, MachineRunner } from '../play.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 
 const timing = lan();
 

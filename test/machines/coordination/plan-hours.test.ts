@@ -12,7 +12,7 @@ import type { Command, Member, State } from '../../../protocol/cluster/log-comma
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
-import { only, MachineRunner } from '../play.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 /** Converts `HH:MM` to minutes since midnight. */

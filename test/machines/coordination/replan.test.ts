@@ -6,7 +6,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner } from '../play.ts';
+import { receivedFrom, only, MachineRunner } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const timing = lan();

@@ -11,7 +11,7 @@ import {
   buildSequence,
 } from '../../../machines/intersection-model/stage-sequence.ts';
 import { coordinatedGreenMs } from '../../../machines/signal-control/splits.ts';
-import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

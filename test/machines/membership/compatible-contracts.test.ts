@@ -7,8 +7,8 @@ import { type Digests, isCompatible } from '../../../machines/membership/compati
 import type { Message, Only } from '../../../protocol/cluster/event.ts';
 import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import { type Contract, contractDigest, type Timing } from '../../../protocol/district/timing.ts';
-import { first, second, third } from '../consensus/contract-words.ts';
-import { contract, receivedFrom, only, sent } from '../play.ts';
+import { first, second, third } from '../consensus/contract-fixtures.ts';
+import { contract, receivedFrom, only, sent } from '../machine-runner.ts';
 import { announce, memberOf } from './membership-fixtures.ts';
 
 const ofTiming = (timing: Timing): Contract => ({ ...contract(), timing });

@@ -13,7 +13,7 @@ import {
 } from '../../../machines/membership/monitor-ring.ts';
 import { ALL, type Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
 
 const timing = lan();
 const { beatMs, heartbeatTimeoutMs } = timing;

@@ -7,7 +7,7 @@ import { detectorMachine } from '../../../machines/membership/detector.ts';
 import { timeToPhiMs } from '../../../machines/membership/phi-accrual.ts';
 import { ALL, type Emitted, type Message, type Only } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
 
 const timing = lan();
 const { beatMs, heartbeatTimeoutMs, probeTimeoutMs } = timing;

@@ -7,8 +7,8 @@ import { type EnrolmentInput, enrolmentMachine } from '../../../machines/members
 import type { Member } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { crossroad } from '../../e2e/crossroads.ts';
-import { elected } from '../consensus/log-words.ts';
-import { MachineRunner } from '../play.ts';
+import { elected } from '../consensus/replica-fixtures.ts';
+import { MachineRunner } from '../machine-runner.ts';
 import { isPlain, prove, type Row } from '../table.ts';
 
 const timing = lan();

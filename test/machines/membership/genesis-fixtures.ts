@@ -2,8 +2,8 @@
 import { type GenesisInput, genesisMachine } from '../../../machines/membership/genesis.ts';
 import type { Ballot, Proposal } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { voter } from '../consensus/log-words.ts';
-import { receivedFrom, MachineRunner } from '../play.ts';
+import { voter } from '../consensus/replica-fixtures.ts';
+import { receivedFrom, MachineRunner } from '../machine-runner.ts';
 
 export const timing = lan();
 export const input: GenesisInput = {

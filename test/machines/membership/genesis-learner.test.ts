@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type { genesisMachine } from '../../../machines/membership/genesis.ts';
 import { chooseInitialVoters } from '../../../machines/membership/genesis-ballot.ts';
-import { voter } from '../consensus/log-words.ts';
+import { voter } from '../consensus/replica-fixtures.ts';
 import { isPlain, prove, type Row, runStep, runSteps } from '../table.ts';
 import {
   accept,

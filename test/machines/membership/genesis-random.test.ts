@@ -10,7 +10,7 @@ import { genesisMachine } from '../../../machines/membership/genesis.ts';
 import type { Emitted, Message, Write } from '../../../protocol/cluster/event.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { applyWrite, type Disk, recover } from '../../../simulation/model-checker/disk-model.ts';
-import { receivedFrom, MachineRunner } from '../play.ts';
+import { receivedFrom, MachineRunner } from '../machine-runner.ts';
 import { input, settled, sighted } from './genesis-fixtures.ts';
 
 interface Node {

@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import type { genesisMachine } from '../../../machines/membership/genesis.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
-import { voter } from '../consensus/log-words.ts';
-import { only } from '../play.ts';
+import { voter } from '../consensus/replica-fixtures.ts';
+import { only } from '../machine-runner.ts';
 import { prove, type Row, sends, runStep, runSteps } from '../table.ts';
 import {
   ballot,

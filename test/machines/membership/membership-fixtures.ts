@@ -5,7 +5,7 @@ import {
 } from '../../../machines/membership/membership.ts';
 import type { Message, Only } from '../../../protocol/cluster/event.ts';
 import { contractDigest } from '../../../protocol/district/timing.ts';
-import { contract, MachineRunner } from '../play.ts';
+import { contract, MachineRunner } from '../machine-runner.ts';
 
 export const address = (k: number) => ({ host: '10.0.0.1', port: 6000 + k });
 

@@ -12,7 +12,7 @@ import {
   partOf,
 } from '../../../machines/membership/monitor-ring.ts';
 import { ALL, type Message, type Only, VIEW_PARTS } from '../../../protocol/cluster/event.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 type Member = ReturnType<typeof memberOf>;

@@ -10,7 +10,7 @@ import {
   INCARNATION_BUMPS_MAX,
   INCARNATION_STEP_MAX,
 } from '../../../protocol/cluster/incarnation.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 /**

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import type { Contract } from '../../../protocol/district/timing.ts';
-import { contract, receivedFrom, only, MachineRunner, sent, typesOf } from '../play.ts';
+import { contract, receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 const viewOf = (runner: ReturnType<typeof memberOf>) =>

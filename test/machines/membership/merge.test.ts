@@ -5,9 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import { mergeMachine } from '../../../machines/membership/merge.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
-import { createClusterName, ranksAbove, parseClusterRank } from '../../../protocol/cluster/group-name.ts';
+import { createClusterName, ranksAbove, parseClusterRank } from '../../../protocol/cluster/cluster-name.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, MachineRunner } from '../play.ts';
+import { receivedFrom, MachineRunner } from '../machine-runner.ts';
 import { isPlain, prove, type Row, sends, runStep } from '../table.ts';
 
 const timing = lan();

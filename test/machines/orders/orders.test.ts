@@ -9,7 +9,7 @@ import { apply, validateCommand } from '../../../machines/replicated-state/apply
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
-import { MachineRunner } from '../play.ts';
+import { MachineRunner } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const NOON_MS = 1_800_000_000_000;

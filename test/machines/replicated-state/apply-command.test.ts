@@ -13,7 +13,7 @@ import {
   type State,
 } from '../../../protocol/cluster/log-commands.ts';
 import { crossroad } from '../../e2e/crossroads.ts';
-import { admitting, changing, opening, voter, voters } from '../consensus/log-words.ts';
+import { admitting, changing, opening, voter, voters } from '../consensus/replica-fixtures.ts';
 
 const admit = (index: number, rest: Partial<ReturnType<typeof crossroad>> = {}): Command => ({
   kind: 'district.admit',

@@ -17,8 +17,8 @@ import {
   third,
   problemText,
   withdraw,
-} from '../consensus/contract-words.ts';
-import { admitting } from '../consensus/log-words.ts';
+} from '../consensus/contract-fixtures.ts';
+import { admitting } from '../consensus/replica-fixtures.ts';
 
 describe('the cluster configuration', () => {
   test('is not in the replicated state before the first change', () => {

@@ -6,7 +6,7 @@ import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Timescale } from '../../../protocol/cluster/right-of-way.ts';
 import { RIGHT_OF_WAY_KEYS } from '../../../protocol/cluster/timing-change.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
-import { admissions, admit } from './rights-place.ts';
+import { admissions, admit } from './rights-intersection.ts';
 import {
   dismiss,
   enter,
@@ -23,7 +23,7 @@ import {
   spans,
   UP,
   problemText,
-} from './rights-words.ts';
+} from './rights-fixtures.ts';
 
 describe('a node', () => {
   test('registers each new incarnation, and cannot register an older one', () => {

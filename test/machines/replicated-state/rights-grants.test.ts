@@ -4,7 +4,7 @@ import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import { computeClearTimeMs, rightOf } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
-import { admissions } from './rights-place.ts';
+import { admissions } from './rights-intersection.ts';
 import {
   dismiss,
   enter,
@@ -20,7 +20,7 @@ import {
   spans,
   UP,
   problemText,
-} from './rights-words.ts';
+} from './rights-fixtures.ts';
 
 describe('a grant', () => {
   const far = (n: number): Rest => ({

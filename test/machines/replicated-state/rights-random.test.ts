@@ -8,7 +8,7 @@
 import { expect, test } from 'vitest';
 import * as state from '../../../machines/replicated-state/apply-command.ts';
 import * as rights from '../../../machines/replicated-state/right-of-way.ts';
-import { RightsSimulation, STEPS } from './rights-world.ts';
+import { RightsSimulation, STEPS } from './rights-simulation.ts';
 
 /** `RIGHTS_SEEDS=50` runs fifty times as many simulations. */
 const SEED_FACTOR = Number(process.env['RIGHTS_SEEDS'] ?? 1);

@@ -4,8 +4,8 @@ import { demandMachine } from '../../../machines/shared-intersection/demand.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
-import { only, MachineRunner, sent } from '../play.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { only, MachineRunner, sent } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
 import { committed, crossing, timing } from './four-node-intersection.ts';
 

@@ -6,7 +6,7 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval, RightOfWay, Timescale } from '../../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 
 export const timing = lan();
 /**

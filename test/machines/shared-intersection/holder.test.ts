@@ -6,8 +6,8 @@ import { describe, expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import { holderMachine } from '../../../machines/shared-intersection/holder.ts';
 import type { Emitted, ShowLampsRequest } from '../../../protocol/cluster/event.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
-import { only, MachineRunner } from '../play.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
 import {
   replicatedState,

@@ -1,6 +1,6 @@
 /** Tests which preemptions are active at a shared intersection, and which has precedence. */
 import { describe, expect, test } from 'vitest';
-import { firstActiveCall } from '../../../machines/intersection-model/standing-calls.ts';
+import { firstActiveCall } from '../../../machines/intersection-model/active-calls.ts';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import {
   listPreemptionCalls,

@@ -9,7 +9,7 @@ import { computeNextGrant, type GrantRequests } from '../../../machines/shared-i
 import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { only, MachineRunner } from '../play.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 import {
   replicatedState,
   committed,

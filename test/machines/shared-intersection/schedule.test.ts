@@ -4,7 +4,7 @@ import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { only, MachineRunner } from '../play.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
 import { replicatedState, committed, NODES, restored, timescale, timing } from './four-node-intersection.ts';
 

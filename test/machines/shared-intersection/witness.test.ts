@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { witnessMachine } from '../../../machines/shared-intersection/witness.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
-import { MachineRunner, sent } from '../play.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { MachineRunner, sent } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
 import { committed, crossing } from './four-node-intersection.ts';
 

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { only, typesOf } from '../play.ts';
+import { only, typesOf } from '../machine-runner.ts';
 import {
   adopt,
   crossroads,

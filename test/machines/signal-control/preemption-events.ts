@@ -5,7 +5,7 @@
 
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { only } from '../play.ts';
+import { only } from '../machine-runner.ts';
 import { crossroads, greensOf, type ControllerRunner, ready } from './two-stage-intersection.ts';
 
 export const committed = <C>(command: C) =>

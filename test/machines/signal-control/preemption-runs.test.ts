@@ -13,7 +13,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection, pick, type Random } from '../any-intersection.ts';
 import { lampPath } from '../lamp-path.ts';
-import { only } from '../play.ts';
+import { only } from '../machine-runner.ts';
 
 const SEEDS = 60;
 const CALLS = 12;

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { only } from '../play.ts';
+import { only } from '../machine-runner.ts';
 import {
   call,
   clear,

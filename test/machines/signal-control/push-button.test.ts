@@ -1,7 +1,7 @@
 /** Tests pedestrian calls at one intersection, and the status reports that operators receive. */
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { sent } from '../play.ts';
+import { sent } from '../machine-runner.ts';
 import { button, call, inGreenOf, lastShow, pass } from './preemption-events.ts';
 import { adopt, crossroads, greensOf, type ControllerRunner, plan } from './two-stage-intersection.ts';
 

@@ -5,9 +5,9 @@
 import { expect } from 'vitest';
 import { phasesMachine } from '../../../machines/signal-control/phases.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-judge.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Control } from '../../../protocol/district/district.ts';
-import { MachineRunner } from '../play.ts';
+import { MachineRunner } from '../machine-runner.ts';
 import { expecting, junction, type traffic } from './traffic-estimates.ts';
 import { greensOf, timing } from './two-stage-intersection.ts';
 

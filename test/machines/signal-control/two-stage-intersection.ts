@@ -4,7 +4,7 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { MachineRunner } from '../play.ts';
+import { MachineRunner } from '../machine-runner.ts';
 
 export const timing = lan();
 /** Margin that the controller adds to the minimum green, because timers can fire late. */

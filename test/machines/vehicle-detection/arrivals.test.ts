@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import { receivedFrom, only, MachineRunner, sent } from '../play.ts';
+import { receivedFrom, only, MachineRunner, sent } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const car = (vehicle: string, distanceM: number, rest: Partial<VehicleReading> = {}) => ({

@@ -11,7 +11,7 @@ import type {
   Reading,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
-import { only, MachineRunner } from '../play.ts';
+import { only, MachineRunner } from '../machine-runner.ts';
 import { junction } from '../signal-control/traffic-estimates.ts';
 
 const loop = (rest: Partial<LoopReading> = {}): LoopReading => ({

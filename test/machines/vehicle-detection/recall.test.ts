@@ -9,7 +9,7 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Control, Group, Intersection, Stage } from '../../../protocol/district/district.ts';
-import { MachineRunner } from '../play.ts';
+import { MachineRunner } from '../machine-runner.ts';
 import { SensedIntersection, findViolations } from '../signal-control/sensed-intersection.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 import { greensOf } from '../signal-control/two-stage-intersection.ts';

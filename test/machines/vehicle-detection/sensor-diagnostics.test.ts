@@ -13,7 +13,7 @@ import type {
   Sensing,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import { MachineRunner } from '../play.ts';
+import { MachineRunner } from '../machine-runner.ts';
 import { junction } from '../signal-control/traffic-estimates.ts';
 
 const MINUTE = 60;

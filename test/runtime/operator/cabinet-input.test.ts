@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { cabinetSocket, createSocketDirectory } from '../../../cabinet/address.ts';
 import { setCabinetInput } from '../../../runtime/operator/cabinet-input.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 
 test('a driver that disconnects while the caller waits for green is reported immediately', async () => {
   const district = createDistrict(1, { name: `door-${process.pid}` });

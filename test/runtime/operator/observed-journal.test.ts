@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { mergeAlarms, formatAlarm } from '../../../protocol/alarm-rows.ts';
 import { type JournalLine, journalSchema } from '../../../protocol/journal/journal.ts';
 import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { leaderOf, roleOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
-import { TestDistrict } from '../../actors/town.ts';
+import { TestDistrict } from '../../actors/test-district.ts';
 
 const schema = Compile(journalSchema);
 

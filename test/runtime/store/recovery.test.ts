@@ -9,9 +9,9 @@ import { logKey } from '../../../machines/consensus/log.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { openLevelStore } from '../../../runtime/store/level-store.ts';
-import { buildRecoveredStore } from '../../../runtime/store/new-group.ts';
+import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
 import { recoverStore } from '../../../runtime/store/recovery.ts';
-import { voter } from '../../machines/consensus/log-words.ts';
+import { voter } from '../../machines/consensus/replica-fixtures.ts';
 
 let folder: string;
 const data = () => join(folder, 'store');

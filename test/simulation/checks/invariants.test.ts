@@ -8,10 +8,10 @@ import { initialState } from '../../../machines/replicated-state/apply-command.t
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { ObservedNode } from '../../../simulation/checks/group-record.ts';
+import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts';
 import { Invariants, invariants } from '../../../simulation/checks/invariants.ts';
-import { createSimulation } from '../../../simulation/district/city.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import {
   CONVERGENCE_MS_MAX,
   progressOf,

@@ -6,11 +6,11 @@
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
-import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-town.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
-import { LIT_MS } from '../scenarios/shared-cities.ts';
+import { LIT_MS } from '../scenarios/shared-scenarios.ts';
 
 type District = Parameters<typeof createSimulation>[0]['district'];
 

@@ -5,11 +5,11 @@
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createSimulation } from '../../../simulation/district/city.ts';
-import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
-import { LIT_MS } from './shared-cities.ts';
+import { LIT_MS } from './shared-scenarios.ts';
 
 /** Offset of the forged time, which is sent in both directions. */
 const OFF_MS = 3_600_000;

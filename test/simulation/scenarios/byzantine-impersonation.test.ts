@@ -23,7 +23,7 @@ import {
   sendRepeatedly,
   startByzantineSimulation,
   termIn,
-} from './byzantine-city.ts';
+} from './byzantine-simulation.ts';
 
 test('a node rejoins the membership view soon after a forged goodbye in its name', async () => {
   const run = await startByzantineSimulation(21);

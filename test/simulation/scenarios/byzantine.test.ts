@@ -24,7 +24,7 @@ import {
   sendRepeatedly,
   startByzantineSimulation,
   termIn,
-} from './byzantine-city.ts';
+} from './byzantine-simulation.ts';
 
 const FAR = 2 ** 40;
 

@@ -10,16 +10,16 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
-import { type Simulation, type SimulationOptions, createSimulation } from '../../../simulation/district/city.ts';
-import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { type Simulation, type SimulationOptions, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import {
   CONVERGENCE_MS_MAX,
   progressOf,
   findConvergenceProblem,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';
-import { LIT_MS } from './shared-cities.ts';
+import { LIT_MS } from './shared-scenarios.ts';
 
 /**
  * The target timing: shorter heartbeat intervals, a longer lease, and lower values for the

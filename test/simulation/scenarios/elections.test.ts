@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Context as Election } from '../../../machines/consensus/election.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 import {
   highestCommitIndex,
   progressOf,

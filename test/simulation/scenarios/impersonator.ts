@@ -14,7 +14,7 @@ import {
   type MessageType,
 } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
-import type { Simulation } from '../../../simulation/district/city.ts';
+import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 
 /**

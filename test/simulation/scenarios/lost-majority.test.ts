@@ -1,8 +1,8 @@
 /** Tests how an operator recovers a district that has permanently lost a majority of its voters. */
 import { expect, test } from 'vitest';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { buildRecoveredStore } from '../../../runtime/store/new-group.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 import { highestCommitIndex, findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 

@@ -10,7 +10,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { quantile } from '../../../runtime/durations.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;

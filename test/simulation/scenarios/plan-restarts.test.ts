@@ -4,7 +4,7 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { createSimulation } from '../../../simulation/district/city.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 

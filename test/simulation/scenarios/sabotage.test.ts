@@ -5,7 +5,7 @@
  * @module-tag long
  */
 import { afterAll, expect, test } from 'vitest';
-import type * as Cities from '../../../simulation/district/city.ts';
+import type * as Cities from '../../../simulation/district/simulation.ts';
 import type * as Simulate from '../../../simulation/scenarios/run-seed.ts';
 import type * as Loads from '../../../simulation/scenarios/workload.ts';
 import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
@@ -25,7 +25,7 @@ const sabotaged = (sabotage: Sabotage): Copy => {
  * while and then rejoined.
  */
 const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number> => {
-  const { createSimulation: createCity } = (await load('simulation/district/city.ts')) as typeof Cities;
+  const { createSimulation: createCity } = (await load('simulation/district/simulation.ts')) as typeof Cities;
   const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
   const city = createCity({ seed: 7, district: 3 });
   city.start();
@@ -62,7 +62,7 @@ const violatedBySeeds = async ({ load }: Pick<Copy, 'load'>): Promise<string[]> 
 
 test('seeded runs detect an acknowledgement that is sent before the entry is persisted', async () => {
   const tooEarly = {
-    file: 'machines/consensus/backup.ts',
+    file: 'machines/consensus/replica-follower.ts',
     replace: 'index: Math.min(durable, matched) }',
     by: 'index: matched + 0 * durable }',
   };
@@ -77,7 +77,7 @@ test('a voter in a busy loop of election timers is detected quickly', async () =
     by: 'if (place < 0) return line.length + 1;',
   };
   const lose = async ({ load }: Pick<Copy, 'load'>) => {
-    const { createSimulation: createCity } = (await load('simulation/district/city.ts')) as typeof Cities;
+    const { createSimulation: createCity } = (await load('simulation/district/simulation.ts')) as typeof Cities;
     const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
     const city = createCity({ seed: 8, district: 3 });
     city.start();

@@ -1,8 +1,8 @@
 /** Tests the classic cluster scenarios, each against a readable golden journal. */
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import {
   highestCommitIndex,
   progressOf,

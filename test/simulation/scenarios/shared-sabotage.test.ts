@@ -9,9 +9,9 @@
  * @module-tag long
  */
 import { afterAll, expect, test } from 'vitest';
-import type * as Cities from '../../../simulation/district/city.ts';
+import type * as Cities from '../../../simulation/district/simulation.ts';
 import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
-import { callsAndLeaderChanges, lateGreen, separateClusters, skewClocks } from './shared-cities.ts';
+import { callsAndLeaderChanges, lateGreen, separateClusters, skewClocks } from './shared-scenarios.ts';
 
 const copies: Copy[] = [];
 afterAll(() => {
@@ -26,7 +26,7 @@ const sabotaged = (sabotage: Sabotage): Copy => {
 type Run = (cityModule: typeof Cities) => Promise<Cities.Simulation>;
 
 const runScenario = async ({ load }: Pick<Copy, 'load'>, run: Run): Promise<Cities.Simulation> =>
-  run((await load('simulation/district/city.ts')) as typeof Cities);
+  run((await load('simulation/district/simulation.ts')) as typeof Cities);
 
 const apart: Run = async (cityModule) => {
   const { city } = await separateClusters(cityModule);
@@ -111,7 +111,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'a green is lit without a committed right of way',
     callsAndLeaderChanges,
     {
-      file: 'machines/consensus/primary.ts',
+      file: 'machines/consensus/replica-leader.ts',
       replace: 'const index = reached[Math.floor(voters.length / 2)] ?? 0;',
       by: 'const index = reached[0 * voters.length] ?? 0;',
     },

@@ -8,10 +8,10 @@ import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-
 import { type GrantCommand, tailMs } from '../../../machines/shared-intersection/grant.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
-import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
-import { LIT_MS, separateClusters } from './shared-cities.ts';
+import { LIT_MS, separateClusters } from './shared-scenarios.ts';
 
 const MINUTE_MS = 60_000;
 

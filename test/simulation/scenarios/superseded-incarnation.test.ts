@@ -5,12 +5,12 @@
 import { expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
-import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { progressOf, findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
-import { LIT_MS } from './shared-cities.ts';
+import { LIT_MS } from './shared-scenarios.ts';
 
 /** Amount by which the wall clock is set back. */
 const BACK_MS = 600_000;

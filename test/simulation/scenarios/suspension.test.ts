@@ -3,10 +3,10 @@
  * processes detect the suspension when they resume.
  */
 import { expect, test } from 'vitest';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
-import { createSharedDistrict } from '../../../simulation/district/shared-town.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 

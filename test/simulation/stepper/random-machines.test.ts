@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
 import { createRandom } from '../../../simulation/district/random.ts';
-import { type Comparison, compareSteps } from './both-ways.ts';
+import { type Comparison, compareSteps } from './step-comparison.ts';
 import { generateMachine, EVENTS } from './random-machines.ts';
 
 const MACHINES = 150;

@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/city.ts';
+import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 /** Advances virtual time, ignoring the invariant violations that the lost entries cause. */

@@ -2,10 +2,10 @@
 import { fileURLToPath } from 'node:url';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
-import { createSignalGroup, createDistrict } from '../../../simulation/district/town.ts';
+import { createSignalGroup, createDistrict } from '../../../simulation/district/generated-district.ts';
 import { QueueModel } from '../../../simulation/traffic/queue-model.ts';
 import type { StopLineCrossing } from '../../../simulation/traffic/vehicle.ts';
 import { type FixedLamps, fixedLamps } from './fixed-lamps.ts';

@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { CRITICAL_GAP_S, JAM_SPACING_M, type StopLineCrossing, type Vehicle } from '../../../simulation/traffic/vehicle.ts';
 import { createTrafficRun, modelOf, readBundledDistrict, street } from './driven-districts.ts';
 

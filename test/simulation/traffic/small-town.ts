@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { findSumo, hasSumo } from '../../../integrations/sumo/program.ts';
+import { findSumo, hasSumo } from '../../../integrations/sumo/executables.ts';
 
 export const isInstalled = hasSumo('sumo', process.env) && hasSumo('netconvert', process.env);
 

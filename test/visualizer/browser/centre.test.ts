@@ -10,7 +10,7 @@ import { SimulatedCity } from '../../../tools/bench/city/simulated-city.ts';
 import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { hasNats } from '../../e2e/city/nats.ts';
 import { Sandbox } from '../../e2e/processes.ts';
-import { event, summary } from '../../integrations/nats/centre/told.ts';
+import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
 import { open, BrowserFixture } from './chromium.ts';
 
 const DISTRICTS = 7;

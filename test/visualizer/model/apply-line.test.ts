@@ -4,7 +4,7 @@ import { mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { applyLine } from '../../../visualizer/model/apply-line.ts';
 import {
   type DistrictView,

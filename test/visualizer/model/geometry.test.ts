@@ -3,7 +3,7 @@
  * correctly.
  */
 import { expect, test } from 'vitest';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import type { Streets } from '../../../visualizer/model/district-view.ts';
 import { layOutIntersections, toPane } from '../../../visualizer/model/geometry.ts';
 import { createDemoDistrict } from '../../../visualizer/sources/districts.ts';

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { computeApproachMeasures } from '../../../visualizer/model/measures/approach-measures.ts';

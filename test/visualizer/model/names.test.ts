@@ -1,6 +1,6 @@
 /** Tests that the web UI displays the intersection names from the district file. */
 import { expect, test } from 'vitest';
-import { createDistrict } from '../../../simulation/district/town.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createEmptyView, formatIntersection, extractStreets } from '../../../visualizer/model/district-view.ts';
 import { createSnapshot, restoreView } from '../../../visualizer/model/snapshot.ts';
 

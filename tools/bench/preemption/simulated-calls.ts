@@ -3,8 +3,8 @@
  * lamp drivers in virtual time, so the results depend on the seed and not on the host.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { District } from '../../../protocol/district/whole-district.ts';
-import { createSimulation } from '../../../simulation/district/city.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { preemptionBoundMs } from './bound.ts';
 
 /** Time for the cluster to bootstrap and for all signals to leave their start-up red. */

@@ -1,5 +1,5 @@
 /** The `simulation` benchmark: measures simulated seconds per second of CPU time. */
-import { measureSimulationSpeeds } from '../processes/city-speed.ts';
+import { measureSimulationSpeeds } from '../processes/simulation-speed.ts';
 import { type BenchRun, log } from './run.ts';
 
 export const benchSimulation = async ({ revisions, table }: BenchRun): Promise<void> => {

@@ -4,7 +4,7 @@
  */
 import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import { IncrementalReader } from '../further-lines.ts';
+import { IncrementalReader } from '../incremental-reader.ts';
 import type { History } from '../history.ts';
 import type { TrafficView } from '../traffic-view.ts';
 import type { Corridor } from './corridor.ts';

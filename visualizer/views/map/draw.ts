@@ -16,7 +16,7 @@ import {
 } from '../../model/geometry.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import type { PlaybackFrame, Selection } from '../../view-model/view-model.ts';
-import { drawNetworkFaults } from './cuts.ts';
+import { drawNetworkFaults } from './network-faults.ts';
 import { drawLamp, isFlashOn, lampColour } from './lamp-shape.ts';
 import { drawMessages } from './messages.ts';
 import type { MapScene } from './scene.ts';

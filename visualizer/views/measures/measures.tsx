@@ -6,7 +6,7 @@ import { useMemo, useRef, useState } from 'preact/hooks';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { findGreenPeriods, type TimeRange, buildShownStrip } from '../../../simulation/traffic/lamp-strip.ts';
-import { CountSelector } from '../../elements/count-choice.tsx';
+import { CountSelector } from '../../elements/count-selector.tsx';
 import { formatIntersection } from '../../model/district-view.ts';
 import { computeApproachMeasures } from '../../model/measures/approach-measures.ts';
 import { findApproaches } from '../../model/measures/approaches.ts';

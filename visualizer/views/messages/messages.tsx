@@ -10,7 +10,7 @@ import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
 import { MessageDetails, findExchange } from './details.tsx';
 import { MessageFilter } from './filter.tsx';
-import { NodeHeaders } from './node-heads.tsx';
+import { NodeHeaders } from './node-headers.tsx';
 import { type SequenceScene, buildSequenceScene } from './scene.ts';
 import { computeSequenceFrame, Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';

@@ -3,7 +3,7 @@
  * states in recent cycles, the planned states, and the resulting green bands.
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { CountSelector } from '../../elements/count-choice.tsx';
+import { CountSelector } from '../../elements/count-selector.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import { type Corridor, findCorridors } from '../../model/time-space/corridor.ts';
 import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';

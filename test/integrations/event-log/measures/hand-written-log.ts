@@ -3,7 +3,7 @@
  * code and parameter.
  */
 import type { Detector, Purpose } from '../../../../integrations/event-log/detectors.ts';
-import { parseTimestamp } from '../../../../integrations/event-log/formats/clock-text.ts';
+import { parseTimestamp } from '../../../../integrations/event-log/formats/timestamp-text.ts';
 import { compareEvents, type LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { binOf } from '../../../../integrations/event-log/measures/bins.ts';
 import type { Measure, Row } from '../../../../integrations/event-log/measures/measure.ts';

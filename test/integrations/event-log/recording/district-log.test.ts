@@ -14,9 +14,9 @@ import { TICK_MS } from '../../../../integrations/event-log/recording/cabinet-ev
 import { createJournalEvents } from '../../../../integrations/event-log/recording/journal-events.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
-import type { District } from '../../../../protocol/district/whole-district.ts';
+import type { District } from '../../../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../../../../runtime/files/district-file.ts';
-import { createSimulation } from '../../../../simulation/district/city.ts';
+import { createSimulation } from '../../../../simulation/district/simulation.ts';
 import { createRandom } from '../../../../simulation/district/random.ts';
 import { QueueModel } from '../../../../simulation/traffic/queue-model.ts';
 import { QueueSensors } from '../../../../simulation/traffic/queue-sensors.ts';

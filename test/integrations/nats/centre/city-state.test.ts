@@ -5,10 +5,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CityState, DISTRICTS_MAX } from '../../../../integrations/nats/centre/city-state.ts';
-import { TIMELINE_EVENTS_MAX } from '../../../../integrations/nats/centre/happenings.ts';
+import { TIMELINE_EVENTS_MAX } from '../../../../integrations/nats/centre/timeline.ts';
 import { encodeJson, type LogChunk } from '../../../../integrations/nats/messages.ts';
 import { streamsOf, subjectsOf } from '../../../../integrations/nats/subjects.ts';
-import { createDelivery, event, map, NOW_MS, summary, header } from './told.ts';
+import { createDelivery, event, map, NOW_MS, summary, header } from './district-messages.ts';
 
 const MINUTE = 60_000;
 

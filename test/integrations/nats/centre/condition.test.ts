@@ -9,7 +9,7 @@ import {
   describeProblems,
 } from '../../../../integrations/nats/centre/condition.ts';
 import type { Summary } from '../../../../integrations/nats/messages.ts';
-import { NOW_MS, summary } from './told.ts';
+import { NOW_MS, summary } from './district-messages.ts';
 
 const alarm = (kind: string) => ({ node: 'n1', alarm: kind, sinceMs: 0 });
 

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { computeFrame, layOutDistricts } from '../../../../integrations/nats/centre/layout.ts';
 import type { DistrictMap } from '../../../../integrations/nats/messages.ts';
-import { map } from './told.ts';
+import { map } from './district-messages.ts';
 
 const square = (name: string, x: number, y: number) =>
   map(name, [

@@ -5,7 +5,7 @@ import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
 import { readDistrict } from '../../../../runtime/files/district-file.ts';
 import { resolvePackagePath } from '../../../../runtime/files/installation.ts';
-import { createDistrict } from '../../../../simulation/district/town.ts';
+import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 
 const fileOf = (district: unknown): DistrictFile => JSON.parse(JSON.stringify(district));
 

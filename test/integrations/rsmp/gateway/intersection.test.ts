@@ -9,7 +9,7 @@ import {
 } from '../../../../integrations/rsmp/exchange-list/time-tables.ts';
 import { parseBitBlocks } from '../../../../integrations/rsmp/gateway/bit-blocks.ts';
 import { deriveDetectorLogics } from '../../../../integrations/rsmp/gateway/detectors.ts';
-import { PositionTracker } from '../../../../integrations/rsmp/gateway/lamp-position.ts';
+import { PositionTracker } from '../../../../integrations/rsmp/gateway/position-tracker.ts';
 import { PriorityRequests } from '../../../../integrations/rsmp/gateway/priority-requests.ts';
 import { assertUniqueSiteIds, createSiteNames } from '../../../../integrations/rsmp/gateway/site-names.ts';
 import { buildWeekSchedule } from '../../../../integrations/rsmp/gateway/time-plans.ts';

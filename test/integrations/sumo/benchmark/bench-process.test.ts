@@ -5,7 +5,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { temporaryFolder } from '../../../cabinet/quick-district.ts';
 import { Process } from '../../../e2e/processes.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';

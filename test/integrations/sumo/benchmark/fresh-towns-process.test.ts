@@ -6,9 +6,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { generateScenario } from '../../../../integrations/sumo/benchmark/fresh-towns.ts';
-import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
-import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { generateScenario } from '../../../../integrations/sumo/benchmark/random-scenario.ts';
+import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/baseline-run.ts';
+import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 

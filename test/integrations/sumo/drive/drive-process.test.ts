@@ -7,15 +7,15 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
-import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/own-runs.ts';
+import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/baseline-run.ts';
 import { type DriveSetup, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import {
   buildScenarioDistrict,
   importScenarioDistrict,
   validateScenarioDistrict,
-} from '../../../../integrations/sumo/drive/driven-district.ts';
+} from '../../../../integrations/sumo/drive/scenario-district.ts';
 import { parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
-import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../../protocol/district/district.ts';

@@ -9,7 +9,7 @@ import {
   driveScenario,
   OperatorError,
 } from '../../../../integrations/sumo/index.ts';
-import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { ROOT } from '../../../source-text.ts';
 import { makeSquare } from '../square-network.ts';

@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { FaultEffects, findLeader } from '../../../../integrations/sumo/drive/fault-effects.ts';
 import { type FaultOptions, parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
-import { Simulation } from '../../../../simulation/district/city.ts';
-import { createDistrict } from '../../../../simulation/district/town.ts';
+import { Simulation } from '../../../../simulation/district/simulation.ts';
+import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 
 test('every invalid fault is reported with its option and the expected format', () => {
   const options = { kill: ['bob@60', 'n1@soon'], cut: ['n1-n9@60', 'third@900..10', 'n1-n2'] };

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
-import { formatBaselinePrograms } from '../../../../integrations/sumo/own-programs.ts';
+import { formatBaselinePrograms } from '../../../../integrations/sumo/baseline-programs.ts';
 import { formatProgramFile } from '../../../../integrations/sumo/program-file.ts';
 import type { SumoProgram } from '../../../../integrations/sumo/signal-programs.ts';
 import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';

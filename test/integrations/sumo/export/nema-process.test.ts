@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { exportSumo } from '../../../../integrations/sumo/export/export-sumo.ts';
-import { findSumo } from '../../../../integrations/sumo/program.ts';
+import { findSumo } from '../../../../integrations/sumo/executables.ts';
 import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
-import { compareRings } from './filed-rings.ts';
+import { compareRings } from './nema-comparison.ts';
 
 warnIfSumoMissing('actuated programs in SUMO');
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-nema-'));

@@ -10,7 +10,7 @@ import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
 import { readActuatedControllers } from '../../../../integrations/synchro/actuation.ts';
 import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { rawLights } from '../raw-network.ts';
-import { compareRings } from './filed-rings.ts';
+import { compareRings } from './nema-comparison.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 const streets = read('main-street.net.xml');

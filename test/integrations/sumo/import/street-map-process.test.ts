@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { runImport } from '../../../../cli/commands/import.ts';
-import { hasSumo } from '../../../../integrations/sumo/program.ts';
+import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readDistrict } from '../../../../runtime/files/district-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-osm-'));

@@ -4,7 +4,7 @@ import { type PipeListener, TraciClient } from '../../../../integrations/sumo/tr
 import { get, setTrafficLight } from '../../../../integrations/sumo/traci/commands.ts';
 import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
 import { trafficLight } from '../../../../integrations/sumo/traci/variables.ts';
-import { bytesOf, clock, hexOf, recorded } from './recorded-answers.ts';
+import { bytesOf, clock, hexOf, recorded } from './recorded-responses.ts';
 
 /** Creates a client, and returns it with controls for the server end of its pipe. */
 const connect = (answerMsMax?: number) => {

@@ -26,7 +26,7 @@ import {
   nearby,
   type Recorded,
   recorded,
-} from './recorded-answers.ts';
+} from './recorded-responses.ts';
 
 const answersTo = ({ commands, answer }: Recorded) => readAnswers(bytesOf(answer), commands);
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { parseResponses } from '../../../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../../../integrations/sumo/traci/error.ts';
 import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
-import { bytesOf, type Recorded, recorded } from './recorded-answers.ts';
+import { bytesOf, type Recorded, recorded } from './recorded-responses.ts';
 
 /**
  * A fixed seed makes every run use the same inputs. A failure prints the seed and the shrink path.

@@ -1,0 +1,34 @@
+/** Sends status queries and alarm acknowledgements to other nodes. See `status-responder.ts`. */
+import type { GreenwaveNode, SurveyOptions } from './node-types.ts';
+import type { NodeWiring } from './node-wiring.ts';
+
+export const createStatusClient = (
+  wiring: NodeWiring,
+  district: string,
+): Pick<GreenwaveNode, 'survey' | 'acknowledge'> => {
+  /** The reply address. Requests are dropped until the transport is open. */
+  let reply: { host: string; port: number } | undefined;
+  wiring.watch((event) => {
+    if (event.type === 'wire.opened') reply = { host: event.host, port: event.port };
+  });
+
+  return {
+    survey: (forMs: number, optionsOrAlarms?: SurveyOptions | boolean, withForecasts?: boolean) => {
+      if (!reply) return;
+      const { alarms, forecasts } =
+        optionsOrAlarms && typeof optionsOrAlarms === 'object'
+          ? optionsOrAlarms
+          : { alarms: optionsOrAlarms, forecasts: withForecasts };
+      wiring.sendMessage({
+        type: 'phases.ask',
+        reply,
+        forMs,
+        ...(alarms && { alarms: true }),
+        ...(forecasts && { forecast: true }),
+      });
+    },
+    acknowledge: (about, by) => {
+      if (reply) wiring.sendMessage({ type: 'node.acknowledge', district, about, by, reply });
+    },
+  };
+};

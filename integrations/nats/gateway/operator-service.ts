@@ -1,0 +1,244 @@
+/**
+ * Serves the queries of remote operators for one district, and forwards their orders. To the
+ * district, a forwarded order is an ordinary operator command: it is validated, signed with the
+ * gateway's own key and committed through the replicated log.
+ */
+import { randomBytes } from 'node:crypto';
+import type { Msg, NatsConnection, Subscription } from '@nats-io/transport-node';
+import { realClock } from '../../../actors/bus/clock.ts';
+import { TokenBucket } from '../../../actors/wire/rate-limit.ts';
+import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
+import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import { Type } from '../../../protocol/schema.ts';
+import { type SchemaCheck, schemaCheck } from '../../../protocol/schema-check.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import type { Observer } from '../../../runtime/operator/observer.ts';
+import type { Keyring } from '../../../transport/keyring.ts';
+import { sendResponse } from '../client/request-reply.ts';
+import { decodeJson } from '../messages.ts';
+import { EventBuffer } from '../event-buffer.ts';
+import { OrderAuthoriser, type RemoteCommand, type SignedOrder, signedOrderSchema } from '../order-authoriser.ts';
+import { type GatewayResponses, type GatewayQuery, querySchema, tokenSchema } from '../queries.ts';
+import { subjectsOf, toSubjectToken } from '../subjects.ts';
+
+/** Long-poll timeout, and the maximum number of concurrent long polls. */
+const LONG_POLL_TIMEOUT_MS = 1_000;
+const LONG_POLLS_MAX = 200;
+/**
+ * While a client is following the district: the interval between surveys of the nodes, and how long
+ * the nodes report changes after each survey.
+ */
+const SURVEY_INTERVAL_MS = 1_000;
+const SURVEY_DURATION_MS = 5_000;
+/** Time to wait for the nodes to report their status. */
+const NODE_STATUS_WAIT_MS = 500;
+/**
+ * A gateway that cannot accept orders delays its response by this long, so that a gateway that can
+ * accept them responds first.
+ */
+const OBJECTION_DELAY_MS = 500;
+
+/** Rate limit for all clients together. Clients retry requests that were dropped. */
+const REQUEST_RATE = { aSecond: 500, atOnce: 1_000 };
+/** Rate limit for queries with large responses (`state` and `nodes`). */
+const LARGE_QUERY_RATE = { aSecond: 10, atOnce: 30 };
+const ORDER_RATE = { aSecond: 100, atOnce: 500 };
+/** Rate limit for log lines about rejected orders. */
+const LOG_LINE_RATE = { aSecond: 1, atOnce: 10 };
+
+const UNSIGNED_ORDERS_WARNING =
+  'WARNING: anyone who can reach the NATS server can send unsigned orders (--unsigned-orders)';
+
+/** Validates the fields that all queries and orders share, including those of future versions. */
+const envelopeCheck = schemaCheck(
+  Type.Object({ id: tokenSchema, gateway: Type.Optional(tokenSchema) }),
+);
+const checks = { question: schemaCheck(querySchema), order: schemaCheck(signedOrderSchema) };
+
+interface OperatorServiceOptions {
+  readonly district: string;
+  readonly connection: NatsConnection;
+  /** The name of this gateway, unique for each run. */
+  readonly gateway: string;
+  readonly keys: Keyring | undefined;
+  /** True if unsigned orders are accepted when the district has no operator key. */
+  readonly acceptsUnsignedOrders: boolean;
+  readonly log: (text: string) => void;
+}
+
+type Reply = GatewayResponses[keyof GatewayResponses] | { refusal: string; isBusy?: true };
+
+const INVALID_REQUEST: Reply = {
+  refusal:
+    'the gateway cannot parse the request: either it runs a different version, ' +
+    'or the command is invalid',
+};
+const BUSY: Reply = { refusal: 'the gateway is overloaded', isBusy: true };
+
+export class OperatorService {
+  readonly #options: OperatorServiceOptions;
+  readonly #authoriser: OrderAuthoriser;
+  readonly #events = new EventBuffer();
+  readonly #waiting = new Set<() => void>();
+  readonly #subscriptions: Subscription[] = [];
+  readonly #requestLimiter = new TokenBucket(REQUEST_RATE, realClock.now());
+  readonly #largeQueryLimiter = new TokenBucket(LARGE_QUERY_RATE, realClock.now());
+  readonly #orderLimiter = new TokenBucket(ORDER_RATE, realClock.now());
+  readonly #logLimiter = new TokenBucket(LOG_LINE_RATE, realClock.now());
+  #lastSurveyAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: OperatorServiceOptions) {
+    this.#options = options;
+    const { district, keys, acceptsUnsignedOrders } = options;
+    const nonce = () => randomBytes(16).toString('base64url');
+    this.#authoriser = new OrderAuthoriser({ district, keys, acceptsUnsignedOrders, nonce });
+  }
+
+  /** Receives every event on the observer's bus, starting before the district is discovered. */
+  record = (event: { readonly type: string }): void => {
+    if (!this.#events.record(event as BusEvent)) return;
+    for (const wake of this.#waiting) wake();
+  };
+
+  /** Starts serving requests. Called once the district has been discovered. */
+  open(observer: Observer): void {
+    const { district, acceptsUnsignedOrders, log } = this.#options;
+    const { ask, order } = subjectsOf(toSubjectToken(district));
+    this.#serve(ask, checks.question, (query) => this.#handleQuery(query, observer));
+    this.#serve(order, checks.order, (signed) => this.#handleOrder(signed, observer));
+    log(
+      this.#authoriser.findObjection(true) ?? (acceptsUnsignedOrders ? UNSIGNED_ORDERS_WARNING : 'accepting orders from the control centre'),
+    );
+  }
+
+  close(): void {
+    for (const subscription of this.#subscriptions) subscription.unsubscribe();
+  }
+
+  /** Subscribes to a subject and responds to every request that is addressed to this gateway. */
+  #serve<T>(subject: string, check: SchemaCheck<T>, reply: (content: T) => Promise<Reply>): void {
+    const { connection, log, gateway, keys } = this.#options;
+    const handleRequest = async (message: Msg) => {
+      const envelope = decodeJson(message.data, envelopeCheck);
+      if (!envelope || (envelope.gateway ?? gateway) !== gateway) return;
+      const content = decodeJson(message.data, check);
+      await sendResponse(message, content ? await reply(content) : INVALID_REQUEST, { id: envelope.id, keys });
+    };
+    const callback = (error: Error | null, message: Msg) => {
+      if (error) log(`cannot receive requests from the control centre: ${error.message}`);
+      else if (this.#requestLimiter.take(realClock.now())) {
+        handleRequest(message).catch((thrown: Error) =>
+          log(`failed to send a response: ${thrown.message}`),
+        );
+      }
+    };
+    this.#subscriptions.push(connection.subscribe(subject, { callback }));
+  }
+
+  async #handleQuery({ about, after = 0, orders }: GatewayQuery, observer: Observer): Promise<Reply> {
+    const isLarge = about === 'state' || about === 'nodes';
+    if (isLarge && !this.#largeQueryLimiter.take(realClock.now())) return BUSY;
+    const leader = observer.leader();
+    const leaderField = leader === null ? {} : { leader };
+    switch (about) {
+      case 'gateway': {
+        const objection = orders && this.#authoriser.findObjection(orders === 'signed');
+        if (objection !== undefined) await sleep(OBJECTION_DELAY_MS);
+        const { gateway } = this.#options;
+        return { gateway, ...(objection !== undefined && { objection }) };
+      }
+      case 'state': {
+        const latest = this.#events.latestMessages(['phases.tell', 'node.alarms'], realClock.now());
+        // These statuses predate the client's commands, so mark them as query results, not as
+        // changes.
+        const events = latest.map((event) =>
+          event.type === 'phases.tell' ? { ...event, moment: 'asked' as const } : event,
+        );
+        return { state: observer.state(), ...leaderField, last: this.#events.last, events };
+      }
+      case 'news': {
+        this.#renewSurvey(observer);
+        if (this.#events.last === after && !(await this.#waitForEvent())) return BUSY;
+        const batch = this.#events.after(after, realClock.now());
+        return { ...leaderField, ...(batch ?? { last: this.#events.last, events: [], isLost: true }) };
+      }
+      case 'nodes': {
+        observer.node.survey(SURVEY_DURATION_MS, { alarms: true, forecasts: true });
+        await sleep(NODE_STATUS_WAIT_MS);
+        const kinds = [
+          'membership.announce',
+          'detector.beat',
+          'node.alarms',
+          'node.forecast',
+        ] as const;
+        return { messages: this.#events.latestMessages(kinds, realClock.now()) };
+      }
+      case 'number': {
+        const nonce = this.#authoriser.issueNonce(realClock.now());
+        return nonce === undefined ? BUSY : { number: nonce };
+      }
+    }
+  }
+
+  async #handleOrder(order: SignedOrder, observer: Observer): Promise<Reply> {
+    const { log } = this.#options;
+    const nowMs = realClock.now();
+    const refusal = this.#authoriser.checkOrder(order, { nowMs, state: observer.state() });
+    if (refusal !== undefined) {
+      if (this.#logLimiter.take(nowMs)) log(`rejected an order from the control centre: ${refusal}`);
+      return { refusal };
+    }
+    if (!this.#orderLimiter.take(nowMs)) return BUSY;
+    log(`order from the control centre: ${describeOrder(order.command)}`);
+    try {
+      return await executeOrder(order.command, observer);
+    } catch (error) {
+      if (error instanceof OperatorError) return { refusal: error.message };
+      throw error;
+    }
+  }
+
+  /**
+   * Renews the survey that makes the nodes report their lamp status while a client is following.
+   */
+  #renewSurvey(observer: Observer): void {
+    const nowMs = realClock.now();
+    if (nowMs - this.#lastSurveyAtMs < SURVEY_INTERVAL_MS) return;
+    this.#lastSurveyAtMs = nowMs;
+    observer.survey(SURVEY_DURATION_MS);
+  }
+
+  /**
+   * Waits for the next event or the long-poll timeout. Resolves to false if too many requests are
+   * already waiting.
+   */
+  async #waitForEvent(): Promise<boolean> {
+    if (this.#waiting.size >= LONG_POLLS_MAX) return false;
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(() => wake(), LONG_POLL_TIMEOUT_MS);
+      const wake = () => {
+        clearTimeout(timer);
+        this.#waiting.delete(wake);
+        resolve();
+      };
+      this.#waiting.add(wake);
+    });
+    return true;
+  }
+}
+
+const executeOrder = async (command: RemoteCommand, observer: Observer): Promise<Reply> => {
+  if (command.kind !== 'alarm.acknowledge') {
+    const { index, term } = await observer.commit(command);
+    return { index, term };
+  }
+  observer.acknowledge(command.about, command.by);
+  return {};
+};
+
+const describeOrder = (command: RemoteCommand): string =>
+  command.kind === 'alarm.acknowledge'
+    ? `${command.by} acknowledges ${command.about}`
+    : formatLogCommand(command);
+
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));

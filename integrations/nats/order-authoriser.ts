@@ -1,0 +1,189 @@
+/**
+ * Authorises the orders that a district receives from the control centre.
+ *
+ * An attacker who controls an intermediate NATS server can record, delay and replay an order. The
+ * gateway therefore issues a nonce for each order (`number` on the wire), and the operator signs
+ * the nonce together with the command, the district name and a lifetime. A nonce is valid only
+ * once. The lifetime starts when the nonce is issued and is measured on the gateway's monotonic
+ * clock, so wall-clock time is irrelevant.
+ */
+import {
+  type Command,
+  commandSchema,
+  isOperatorCommand,
+  nameSchema,
+  type State,
+} from '../../protocol/cluster/log-commands.ts';
+import {
+  findLimitViolation,
+  findAcknowledgeViolation,
+  type OperatorLimits,
+} from '../../protocol/cluster/operator-limits.ts';
+import { canonicalJson } from '../../protocol/digest.ts';
+import { type Static, Type } from '../../protocol/schema.ts';
+import { tokenSchema } from './queries.ts';
+
+/** Maximum lifetime of an order. */
+export const LIFETIME_MS_MAX = 30_000;
+/** Maximum number of outstanding nonces. */
+const NONCES_MAX = 10_000;
+
+const acknowledgementSchema = Type.Object({
+  kind: Type.Literal('alarm.acknowledge'),
+  about: Type.String({ maxLength: 200 }),
+  by: nameSchema,
+});
+export type RemoteCommand = Command | Static<typeof acknowledgementSchema>;
+
+export const signedOrderSchema = Type.Object({
+  id: tokenSchema,
+  gateway: tokenSchema,
+  number: tokenSchema,
+  district: nameSchema,
+  lifetimeMs: Type.Integer({ minimum: 1, maximum: LIFETIME_MS_MAX }),
+  command: Type.Unsafe<RemoteCommand>(Type.Union([commandSchema, acknowledgementSchema])),
+  proof: Type.Optional(Type.String({ maxLength: 100 })),
+  /** The grant that specifies the signing key's permissions, if it is a limited key. */
+  grant: Type.Optional(Type.String({ maxLength: 10_000 })),
+});
+export type SignedOrder = Static<typeof signedOrderSchema>;
+
+/**
+ * Builds the text that an operator signs. The prefix `city.order` separates it from all other
+ * signed operator messages.
+ */
+export const buildSignedText = ({
+  number,
+  district,
+  lifetimeMs,
+  command,
+}: Pick<SignedOrder, 'number' | 'district' | 'lifetimeMs' | 'command'>): string =>
+  `city.order ${canonicalJson({ number, district, lifetimeMs, command })}`;
+
+/** The district's keys, as held by the gateway. */
+export interface GatewayKeys {
+  readonly hasOperators: boolean;
+  /** True if nodes accept orders that this gateway signs. */
+  readonly isOperator: boolean;
+  /** The permissions of the gateway's own key, if it is a limited key. */
+  readonly limits?: OperatorLimits | undefined;
+  /**
+   * Verifies a signature and returns the signer's permissions. Returns undefined if no operator
+   * signed the text.
+   */
+  signerOf(
+    text: string,
+    proof: string,
+    grant?: string,
+  ): { readonly limits?: OperatorLimits } | undefined;
+}
+
+interface OrderAuthoriserOptions {
+  readonly district: string;
+  readonly keys: GatewayKeys | undefined;
+  /** True if unsigned orders are accepted when the district has no operator key. */
+  readonly acceptsUnsignedOrders: boolean;
+  /** Generates an unpredictable random string. */
+  readonly nonce: () => string;
+}
+
+interface IssuedNonce {
+  readonly atMs: number;
+  isUsed: boolean;
+}
+
+export class OrderAuthoriser {
+  readonly #options: OrderAuthoriserOptions;
+  /** Outstanding nonces, oldest first. */
+  readonly #nonces = new Map<string, IssuedNonce>();
+
+  constructor(options: OrderAuthoriserOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Returns the reason why this gateway rejects all signed or all unsigned orders, or undefined if
+   * it accepts them.
+   */
+  findObjection(isSigned: boolean): string | undefined {
+    const { keys, acceptsUnsignedOrders, district } = this.#options;
+    if (!keys?.hasOperators) {
+      if (acceptsUnsignedOrders) return undefined;
+      return (
+        `${district} has no operator key, so its gateway is read-only. Create keys for the district ` +
+        '(greenwave key), or start greenwave city with --unsigned-orders to accept orders from anyone'
+      );
+    }
+    if (!keys.isOperator) {
+      return (
+        `the gateway of ${district} is read-only because it has no key to sign orders: create one ` +
+        'with greenwave key limit, and pass it to greenwave city with --key-file'
+      );
+    }
+    if (isSigned) return undefined;
+    return `${district} accepts only signed orders: specify an operator key with --key-file`;
+  }
+
+  /** Issues a nonce for one order. Returns undefined if too many nonces are outstanding. */
+  issueNonce(nowMs: number): string | undefined {
+    for (const [nonce, { atMs }] of this.#nonces) {
+      if (nowMs - atMs <= LIFETIME_MS_MAX) break;
+      this.#nonces.delete(nonce);
+    }
+    if (this.#nonces.size >= NONCES_MAX) return undefined;
+    const nonce = this.#options.nonce();
+    this.#nonces.set(nonce, { atMs: nowMs, isUsed: false });
+    return nonce;
+  }
+
+  /**
+   * Returns the reason for rejecting an order, or undefined if it is authorised. An order with a
+   * valid signature consumes its nonce.
+   */
+  checkOrder(order: SignedOrder, { nowMs, state }: { nowMs: number; state: State }) {
+    const { district, keys } = this.#options;
+    const { number: nonce, lifetimeMs, command, proof, grant } = order;
+    const objection = this.findObjection(proof !== undefined);
+    if (objection !== undefined) return objection;
+    if (order.district !== district)
+      return `the order is addressed to ${order.district}, but this district is ${district}`;
+    const signer = keys?.hasOperators
+      ? keys.signerOf(buildSignedText(order), proof ?? '', grant)
+      : { limits: undefined };
+    if (!signer) return `the order has no valid signature from an operator of ${district}`;
+    const issued = this.#nonces.get(nonce);
+    if (!issued) {
+      return 'unknown nonce: it has expired, or this gateway did not issue it';
+    }
+    if (issued.isUsed) return 'replayed order: its nonce has already been used';
+    issued.isUsed = true;
+    const ageMs = nowMs - issued.atMs;
+    if (ageMs > lifetimeMs) {
+      return `the order expired: it arrived after ${formatSeconds(ageMs)}, but its lifetime was ${formatSeconds(lifetimeMs)}`;
+    }
+    if (!isAllowedRemotely(command)) return `${command.kind} is not an operator command`;
+    const violation = signer.limits && checkKeyLimits(signer.limits, command, state);
+    if (violation !== undefined) return violation;
+    // Also check the gateway's own key: the nodes would reject a command that it does not permit.
+    const gatewayViolation = keys?.limits && checkKeyLimits(keys.limits, command, state);
+    return gatewayViolation && `the key of the gateway of ${district} does not permit this command: ${gatewayViolation}`;
+  }
+}
+
+const formatSeconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
+
+/** True for commands that operators may send. Only nodes may propose the other log commands. */
+const isAllowedRemotely = (command: RemoteCommand): boolean =>
+  command.kind === 'alarm.acknowledge' || command.kind === 'preempt.clear' || isOperatorCommand(command);
+
+const checkKeyLimits = (
+  limits: OperatorLimits,
+  command: RemoteCommand,
+  { preemptions = [] }: State,
+): string | undefined => {
+  if (command.kind === 'alarm.acknowledge') return findAcknowledgeViolation(limits);
+  if (command.kind !== 'preempt.clear') return findLimitViolation(limits, command);
+  // A key that may call a preemption at an intersection may also clear it.
+  const call = preemptions.find(({ id }) => id === command.id);
+  return call && findLimitViolation(limits, { ...call, kind: 'preempt.call' });
+};

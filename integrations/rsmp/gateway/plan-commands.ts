@@ -1,0 +1,80 @@
+/**
+ * Builds the log commands for a supervisor's time plan requests: activating a plan from the
+ * district file, changing the timings of the active plan, and returning plan selection to the
+ * leader.
+ */
+import { applyPlanChanges, type PlanChanges } from '../../../machines/coordination/plan-changes.ts';
+import { isAutomaticPlan, markPlanReleased } from '../../../machines/coordination/plan-selection.ts';
+import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
+import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { numberOfPlan } from './time-plans.ts';
+
+export interface PlanContext {
+  readonly district: District;
+  readonly numbers: DistrictNumbers;
+  readonly state: State;
+}
+
+const adopt = (plan: Plan): Command => ({ kind: 'plan.adopt', plan });
+
+/**
+ * Returns the command that activates the plan with this number, or undefined if that plan is
+ * already forced.
+ */
+export const buildActivatePlanCommand = (
+  number: number,
+  { district, numbers, state }: PlanContext,
+): Command | undefined => {
+  const configuredPlan = district.plans.find(({ id }) => numbers.plans.get(id) === number);
+  if (!configuredPlan) {
+    const availableNumbers = district.plans.flatMap(({ id }) => numbers.plans.get(id) ?? []);
+    throw new OperatorError(
+      `Unknown time plan ${number}; available plans: ${availableNumbers.join(',') || 'none'}`,
+    );
+  }
+  const { hours: _, ...plan } = configuredPlan;
+  return state.plan?.id === plan.id ? undefined : adopt(plan);
+};
+
+/**
+ * Returns the command that hands plan selection back to the leader, or undefined if no plan is
+ * forced.
+ */
+export const buildReleasePlanCommand = ({ state: { plan } }: PlanContext): Command | undefined =>
+  plan && !isAutomaticPlan(plan) ? adopt(markPlanReleased(plan)) : undefined;
+
+interface PlanChangeRequest extends PlanContext {
+  /**
+   * Computes the timing changes. `configuredPlan` is the plan in the district file from which the
+   * active plan was derived.
+   */
+  readonly changes: (activePlan: Plan, configuredPlan: Plan | undefined) => Partial<PlanChanges>;
+}
+
+/**
+ * Returns the command that changes the timings of the active plan. Returns undefined for plan 0,
+ * which means no plan in the SXL.
+ */
+export const buildChangePlanCommand = (number: number, change: PlanChangeRequest): Command | undefined => {
+  if (number === 0) return undefined;
+  const { district, numbers, state, changes } = change;
+  const { plan } = state;
+  if (!plan) throw new OperatorError('No time plan is active yet');
+  const activeNumber = numberOfPlan(numbers, plan);
+  if (number !== activeNumber) {
+    throw new OperatorError(
+      `Time plan ${number} is not active (the active plan is ${activeNumber}); activate it first`,
+    );
+  }
+  const configuredPlan = district.plans.find(({ id }) => numbers.plans.get(id) === activeNumber);
+  const intersections = intersectionsOf(state);
+  const changed = applyPlanChanges(plan, { offsets: [], splits: [], ...changes(plan, configuredPlan) }, intersections);
+  const [problem] = checkPlan(changed, intersections);
+  if (problem) throw new OperatorError(`Invalid time plan: ${problem.message}`);
+  return adopt(changed);
+};

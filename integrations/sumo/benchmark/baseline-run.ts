@@ -1,0 +1,55 @@
+/**
+ * Runs a scenario with SUMO's own signal programs and no Greenwave nodes, as a benchmark baseline.
+ */
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { SumoError } from '../error.ts';
+import { type BaselineTiming, formatBaselinePrograms } from '../baseline-programs.ts';
+import { findSumo } from '../executables.ts';
+import { Results } from '../results.ts';
+import type { SumoScenario } from '../scenario.ts';
+
+export interface BaselineOptions extends BaselineTiming {
+  readonly seed: number;
+  readonly teleportS: number;
+}
+
+/** Runs a baseline and removes its temporary files. Rejects with `SumoError` if SUMO fails. */
+export const runBaselinePrograms = async (scenario: SumoScenario, options: BaselineOptions) => {
+  const folder = await mkdtemp(join(tmpdir(), 'greenwave-own-'));
+  const programs = join(folder, 'programs.add.xml');
+  const { beginS, endS, file, additional } = scenario;
+  try {
+    const results = await Results.in(folder, scenario);
+    await writeFile(programs, formatBaselinePrograms(scenario.roads, options));
+    await promisify(execFile)(findSumo('sumo', process.env), [
+      '-c',
+      file,
+      '--additional-files',
+      [...additional, programs].join(','),
+      '--begin',
+      `${beginS}`,
+      ...(endS === undefined ? [] : ['--end', `${endS}`]),
+      '--seed',
+      `${options.seed}`,
+      '--time-to-teleport',
+      `${options.teleportS}`,
+      '--no-step-log',
+      'true',
+      '--no-warnings',
+      'true',
+      '--xml-validation',
+      'never',
+      ...results.args,
+    ]);
+    return await results.read();
+  } catch (error) {
+    const { stderr } = error as { stderr?: string };
+    throw stderr === undefined ? error : new SumoError(`SUMO failed on ${file}:\n${stderr.trim()}`);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+};

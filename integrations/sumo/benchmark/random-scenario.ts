@@ -1,0 +1,190 @@
+/**
+ * Generates held-out benchmark scenarios, which no controller was tuned for: random networks from
+ * SUMO's `netgenerate`, with enough demand to congest their fixed-time programs. The same seed
+ * generates the same scenarios on every host with the same SUMO version.
+ */
+import { execFile } from 'node:child_process';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { type Random, createRandom } from '../../../simulation/district/random.ts';
+import { SumoError } from '../error.ts';
+import { findSumo } from '../executables.ts';
+import { readScenario, type SumoScenario } from '../scenario.ts';
+import { runBaselinePrograms } from './baseline-run.ts';
+
+/** Length of the departure period. The time left until `END_S` lets running vehicles arrive. */
+const DEPARTURE_PERIOD_S = 1200;
+const END_S = 1800;
+/** Range of the target mean delay. Demand grows until the fixed-time programs reach the target. */
+const TARGET_DELAY_S = { least: 90, most: 240 };
+const GROWTH_FACTOR = 1.3;
+const GROWTH_STEPS_MAX = 20;
+/**
+ * Maximum number of teleports. More indicate gridlock, in which signal control has little effect.
+ */
+const TELEPORTS_MAX = 2;
+/** Minimum number of traffic lights in a generated network. */
+const LIGHTS_MIN = 4;
+/** Weight of fringe edges as trip origins and destinations, relative to inner edges. */
+const FRINGE_FACTOR = 10;
+const OD_PAIR_COUNT = 40;
+/** Maximum number of attempts to generate a network, and to sample each origin-destination pair. */
+const ATTEMPTS_MAX = 100;
+
+/** Generates the scenario `name` in a directory and returns its path. Rejects with `SumoError`. */
+export const generateScenario = async (folder: string, seed: string, name: string): Promise<string> => {
+  const rng = createRandom(0, `${seed} ${name}`);
+  const path = (extension: string) => join(folder, `${name}.${extension}`);
+  await mkdir(folder, { recursive: true });
+  await writeFile(path('rou.xml'), '<routes/>\n');
+  await writeFile(path('sumocfg'), formatConfiguration(name));
+  const { scenario, lights, ways } = await generateSignalisedNetwork(path, rng);
+  const targetDelayS = rng.between(TARGET_DELAY_S.least, TARGET_DELAY_S.most);
+  const departureFractions = Array.from({ length: 10_000 }, () => rng.next());
+  let vehicles = Math.round(100 * Math.sqrt(lights));
+  let previousTraffic = '';
+  for (let growth = 0; growth < GROWTH_STEPS_MAX; growth += 1) {
+    const traffic = formatTrips(ways, departureFractions.slice(0, vehicles));
+    await writeFile(path('rou.xml'), traffic);
+    const baseline = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
+    const { meanDelayS, teleports } = await runBaselinePrograms(scenario, baseline);
+    if (teleports > TELEPORTS_MAX && previousTraffic !== '') await writeFile(path('rou.xml'), previousTraffic);
+    if (teleports > TELEPORTS_MAX || meanDelayS >= targetDelayS) break;
+    previousTraffic = traffic;
+    vehicles = Math.round(vehicles * GROWTH_FACTOR);
+  }
+  return path('sumocfg');
+};
+
+const generateSignalisedNetwork = async (path: (extension: string) => string, rng: Random) => {
+  for (let k = 0; k < ATTEMPTS_MAX; k += 1) {
+    await runNetgenerate(path('net.xml'), rng);
+    const scenario = await readScenario(path('sumocfg'));
+    const lights = new Set(scenario.roads.programs.map(({ light }) => light)).size;
+    const ways = lights < LIGHTS_MIN ? [] : sampleOdPairs(scenario, rng);
+    if (ways.length === OD_PAIR_COUNT) return { scenario, lights, ways };
+  }
+  throw new SumoError(
+    `netgenerate produced no usable network with at least ${LIGHTS_MIN} traffic lights ` +
+      `in ${ATTEMPTS_MAX} attempts`,
+  );
+};
+
+const formatConfiguration = (name: string): string => `<configuration>
+  <net-file value="${name}.net.xml"/>
+  <route-files value="${name}.rou.xml"/>
+  <begin value="0"/>
+  <end value="${END_S}"/>
+</configuration>
+`;
+
+const runNetgenerate = async (file: string, rng: Random): Promise<void> => {
+  const lengthM = Math.round(rng.between(120, 300));
+  const shape = rng.chance(0.5)
+    ? [
+        '--grid',
+        '--grid.length',
+        `${lengthM}`,
+        '--grid.attach-length',
+        '250',
+        '--grid.x-number',
+        `${2 + rng.below(3)}`,
+        '--grid.y-number',
+        `${2 + rng.below(2)}`,
+        '--default-junction-type',
+        'traffic_light',
+      ]
+    : [
+        '--rand',
+        '--rand.iterations',
+        `${12 + rng.below(15)}`,
+        '--rand.min-angle',
+        '50',
+        '--rand.min-distance',
+        `${lengthM}`,
+        '--rand.max-distance',
+        `${lengthM + 150}`,
+        '--tls.guess',
+        '--tls.guess.threshold',
+        '50',
+      ];
+  const options = [
+    '--default.lanenumber',
+    `${1 + rng.below(3)}`,
+    '--default.speed',
+    '13.9',
+    ...(rng.chance(0.4) ? ['--random-lanenumber'] : []),
+    ...(rng.chance(0.5) ? ['--turn-lanes', '1', '--turn-lanes.length', '50'] : []),
+    ...(rng.chance(0.3) ? ['--sidewalks.guess', '--crossings.guess'] : []),
+    '--tls.layout',
+    rng.pick(['opposites', 'incoming']),
+    '--tls.cycle.time',
+    `${rng.pick([60, 90, 120])}`,
+    '--no-turnarounds',
+    '--seed',
+    `${rng.below(1e6)}`,
+    '--xml-validation',
+    'never',
+  ];
+  const program = findSumo('netgenerate', process.env);
+  try {
+    await promisify(execFile)(program, [...shape, ...options, '--output-file', file]);
+  } catch (error) {
+    throw new SumoError(`netgenerate failed:\n${(error as { stderr?: string }).stderr?.trim()}`);
+  }
+};
+
+interface OdPair {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Samples origin-destination pairs, with a higher weight for fringe edges. */
+const sampleOdPairs = ({ roads }: SumoScenario, rng: Random): readonly OdPair[] => {
+  const next = new Map<string, Set<string>>();
+  const entered = new Set<string>();
+  const streets = [...roads.edges.values()].filter(
+    ({ use, lanes }) => use === 'normal' && lanes.some(({ kind }) => kind === 'vehicle'),
+  );
+  const names = new Set(streets.map(({ id }) => id));
+  for (const { from, to } of roads.connections) {
+    if (!names.has(from) || !names.has(to)) continue;
+    next.set(from, (next.get(from) ?? new Set()).add(to));
+    entered.add(to);
+  }
+  const weightEdges = (isFringe: (id: string) => boolean) =>
+    streets.flatMap(({ id }) => Array<string>(isFringe(id) ? FRINGE_FACTOR : 1).fill(id));
+  const origins = weightEdges((id) => !entered.has(id));
+  const destinations = weightEdges((id) => !next.has(id));
+  const pairs: OdPair[] = [];
+  for (let k = 0; k < OD_PAIR_COUNT * ATTEMPTS_MAX && pairs.length < OD_PAIR_COUNT; k += 1) {
+    const pair = { from: rng.pick(origins), to: rng.pick(destinations) };
+    if (pair.from !== pair.to && isRoutable(next, pair)) pairs.push(pair);
+  }
+  return pairs;
+};
+
+/**
+ * True if the destination edge is reachable from the origin edge but is not its direct successor.
+ */
+const isRoutable = (next: ReadonlyMap<string, ReadonlySet<string>>, { from, to }: OdPair): boolean => {
+  const seen = new Set([from]);
+  for (const street of seen) for (const one of next.get(street) ?? []) seen.add(one);
+  return seen.has(to) && !next.get(from)?.has(to);
+};
+
+/**
+ * Formats a route file with one trip per departure time. Times are fractions of the departure
+ * period.
+ */
+const formatTrips = (pairs: readonly OdPair[], departureFractions: readonly number[]): string => {
+  const starts = departureFractions.map((fraction, k) => ({ atS: fraction * DEPARTURE_PERIOD_S, way: pairs[k % pairs.length] }));
+  const lines = starts
+    .sort((a, b) => a.atS - b.atS)
+    .map(({ atS, way: pair }, k) => {
+      const attributes = `from="${pair?.from}" to="${pair?.to}" departLane="best" departSpeed="max"`;
+      return `  <trip id="v${k}" depart="${atS.toFixed(1)}" ${attributes}/>\n`;
+    });
+  return `<routes>\n${lines.join('')}</routes>\n`;
+};

@@ -1,0 +1,56 @@
+/**
+ * Determines what one node of a shared intersection shows while a flashing or dark override is
+ * active. Pure helper functions for `holder.ts`.
+ *
+ * The lamps flash red until all nodes have left normal signal operation, and whenever no flash
+ * interval (`right.rest`) is granted. During a flash interval, they show the ordered mode. That
+ * mode ends early enough for traffic to clear the intersection before the interval ends.
+ */
+import type { Flash } from '../../protocol/cluster/event.ts';
+import { orderedLamps } from '../../protocol/cluster/orders.ts';
+
+import { findFlashOrder } from '../replicated-state/flash-intervals.ts';
+import { rightOf } from '../replicated-state/right-of-way.ts';
+import { MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
+import { type HolderView, toLocalSpan } from './granted-greens.ts';
+
+/**
+ * Duration of a flashing red command. The lamps of a shared intersection continue to flash red
+ * after the command expires.
+ */
+const RED_FLASH_DURATION_MS = 240_000;
+
+export interface FlashOverride {
+  readonly flash: Flash;
+  /** The time at which the lamp mode may change even without a new log entry. */
+  readonly nextMs?: number;
+}
+
+/**
+ * Returns the flash command for time `nowMs`, or null if no flashing or dark override is active.
+ */
+export const computeFlashOverride = (view: HolderView, nowMs: number): FlashOverride | null => {
+  const { state, intersection } = view;
+  const order = findFlashOrder(state, intersection.id);
+  const lamps = order && orderedLamps([order]);
+  if (!lamps) return null;
+  const maxTailMs = Math.max(...intersection.groups.map(tailMs));
+  const flashSpans = (rightOf(state, intersection.id)?.intervals ?? [])
+    .filter(({ byOrder }) => byOrder)
+    .flatMap((interval) => toLocalSpan(view, interval) ?? [])
+    .sort((a, b) => a.fromMs - b.fromMs);
+  let untilMs = nowMs;
+  for (const span of flashSpans) {
+    if (span.fromMs <= untilMs) untilMs = Math.max(untilMs, span.untilMs - maxTailMs);
+  }
+  if (untilMs > nowMs + MIN_LEAD_TIME_MS) return { flash: { lamps, untilMs } };
+  const nextMs = flashSpans.find(({ fromMs }) => fromMs > nowMs)?.fromMs;
+  const flash = { lamps: 'red', untilMs: nowMs + RED_FLASH_DURATION_MS } as const;
+  return { flash, ...(nextMs !== undefined && { nextMs }) };
+};
+
+/** A flash command is resent if its end time has been extended by more than this tolerance. */
+const RESEND_TOLERANCE_MS = 1_000;
+
+export const isSameFlash = (a: Flash | null, b: Flash): boolean =>
+  a !== null && a.lamps === b.lamps && (a.lamps === 'red' || b.untilMs - a.untilMs <= RESEND_TOLERANCE_MS);

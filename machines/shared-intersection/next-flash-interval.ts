@@ -1,0 +1,50 @@
+/**
+ * Computes the next flash interval (`right.rest`) of a shared intersection while a flashing or dark
+ * override is active. The leader grants the interval in increments, far enough ahead to cover a
+ * leader failure, so the override survives a leader change. If a node is partitioned, it flashes
+ * red once the granted time has elapsed, and so do the other nodes.
+ */
+import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
+import { computeGreensClearTimeMs, isReadyToFlash, findOpenFlashInterval } from '../replicated-state/flash-intervals.ts';
+import { newestTimescaleOf } from '../replicated-state/right-of-way.ts';
+import { COMMIT_ALLOWANCE_MS, minLookaheadMs, type ScheduleView, tailMs } from './grant.ts';
+
+/** Length of the increments in which a flash interval is granted. */
+const GRANT_INCREMENT_MS = 10_000;
+
+/**
+ * Returns the command that starts or extends a flash interval. Returns undefined if enough is
+ * already granted, or if any node is unavailable or has not left normal signal operation.
+ */
+export const computeNextFlashInterval = (
+  { state, timing, nowMs, present, availableNodes }: ScheduleView,
+  intersection: Intersection,
+): Extract<Command, { kind: 'right.rest' }> | undefined => {
+  const timescale = newestTimescaleOf(state);
+  const nodes = nodesOf(intersection);
+  const areReady = nodes.every(
+    (node) => availableNodes.includes(node) && isReadyToFlash(state, intersection.id, node),
+  );
+  if (!timescale || nowMs < timescale.startMs || !areReady) return undefined;
+  const maxTailMs = Math.max(...intersection.groups.map(tailMs));
+  const minEndMs = nowMs + minLookaheadMs(intersection, timing) + maxTailMs;
+  const openInterval = findOpenFlashInterval(state, intersection.id, nowMs);
+  if (openInterval && openInterval.untilMs >= minEndMs + timing.retryMs) return undefined;
+  const sinceMs = Math.min(...nodes.map((node) => present[node] ?? Number.NEGATIVE_INFINITY));
+  const clearMs = computeGreensClearTimeMs(state, intersection.id);
+  const isExtended = openInterval !== undefined && openInterval.fromMs >= clearMs;
+  const fromMs = isExtended ? openInterval.fromMs : Math.max(nowMs + COMMIT_ALLOWANCE_MS, clearMs);
+  const untilMs = Math.min(Math.max(minEndMs, fromMs + maxTailMs) + GRANT_INCREMENT_MS, sinceMs + timescale.horizonMs);
+  if (untilMs <= Math.max(fromMs + maxTailMs, isExtended ? openInterval.untilMs : 0)) return undefined;
+  return {
+    kind: 'right.rest',
+    intersection: intersection.id,
+    term: timescale.term,
+    nowMs,
+    present: nodes.map((node) => ({ node, sinceMs: present[node] ?? nowMs })),
+    fromMs,
+    untilMs,
+  };
+};

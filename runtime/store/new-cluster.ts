@@ -1,0 +1,85 @@
+/**
+ * Creates a new single-node cluster from one store, after a majority of a district's voters has
+ * been lost permanently. The new cluster has the next generation number, so all other clusters
+ * merge into it (`protocol/cluster/cluster-name.ts`).
+ *
+ * The store's entire log is kept, including uncommitted entries, because a single store cannot
+ * determine which entries were committed (as with etcd's `--force-new-cluster`). Entries that this
+ * store never received are lost.
+ *
+ * Rejected alternative: manually removing voters from the old cluster, which two operators could do
+ * inconsistently.
+ */
+
+import type { Snapshot } from '../../machines/consensus/replica-state.ts';
+import { apply, initialState } from '../../machines/replicated-state/apply-command.ts';
+import type { Stored } from '../../machines/stored-state.ts';
+import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';
+import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
+
+/** A summary of a store's contents for the operator. */
+export interface StoreSummary {
+  /** The cluster's name, or an empty string if the store belongs to no cluster. */
+  readonly group: string;
+  readonly generation: number;
+  /**
+   * The term and index of the last log entry, and the index of the last snapshot, which is known to
+   * be committed.
+   */
+  readonly lastTerm: number;
+  readonly lastIndex: number;
+  readonly snapshotIndex: number;
+  readonly voters: readonly Voter[];
+  readonly members: readonly string[];
+  readonly plan: string | null;
+}
+
+/** Applies all log entries, committed or not, and returns the resulting snapshot. */
+const replayLog = ({ group, log: { base, first, entries } }: Stored): Snapshot => {
+  const start = base ?? { index: 0, term: 0, state: initialState(group?.voters ?? []) };
+  const rest = entries.slice(Math.max(0, start.index + 1 - first));
+  return {
+    index: start.index + rest.length,
+    term: rest.at(-1)?.term ?? start.term,
+    state: rest.reduce<State>((state, { command }) => apply(state, command), start.state),
+  };
+};
+
+export const summariseStore = (stored: Stored): StoreSummary => {
+  const { index, term, state } = replayLog(stored);
+  const group = stored.group?.group ?? '';
+  return {
+    group,
+    generation: parseClusterRank(group).generation,
+    lastTerm: term,
+    lastIndex: index,
+    snapshotIndex: stored.log.base?.index ?? 0,
+    voters: state.voters,
+    members: state.members.map(({ node }) => node),
+    plan: state.plan?.id ?? null,
+  };
+};
+
+/**
+ * Builds the contents of a recovered store: a next-generation cluster with `self` as its only
+ * voter. If `isByFile` is true, the committed cluster configuration is discarded, so the district
+ * file applies.
+ */
+export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = false) => {
+  const { index, term, state } = replayLog(stored);
+  // An accepted bootstrap ballot counts as a cluster, because it may have succeeded on other nodes.
+  const previousCluster = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
+  const generation = parseClusterRank(previousCluster).generation + 1;
+  const group = createClusterName({ generation, founders: 1, ...self, round: index });
+  // Discard the old cluster's rights of way. The new cluster grants none until they have expired.
+  const { timescales: _, entered: __, rights: ___, contract: committedContract, ...rest } = state;
+  const retained: State = { ...rest, ...(committedContract && !isByFile && { contract: committedContract }) };
+  const base: Snapshot = { index, term, state: { ...retained, voters: [self] } };
+  const puts: { key: string; value: unknown }[] = [
+    { key: 'group', value: { group, voters: [self] } },
+    { key: 'vote', value: { term: Math.max(term, stored.vote.term), votedFor: null } },
+    { key: 'base', value: base },
+    ...(retained.contract ? [{ key: 'contract', value: { group, contract: retained.contract } }] : []),
+  ];
+  return { group, puts };
+};

@@ -1,0 +1,124 @@
+/**
+ * Runs the protocol conformance test against one node, from its first announcement until it leaves
+ * the cluster. The caller provides the transports and the clock.
+ */
+
+import {
+  becomeLeader,
+  testCompetingCandidates,
+  testLogComparison,
+  testLeaderTimeout,
+  logEndOf,
+  requestVote,
+} from './elections.ts';
+import { testReplication, testDivergentLog } from './log-replication.ts';
+import { checkResponse, UnresponsiveNodeError } from './exchange.ts';
+import { NodeNotFoundError, testAdmission, checkAdmitted, testSnapshotTransfer, waitForNode } from './joining.ts';
+import { testAnnouncementsAndChallenges, checkHeartbeatInterval, testLeases, testProbes } from './liveness.ts';
+import { type RandomMessageOptions, testRandomMessages } from './random-messages.ts';
+import { isOfType } from './recorder.ts';
+import type { Script } from './script-runner.ts';
+import { Session, type SessionOptions } from './session.ts';
+import { testUnusualMessages } from './unusual-messages.ts';
+import type { RequirementResult } from './requirement-results.ts';
+
+export interface ConformanceOptions extends SessionOptions {
+  readonly randomMessages: RandomMessageOptions;
+  /** Timeout for the node's first announcement. */
+  readonly waitMs: number;
+  /**
+   * Time to wait for the operator to stop the node. If undefined, the test of leaving the cluster
+   * is skipped.
+   */
+  readonly leaveMs?: number;
+  /** Called with a progress message at each stage of the test. */
+  readonly onProgress?: (message: string) => void;
+}
+
+export interface ConformanceReport {
+  readonly node: string | null;
+  readonly verdicts: readonly RequirementResult[];
+  /** The reason why the run was aborted, if it was. */
+  readonly ended?: string;
+  /**
+   * The longest interval between two heartbeats. Present only if it was long enough to make the
+   * node lose its leader.
+   */
+  readonly pauseMs?: number;
+  /** The ids and addresses of the other nodes that announced themselves. */
+  readonly others: readonly string[];
+}
+
+export const runConformanceTest = async (options: ConformanceOptions): Promise<ConformanceReport> => {
+  const session = new Session(options);
+  let abortReason: string | undefined;
+  try {
+    await session.open();
+    await session.run(runAllTests(session, options));
+  } catch (error) {
+    if (!(error instanceof UnresponsiveNodeError || error instanceof NodeNotFoundError)) throw error;
+    abortReason = error.message;
+  } finally {
+    await session.close();
+  }
+  return {
+    node: session.recorder.nodeUnderTest?.id ?? null,
+    verdicts: session.results.list(),
+    ...(abortReason !== undefined && { ended: abortReason }),
+    ...(session.isHostBusy && { pauseMs: Math.round(session.longestHeartbeatGapMs) }),
+    others: [...session.recorder.others].map(([id, address]) => `${id} at ${address}`),
+  };
+};
+
+function* runAllTests(session: Session, options: ConformanceOptions): Script {
+  const { randomMessages: randomOptions, waitMs, leaveMs, onProgress = () => {} } = options;
+  const { cluster, results } = session;
+  const [, b] = cluster.peers;
+  onProgress(`waiting for a node at ${options.target.host}:${options.target.port}`);
+  yield* waitForNode(session, waitMs);
+  onProgress(`found node ${session.nodeUnderTest.id}`);
+  yield* testSnapshotTransfer(session);
+  const committedMs = yield* testAdmission(session);
+  onProgress('the node is now a voter');
+  yield* testProbes(session);
+  yield* testReplication(session);
+  yield* testCompetingCandidates(session);
+  const end = logEndOf(session);
+  yield* checkResponse(session, ['votes'], b, requestVote(cluster.term + 1, end));
+  yield* becomeLeader(session, b, cluster.term + 1);
+  yield* testDivergentLog(session, b);
+  yield* testLogComparison(session);
+  yield* testLeaderTimeout(session);
+  yield* testLeases(session);
+  yield* testAnnouncementsAndChallenges(session);
+  yield* testUnusualMessages(session);
+  onProgress(`sending ${randomOptions.steps} random messages (seed ${randomOptions.seed})`);
+  yield* testRandomMessages(session, randomOptions);
+  checkAdmitted(session, committedMs);
+  checkHeartbeatInterval(session);
+  if (leaveMs === undefined) {
+    results.skip('leaves', 'the test of leaving the cluster was not requested (--leave)');
+    return;
+  }
+  onProgress('stop the node now');
+  yield* testLeaving(session, leaveMs);
+}
+
+/** Timeout for the second `membership.goodbye` after the first. Allows for a busy host. */
+const SECOND_GOODBYE_TIMEOUT_MS = 2_000;
+
+/**
+ * Waits for the operator to stop the node, and checks that the node sends `membership.goodbye`
+ * twice.
+ */
+function* testLeaving(session: Session, waitMs: number): Script {
+  const { received, results } = session;
+  const goodbyes = () => received.filter((item) => isOfType(item, 'membership.goodbye'));
+  yield* session.until(waitMs, () => goodbyes().length > 0);
+  const hasSentTwo = yield* session.until(SECOND_GOODBYE_TIMEOUT_MS, () => goodbyes().length > 1);
+  results.check(
+    'leaves',
+    hasSentTwo,
+    () => `the node sent membership.goodbye ${goodbyes().length} times`,
+  );
+}

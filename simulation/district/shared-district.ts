@@ -1,0 +1,102 @@
+/**
+ * Generates a district of shared intersections for simulations: a line of crossroads, each
+ * controlled by two, three or four nodes.
+ *
+ * With two nodes, each controls one street. Two is the minimum number that can disagree, and the
+ * least available layout, because both nodes must be running. With three nodes, one controls one
+ * street and two share the other. With four, each controls one approach. Four nodes cost twice as
+ * much to simulate as two, and retain a majority when one fails.
+ */
+
+import type { Intersection } from '../../protocol/district/district.ts';
+import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { createRandom } from './random.ts';
+import { createCrossroads, createSignalGroup, createLinks } from './generated-district.ts';
+
+/** The approaches of a shared crossroads, by compass direction. */
+const APPROACHES = ['N', 'E', 'S', 'W'] as const;
+type Approach = (typeof APPROACHES)[number];
+
+export const nodesPerIntersectionChoices = [2, 3, 4] as const;
+/** The number of nodes that control a shared intersection. */
+export type NodesPerIntersection = (typeof nodesPerIntersectionChoices)[number];
+
+/** Maps each approach to the id suffix of its node. The suffix lists the node's approaches. */
+const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Approach, string>>>> = {
+  2: { N: 'ns', E: 'ew', S: 'ns', W: 'ew' },
+  3: { N: 'ns', E: 'e', S: 'ns', W: 'w' },
+  4: { N: 'n', E: 'e', S: 's', W: 'w' },
+};
+
+/**
+ * Returns the node count of each intersection for a district in which every intersection has
+ * `sharers` nodes. The total is at least `nodes`.
+ */
+export const createUniformNodeCounts = (nodes: number, nodeCount: NodesPerIntersection): NodesPerIntersection[] =>
+  Array.from({ length: Math.ceil(nodes / nodeCount) }, () => nodeCount);
+
+/**
+ * The node counts to sample from. Two is listed twice, because it costs half as much to simulate as
+ * four.
+ */
+const WEIGHTED_COUNTS: readonly NodesPerIntersection[] = [2, 2, 3, 4];
+
+/**
+ * Generates a random node count for each intersection. The counts sum to `nodes`, with a minimum of
+ * two.
+ */
+export const generateNodeCounts = (seed: number, nodes: number): NodesPerIntersection[] => {
+  const rng = createRandom(seed, 'sharers');
+  const nodeCounts: NodesPerIntersection[] = [];
+  for (let remaining = Math.max(2, nodes); remaining > 0; ) {
+    // Never leave a remainder of one node, because a shared intersection needs at least two.
+    const picked = rng.pick(WEIGHTED_COUNTS.filter((count) => count === remaining || count < remaining - 1));
+    nodeCounts.push(picked);
+    remaining -= picked;
+  }
+  return nodeCounts;
+};
+
+/**
+ * Generates a district from the node count of each intersection. At every third crossroads, the
+ * northern node also controls a pedestrian crossing.
+ */
+export const createSharedDistrict = (nodeCounts: readonly NodesPerIntersection[], name = 'shared'): District => {
+  const count = nodeCounts.length;
+  const label = (index: number) => String(index + 1).padStart(String(count).length, '0');
+  return {
+    name,
+    expect: nodeCounts.reduce<number>((sum, nodeCount) => sum + nodeCount, 0),
+    intersections: nodeCounts.map((nodeCount, index) => createSharedCrossroads(label(index), index, nodeCount)),
+    links: nodeCounts.flatMap((_, index) => createLinks(index, { width: count, count, label })),
+    plans: [],
+    timing: lan(),
+    discovery: discoveryDefault,
+  };
+};
+
+const createSharedCrossroads = (label: string, index: number, nodeCount: NodesPerIntersection): Intersection => {
+  const walk = index % 3 === 0 ? ['walk'] : [];
+  const { node: _, ...crossing } = createCrossroads(label, index, index + 1);
+  const nodeIdOf = (approach: Approach) => `n${label}${NODE_OF_APPROACH[nodeCount][approach]}`;
+  return {
+    ...crossing,
+    nodes: {
+      ...Object.fromEntries(APPROACHES.map((approach) => [approach, nodeIdOf(approach)])),
+      ...Object.fromEntries(walk.map((id) => [id, nodeIdOf('N')])),
+    },
+    groups: [
+      ...APPROACHES.map((approach) => createSignalGroup(approach)),
+      ...walk.map((id) => createSignalGroup(id, 'pedestrian')),
+    ],
+    conflicts: [
+      ...['N', 'S'].flatMap((a) => ['E', 'W'].map((b): [string, string] => [a, b])),
+      ...walk.flatMap((id) => ['E', 'W'].map((b): [string, string] => [id, b])),
+    ],
+    stages: [
+      { id: 'ns', green: ['N', 'S', ...walk] },
+      { id: 'ew', green: ['E', 'W'] },
+    ],
+  };
+};

@@ -1,0 +1,270 @@
+/**
+ * A simulated node with its host, disk and cabinet. The same object represents all incarnations of
+ * the node.
+ *
+ * All input passes through the simulated event loop of the node's process, so that a stalled
+ * process receives nothing.
+ */
+import type { Stopwatch } from '../../actors/bus/bus.ts';
+import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
+import type { SensorListener } from '../../actors/sensors.ts';
+import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { NodeMachines } from '../../machines/node.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { Transport } from '../../transport/transport.ts';
+import type { ObservedNode } from '../checks/cluster-record.ts';
+import { decodeOnce } from './decode-cache.ts';
+import type { Cabinet } from './simulated-cabinet.ts';
+import type { Disk, DiskLoss } from './simulated-disk.ts';
+import { EventLoop, type HostClock } from './simulated-host.ts';
+
+export interface SimulatedNodeOptions {
+  readonly id: string;
+  readonly district: District;
+  readonly machines: NodeMachines;
+  readonly clock: HostClock;
+  readonly disk: Disk;
+  readonly cabinet: Cabinet | undefined;
+  readonly transport: Transport;
+  /** Returns the virtual time in milliseconds, for the journal. */
+  readonly wall: () => number;
+  readonly journal?: ((line: JournalLine) => void) | undefined;
+  /** Whether the journal includes message payloads. */
+  readonly hasContents: boolean;
+  readonly stopwatch?: Stopwatch | undefined;
+  readonly seal?: MessageAuthenticator | undefined;
+  readonly heard: (node: ObservedNode, event: Emitted) => void;
+  readonly failed: (reason: string) => void;
+  readonly reportBusyLoop: (message: string) => void;
+  /** Called when the node has left its cluster to merge into another one, and must restart. */
+  readonly yielded: () => void;
+  /**
+   * Called when peers have seen the newer incarnation `by` of this node. The node must restart with
+   * a higher incarnation.
+   */
+  readonly outlived: (by: number) => void;
+}
+
+/** The wall-clock time at the start of a simulation, in milliseconds since the Unix epoch. */
+const START_WALL_MS = 1_000_000_000_000;
+
+export type ProcessState = 'running' | 'stopping' | 'down';
+
+/**
+ * A node in a simulation, as returned by `Simulation.place`. Use it to inspect the node and to send
+ * it commands or sensor readings. Inject faults through the `Simulation`, which also updates the
+ * network and the journal.
+ */
+export class SimulatedNode {
+  /** The node's id. */
+  readonly id: string;
+  /** The node's simulated disk, which survives restarts. */
+  readonly disk: Disk;
+  /** The monotonic clock of the node's host. */
+  readonly clock: HostClock;
+  readonly #options: SimulatedNodeOptions;
+  #processState: ProcessState = 'down';
+  #loop: EventLoop | undefined;
+  #node: GreenwaveNode | undefined;
+  /** Delivers sensor readings to the current incarnation. */
+  #deliverReadings: SensorListener | undefined;
+  /** The invariant checker's view of the current incarnation. */
+  observed: ObservedNode;
+  /**
+   * The offset of the host's wall clock in milliseconds. Correctness must not depend on the wall
+   * clock.
+   */
+  wallAheadMs = 0;
+  /** The number of consecutive restarts caused by peers having seen a newer incarnation. */
+  #incarnationBumps = 0;
+  /** The virtual time at which the suspended host resumes, in milliseconds. */
+  wakesMs = 0;
+
+  constructor(options: SimulatedNodeOptions) {
+    this.id = options.id;
+    this.disk = options.disk;
+    this.clock = options.clock;
+    this.#options = options;
+    this.observed = this.#createObservedNode(0);
+  }
+
+  /** The state of the node's process: `running`, `stopping` or `down`. */
+  get standing(): ProcessState {
+    return this.#processState;
+  }
+
+  /** Returns the snapshot of one of the node's machines, or undefined if it is not running. */
+  stateOf: GreenwaveNode['stateOf'] = (concern) => this.#node?.stateOf(concern);
+
+  /** Returns the node's signal forecast, or null while no forecast is available. */
+  forecast(): GroupForecast[] | null {
+    return this.#node?.forecast() ?? null;
+  }
+
+  /**
+   * Starts a new incarnation if the node is down. The transport opens once pending promises have
+   * resolved.
+   *
+   * @param loss The data that the disk lost while the node was down.
+   * @param knownIncarnation An incarnation that peers have seen. The new one will be higher.
+   */
+  start(loss: DiskLoss = {}, knownIncarnation?: number): void {
+    if (this.#processState !== 'down') return;
+    const { id, district, cabinet, wall, journal, hasContents, disk } = this.#options;
+    const { heard: onEvent, failed: onFailure, yielded: onClusterChanged, outlived: onSuperseded } = this.#options;
+    disk.settle(loss);
+    this.#incarnationBumps = knownIncarnation === undefined ? 0 : this.#incarnationBumps + 1;
+    const loop = new EventLoop(this.clock, this.#options.reportBusyLoop);
+    const wallMs = START_WALL_MS + wall() + this.wallAheadMs;
+    const store = disk.open(loop.enqueue, () => this.#handleExit(loop), { wallMs, known: knownIncarnation });
+    const observed = this.#createObservedNode(store.incarnation);
+    this.observed = observed;
+    const options: NodeOptions = {
+      id,
+      district,
+      store,
+      transport: this.#wrapTransport(loop),
+      lamps: cabinet ? cabinet.openFor(loop.enqueue) : noLamps,
+      sensors: (_, deliver) => {
+        this.#deliverReadings = deliver;
+        return {
+          close: () => {
+            if (this.#deliverReadings === deliver) this.#deliverReadings = undefined;
+          },
+        };
+      },
+      clock: loop,
+      suspension: (onJump) => this.clock.watch(loop, onJump),
+      wall,
+      minute: () => Math.floor(wall() / 60_000) % 1440,
+      decode: decodeOnce,
+      seal: this.#options.seal,
+      stopwatch: this.#options.stopwatch,
+      ...(journal && { journal, hasContents }),
+      failed: onFailure,
+      yielded: onClusterChanged,
+      outlived: onSuperseded,
+      outbids: this.#incarnationBumps,
+    };
+    const node = createNode(options, this.#options.machines);
+    node.watch((event) => onEvent(observed, event));
+    this.#processState = 'running';
+    this.#loop = loop;
+    this.#node = node;
+    node.start();
+  }
+
+  /** Kills the process, like SIGKILL. The caller must notify the simulated network first. */
+  kill(): void {
+    if (this.#processState === 'down') return;
+    this.#loop?.end();
+    this.disk.crash();
+    this.#node?.kill();
+    this.#processState = 'down';
+  }
+
+  /** Starts a graceful stop, which completes as virtual time advances. */
+  stop(): void {
+    if (this.#processState !== 'running') return;
+    this.#processState = 'stopping';
+    this.#loop?.enqueue(() => void this.#node?.stop());
+  }
+
+  /**
+   * Stalls the process's event loop.
+   *
+   * @returns A function that ends the stall. It has no effect on a later incarnation.
+   */
+  stall(): () => void {
+    const loop = this.#loop;
+    loop?.stall();
+    return () => loop?.resume();
+  }
+
+  /** Delivers a frame of sensor readings to the node. */
+  sense(frame: SensorFrame): void {
+    this.#loop?.enqueue(() => this.#deliverReadings?.(frame));
+  }
+
+  /** The simulated cabinet that this node controls. */
+  get cabinet(): Cabinet | undefined {
+    return this.#options.cabinet;
+  }
+
+  /**
+   * Suspends the host, which freezes its clock, the node and the lamp driver.
+   *
+   * @param untilMs The virtual time at which the caller will resume the host with `wake`.
+   */
+  suspend(untilMs: number): void {
+    this.wakesMs = untilMs;
+    this.clock.suspend();
+  }
+
+  /**
+   * Triggers the lamp hardware's watchdog, which switches to flashing red if the host is still
+   * suspended.
+   */
+  flash(): void {
+    if (this.clock.isSuspended) this.#options.cabinet?.flash();
+  }
+
+  /** Resumes the suspended host. */
+  wake(): void {
+    this.clock.resume((byMs) => this.#options.cabinet?.wake(byMs));
+  }
+
+  /**
+   * Proposes a command for the replicated log, if the node is running. The response is discarded.
+   */
+  propose(command: Command): void {
+    if (this.#processState !== 'running') return;
+    this.#loop?.enqueue(() => void this.#node?.propose(command));
+  }
+
+  /**
+   * Requests a lease-based read of the replicated state, if the node is running. The response is
+   * discarded.
+   */
+  read(): void {
+    if (this.#processState !== 'running') return;
+    this.#loop?.enqueue(() => void this.#node?.read());
+  }
+
+  #handleExit(loop: EventLoop): void {
+    loop.end();
+    if (this.#loop === loop) this.#processState = 'down';
+  }
+
+  #wrapTransport(loop: EventLoop): Transport {
+    return {
+      open: (handlers) => {
+        return this.#options.transport.open({
+          heard: (bytes, origin) => loop.enqueue(() => handlers.heard(bytes, origin)),
+          lost: (to, why) => loop.enqueue(() => handlers.lost(to, why)),
+          troubled: (message) => loop.enqueue(() => handlers.troubled(message)),
+        });
+      },
+    };
+  }
+
+  #createObservedNode(incarnation: number): ObservedNode {
+    const { id, disk } = this;
+    return {
+      id,
+      store: disk.storeId,
+      incarnation,
+      disk,
+      now: this.clock.now,
+      replica: () => this.stateOf('replica')?.context as Replica | undefined,
+    };
+  }
+}
+
+const noLamps = () => ({ show: () => {}, leave: () => {}, close: () => {} });

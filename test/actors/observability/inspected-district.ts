@@ -1,0 +1,46 @@
+/** A test district whose nodes have an inspector feed, and a viewer that records its messages. */
+import type { StatelyInspectionEvent } from '@statelyai/inspect';
+import { InspectorFeed, type InspectorOutput } from '../../../actors/observability/inspector-feed.ts';
+import { type TestNode, type TestNodeOptions, TestDistrict } from '../test-district.ts';
+
+/** An inspection message in the format of `@statelyai/inspect`. */
+export type InspectorMessage = StatelyInspectionEvent;
+export type InspectorMessageOf<K extends InspectorMessage['type']> = Extract<InspectorMessage, { type: K }>;
+
+/** A viewer that records its messages. Tests set `state` to simulate a closed or slow viewer. */
+export class RecordingViewer implements InspectorOutput {
+  state: InspectorOutput['state'] = 'open';
+  readonly texts: string[] = [];
+
+  send(messages: readonly string[]): void {
+    this.texts.push(...messages);
+  }
+
+  messages(): InspectorMessage[] {
+    return this.texts.map((text) => JSON.parse(text) as InspectorMessage);
+  }
+
+  messagesOf<K extends InspectorMessage['type']>(type: K): InspectorMessageOf<K>[] {
+    return this.messages().filter((message): message is InspectorMessageOf<K> => message.type === type);
+  }
+}
+
+export interface InspectedNode extends TestNode {
+  readonly viewer: RecordingViewer;
+  readonly inspector: InspectorFeed;
+}
+
+export class InspectedDistrict extends TestDistrict {
+  async inspect(node: string, options: TestNodeOptions = {}): Promise<InspectedNode> {
+    const viewer = new RecordingViewer();
+    const { clock } = this;
+    const inspector = new InspectorFeed({
+      district: this.district.name,
+      node,
+      clock,
+      wall: clock.now,
+      output: viewer,
+    });
+    return { ...(await this.open(node, { ...options, inspector })), viewer, inspector };
+  }
+}

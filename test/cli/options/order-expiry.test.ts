@@ -1,0 +1,87 @@
+/**
+ * Tests the parsing and formatting of an override's duration and end time, in the district's time
+ * zone.
+ */
+import { describe, expect, test } from 'vitest';
+import { parseLongDuration, parseEndTime } from '../../../cli/options/order-expiry.ts';
+import { formatEndTime } from '../../../cli/output/orders-table.ts';
+import { findNextOccurrence } from '../../../runtime/operator/order-expiry.ts';
+
+const BERLIN = 'Europe/Berlin';
+
+test.each([
+  ['90', 90_000],
+  ['90s', 90_000],
+  ['1.5h', 5_400_000],
+  ['30m', 1_800_000],
+  ['3d', 259_200_000],
+])('%s is parsed as %i ms', (text, ms) => {
+  expect(parseLongDuration(text)).toBe(ms);
+});
+
+test.each(['', '0', '-1', '2w', 'h', '400d', '1h30'])('"%s" is not a valid duration', (text) => {
+  expect(() => parseLongDuration(text)).toThrow('It must be a duration such as 90s, 30m, 2h or 3d');
+});
+
+test.each(['24:00', '7:30', '17.30', '17:30:00', '2026-13-01T10:00', 'noon'])(
+  '"%s" is not a valid time',
+  (text) => {
+    expect(() => parseEndTime(text)).toThrow('It must be a time such as 17:30');
+  },
+);
+
+describe('nextTime', () => {
+  test.each([
+    [
+      'returns today if the time is still in the future',
+      '17:30',
+      '2026-12-24T12:00:00Z',
+      '2026-12-24T16:30:00Z',
+    ],
+    [
+      'returns tomorrow if the time has passed',
+      '07:00',
+      '2026-12-24T12:00:00Z',
+      '2026-12-25T06:00:00Z',
+    ],
+    [
+      'returns tomorrow if the time is now',
+      '13:00',
+      '2026-12-24T12:00:00Z',
+      '2026-12-25T12:00:00Z',
+    ],
+    ['uses an explicit date', '2027-07-01T07:00', '2026-12-24T12:00:00Z', '2027-07-01T05:00:00Z'],
+    // In autumn, clocks go back from 03:00 to 02:00. In spring, they go forward from 02:00 to
+    // 03:00.
+    [
+      'returns the first occurrence of a repeated time',
+      '02:30',
+      '2026-10-24T22:00:00Z',
+      '2026-10-25T00:30:00Z',
+    ],
+    [
+      'returns the next day if a clock change skips the time',
+      '02:30',
+      '2027-03-28T00:45:00Z',
+      '2027-03-29T00:30:00Z',
+    ],
+  ])('%s', (_, text, now, then) => {
+    const ms = findNextOccurrence(parseEndTime(text), Date.parse(now), BERLIN);
+    expect(new Date(ms).toISOString()).toBe(then.replace('Z', '.000Z'));
+  });
+
+  test.each([
+    ['2026-12-23T10:00', '2026-12-23 10:00 is in the past, or is skipped by a clock change'],
+    ['2027-03-28T02:30', '2027-03-28 02:30 is in the past, or is skipped by a clock change'],
+    ['2029-01-01T00:00', '2029-01-01 00:00 is more than a year in the future'],
+  ])('rejects %s', (text, reason) => {
+    const now = Date.parse('2026-12-24T12:00:00Z');
+    expect(() => findNextOccurrence(parseEndTime(text), now, BERLIN)).toThrow(reason);
+  });
+});
+
+test('an end time on another day is printed with its date', () => {
+  const now = Date.parse('2026-12-24T12:00:00Z');
+  expect(formatEndTime(now + 3_600_000, now, BERLIN)).toBe('14:00');
+  expect(formatEndTime(now + 12 * 3_600_000, now, BERLIN)).toBe('2026-12-25 01:00');
+});

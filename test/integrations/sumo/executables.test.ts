@@ -1,0 +1,25 @@
+/** A network that requires a newer SUMO than the installed one is reported with both versions. */
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { explainNewerNetwork, explainUnknownOption } from '../../../integrations/sumo/executables.ts';
+
+test('versions are compared numerically, and an unknown option is reported with the installed version', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-program-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'sumo'), '#!/bin/sh\necho "Eclipse SUMO sumo Version 1.15.0"\n');
+  chmodSync(join(folder, 'sumo'), 0o755);
+  const environment = { PATH: folder };
+  expect(await explainNewerNetwork('1.20', environment)).toBe(
+    'the network was built for SUMO 1.20, but SUMO 1.15.0 is installed; upgrade SUMO',
+  );
+  for (const version of ['1.9', '1.15', undefined]) {
+    expect(await explainNewerNetwork(version, environment)).toBeUndefined();
+  }
+  expect(await explainNewerNetwork('1.20', { PATH: '' })).toBeUndefined();
+  expect(await explainUnknownOption("No option with the name 'output.format' exists.", environment)).toBe(
+    'SUMO 1.15.0 is installed; remove the option, or install a version that supports it',
+  );
+  expect(await explainUnknownOption('another error', environment)).toBeUndefined();
+});

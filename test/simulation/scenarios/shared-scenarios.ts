@@ -1,0 +1,112 @@
+/**
+ * Difficult scenarios for shared intersections: separate clusters, skewed clocks, preemption calls
+ * during leader changes, and late greens.
+ */
+import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import { lan } from '../../../protocol/district/timing.ts';
+import type * as Cities from '../../../simulation/district/simulation.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import { leaderOf } from '../../../simulation/scenarios/workload.ts';
+
+type SimulationModule = Pick<typeof Cities, 'createCity'>;
+
+/**
+ * Time by which new nodes show their first greens: the waiting period after joining has passed, and
+ * rights of way have been granted.
+ */
+export const LIT_MS = computeSettlingTimeMs(lan()) + 25_000;
+const OFFSET_MS_MAX = 100_000_000;
+
+/**
+ * Three of the four nodes of one intersection lose their disks and bootstrap their own cluster. The
+ * other nodes of the district are unaware of that cluster.
+ */
+export const separateClusters = async ({ createSimulation: createCity }: SimulationModule) => {
+  const { expect: _, ...district } = createSharedDistrict([4, 4]);
+  const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: lan().clockDriftPpmMax };
+  const city = createCity({ seed: 63, district, clocks });
+  city.start();
+  // At this time, the remaining node holds a grant for an upcoming green, while the new cluster
+  // will grant greens to the other three nodes.
+  await city.run(2 * LIT_MS + 8_000);
+  const moved = ['n1e', 'n1s', 'n1w'];
+  for (const id of moved) city.kill(id);
+  city.partition([moved]);
+  for (const id of moved) city.restart(id, { wipe: true });
+  return { city, moved };
+};
+
+/**
+ * Simulates two intersections with asymmetric network delays. The nodes of the second intersection
+ * misestimate the clock of a leader at the first by half of `ms`. The error has opposite signs on
+ * the two streets.
+ */
+export const skewClocks = async ({ createSimulation: createCity }: SimulationModule, ms: number) => {
+  const clockDriftPpmMax = 100;
+  const district = { ...createSharedDistrict([4, 4]), timing: { ...lan(), clockDriftPpmMax } };
+  const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: clockDriftPpmMax };
+  const city = createCity({ seed: 64, district, clocks });
+  for (const leader of ['n1e', 'n1n', 'n1s', 'n1w']) {
+    for (const id of ['n2n', 'n2s']) city.network.delay(leader, id, ms);
+    for (const id of ['n2e', 'n2w']) city.network.delay(id, leader, ms);
+  }
+  city.start();
+  await city.run(LIT_MS + 60_000);
+  return city;
+};
+
+/** Sends a series of preemption calls and isolates the leader after each call. */
+export const callsAndLeaderChanges = async ({ createSimulation: createCity }: SimulationModule) => {
+  const city = createCity({ seed: 65, district: createSharedDistrict([4]) });
+  city.start();
+  await city.run(LIT_MS);
+  for (const group of ['E', 'N', 'W', 'S']) {
+    const [asked = ''] = city.running();
+    const call = { id: group, intersection: 'x1', group, forS: 10 };
+    city.place(asked).propose({ kind: 'preempt.call', ...call });
+    // Many rights of way have been granted by then, so some grants are in flight when the leader is
+    // isolated.
+    await city.run(city.now() + 4_500);
+    const leader = leaderOf(city);
+    if (leader === undefined) continue;
+    city.partition([[leader]]);
+    await city.run(city.now() + 15_000);
+    city.heal();
+  }
+  return city;
+};
+
+/**
+ * Suspends the host of one node until shortly before its green, so that its lamp driver lights the
+ * green late, after the initial red. A preemption call for another signal group follows shortly
+ * afterwards.
+ */
+export const lateGreen = async ({ createSimulation: createCity }: SimulationModule) => {
+  let lamps: Lamps = {};
+  const city = createCity({
+    seed: 66,
+    district: createSharedDistrict([4]),
+    journal: (line) => {
+      if (line.kind === 'lamps') lamps = line.lamps;
+    },
+  });
+  const until = async (group: string) => {
+    const limitMs = city.now() + 60_000;
+    while (lamps[group] !== 'green' && city.now() < limitMs) await city.run(city.now() + 50);
+  };
+  city.start();
+  await city.run(LIT_MS);
+  await until('E');
+  await city.run(city.now() + 3_000);
+  const [group, id] = leaderOf(city) === 'n1n' ? ['S', 'n1s'] : ['N', 'n1n'];
+  city.suspend(id, 4_800);
+  await until(group);
+  // The call is delayed so that the node releases its green before the schedule stops waiting for
+  // the release.
+  await city.run(city.now() + 2_800);
+  const call = { id: 'fire', intersection: 'x1', group: 'E', forS: 30 };
+  city.place(id).propose({ kind: 'preempt.call', ...call });
+  await city.run(city.now() + 20_000);
+  return city;
+};

@@ -1,0 +1,49 @@
+/**
+ * Encodes and decodes shareable links to a point in a simulation. A link contains the seed, the
+ * district, the time and the actions performed so far.
+ */
+import type { SimulationSpec, PastAction } from './simulation-messages.ts';
+import { isDistrictName } from './districts.ts';
+
+/**
+ * Maximum virtual time that a link can fast-forward before the web UI displays the simulation.
+ * Larger values are clamped.
+ */
+const UNTIL_MS_MAX = 3_600_000;
+const DEFAULT_SEED = 7;
+
+/** Parses the query string of a link. Invalid parameters are replaced by their defaults. */
+export const parseSimulationQuery = (query: URLSearchParams): SimulationSpec => {
+  const parseNumber = (name: string, fallback: number, max: number) => {
+    const value = Number(query.get(name) ?? fallback);
+    return Number.isFinite(value) && value >= 0 ? Math.min(max, value) : fallback;
+  };
+  const district = query.get('district') ?? '';
+  return {
+    seed: Math.floor(parseNumber('seed', DEFAULT_SEED, Number.MAX_SAFE_INTEGER)),
+    district: isDistrictName(district) ? district : 'town9',
+    untilMs: parseNumber('t', 0, UNTIL_MS_MAX),
+    done: parsePastActions(query.get('done')),
+  };
+};
+
+/** Formats the query string of a link. */
+export const formatSimulationQuery = ({ seed, district, untilMs, done }: SimulationSpec): string =>
+  new URLSearchParams({
+    district,
+    seed: `${seed}`,
+    t: `${untilMs}`,
+    ...(done.length > 0 && { done: JSON.stringify(done) }),
+  }).toString();
+
+const parsePastActions = (text: string | null): PastAction[] => {
+  try {
+    const value: unknown = JSON.parse(text ?? '[]');
+    if (!Array.isArray(value)) return [];
+    const isPastAction = (item: Partial<PastAction> | null) =>
+      typeof item?.atMs === 'number' && typeof item.deed?.kind === 'string';
+    return value.filter(isPastAction);
+  } catch {
+    return [];
+  }
+};

@@ -1,0 +1,207 @@
+/**
+ * Runs a simulation in small steps of virtual time, under the caller's control. It uses the
+ * simulator in `simulation/`, with the same machines as a production node. It does not depend on a
+ * worker, so tests can use it directly.
+ *
+ * A run is fully determined by the seed, the district and the actions. Actions are applied between
+ * steps, so replaying them at the same virtual times reproduces the run. This makes it possible to
+ * link to a point in time.
+ */
+
+import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import { createPreemptCommand, planRouteLegs } from '../../protocol/cluster/route.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import { type Simulation, createSimulation } from '../../simulation/district/simulation.ts';
+import { faultNotes } from '../../simulation/district/fault-notes.ts';
+import { createRandom } from '../../simulation/district/random.ts';
+import { DistrictTraffic, stampTrafficLine } from '../../simulation/traffic/district-traffic.ts';
+import type { Action, ActionKind } from '../model/actions.ts';
+import { extractStreets } from '../model/district-view.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
+import { MessageContentsCache } from './message-contents.ts';
+
+type MachineName = Parameters<ReturnType<Simulation['place']>['stateOf']>[0];
+
+/** Offset and drift limits of the simulated host clocks, typical of good crystal oscillators. */
+const CLOCKS = { offsetMsMax: 200, driftPpmMax: 30 };
+/** Start time and step size of the traffic model. No signal is green before the start time. */
+const TRAFFIC_START_MS = 5000;
+const TRAFFIC_STEP_MS = 1000;
+/**
+ * Warm-up period during which vehicles queue before the signals start, so that the streets are not
+ * empty at first.
+ */
+const WARM_UP_S = 40;
+/**
+ * Maximum number of intersections for which the browser is fast enough to run actuated control,
+ * which replans every second.
+ */
+const ACTUATED_INTERSECTIONS_MAX = 50;
+
+export class SimulationRun {
+  readonly #simulation: Simulation;
+  readonly #contents = new MessageContentsCache();
+  readonly #seed: number;
+  readonly #lamps = new Map<string, Lamps>();
+  #traffic: DistrictTraffic | undefined;
+  #perHour: number | undefined;
+  #lines: JournalLine[] = [];
+  readonly #actionHandlers: { [K in ActionKind]: (action: Extract<Action, { kind: K }>) => void } = {
+    kill: ({ node }) => this.#simulation.kill(node),
+    restart: ({ node }) => this.#simulation.restart(node),
+    stop: ({ node }) => this.#simulation.stop(node),
+    stall: ({ node, forS }) => this.#simulation.stall(node, forS * 1000),
+    partition: ({ sides }) => this.#simulation.partition(sides),
+    cut: ({ from, to }) => {
+      this.#simulation.cut(from, to);
+      this.#simulation.cut(to, from);
+    },
+    slow: ({ from, to, byMs }) => this.#delay(from, to, byMs),
+    mend: ({ from, to }) => {
+      this.#simulation.mend(from, to);
+      this.#simulation.mend(to, from);
+      this.#delay(from, to, 0);
+    },
+    heal: () => this.#simulation.heal(),
+    weather: ({ lossRatio, latencyMsMax }) => this.#simulation.weather({ lossRatio, latencyMsMax }),
+    drift: ({ node, ppm }) => this.#simulation.drift(node, ppm),
+    preempt: (action) => this.#preempt(action),
+    demand: ({ perHour }) => {
+      this.#perHour = perHour;
+      this.#traffic?.setDemand(perHour);
+      this.#writeNote(faultNotes.demand(perHour));
+    },
+  };
+
+  constructor({ seed, district }: { seed: number; district: District }) {
+    this.#seed = seed;
+    this.#simulation = createSimulation({
+      seed,
+      district,
+      clocks: CLOCKS,
+      journal: (line) => this.#onJournalLine(this.#contents.extract(line)),
+      hasContents: true,
+    });
+    this.#simulation.start();
+  }
+
+  get snapshot(): JournalSnapshot {
+    const { district } = this.#simulation;
+    return { name: district.name, streets: extractStreets(district) };
+  }
+
+  get nowMs(): number {
+    return this.#simulation.now();
+  }
+
+  /** The first invariant violation, if any. A violation stops the simulation. */
+  get violation(): string | undefined {
+    const [first] = this.#simulation.violations;
+    return first && JSON.stringify(first);
+  }
+
+  /** Returns the journal lines produced since the previous call. */
+  takeLines(): JournalLine[] {
+    const lines = this.#lines;
+    this.#lines = [];
+    return lines;
+  }
+
+  /** Advances virtual time to `untilMs`. */
+  async run(untilMs: number): Promise<void> {
+    if (!this.#traffic && untilMs >= TRAFFIC_START_MS) {
+      await this.#simulation.run(TRAFFIC_START_MS);
+      if (this.violation === undefined) this.#startTraffic();
+    }
+    await this.#simulation.run(untilMs);
+  }
+
+  /**
+   * Returns the context of a node's machine as plain JSON, or undefined if the node is not running.
+   */
+  contextOf(node: string, machine: string): unknown {
+    if (!this.#simulation.ids.includes(node)) return undefined;
+    return this.#simulation.place(node).stateOf(machine as MachineName)?.context;
+  }
+
+  /** Returns the signal forecast of a node, or null if none is available. */
+  forecastOf(node: string): GroupForecast[] | null {
+    return this.#simulation.ids.includes(node) ? this.#simulation.place(node).forecast() : null;
+  }
+
+  /**
+   * Returns the contents of a message, if still cached. `key` consists of the sender and the
+   * message id.
+   */
+  contentsOf(key: string): object | undefined {
+    return this.#contents.get(key);
+  }
+
+  /** Returns the contents of all cached messages, keyed by sender and message id. */
+  allContents(): (readonly [string, object])[] {
+    return this.#contents.entries();
+  }
+
+  /** Performs an action at the current virtual time. Throws if the target node does not exist. */
+  act(action: Action): void {
+    if ('node' in action && !this.#simulation.ids.includes(action.node)) {
+      throw new Error(`unknown node ${action.node}`);
+    }
+    const handler = this.#actionHandlers[action.kind] as (action: Action) => void;
+    handler(action);
+  }
+
+  #startTraffic(): void {
+    const traffic = new DistrictTraffic({
+      district: this.#simulation.district,
+      random: (name) => createRandom(this.#seed, `traffic ${name}`).next,
+      startMs: TRAFFIC_START_MS,
+      warmUpS: WARM_UP_S,
+      sensing: 'vehicles',
+      perHour: this.#perHour,
+      onJournalLine: (line) => this.#lines.push(stampTrafficLine(line, Math.floor(this.#simulation.now()))),
+      onSensorFrame: (intersection, frame) => {
+        const { length } = this.#simulation.district.intersections;
+        if (length <= ACTUATED_INTERSECTIONS_MAX) this.#simulation.sense(intersection, frame);
+      },
+    });
+    this.#traffic = traffic;
+    for (const [id, lamps] of this.#lamps) traffic.setLamps(id, lamps, TRAFFIC_START_MS);
+    traffic.emitRoads();
+    this.#stepTraffic();
+  }
+
+  #onJournalLine(line: JournalLine): void {
+    this.#lines.push(line);
+    if (line.kind !== 'lamps') return;
+    this.#lamps.set(line.intersection, line.lamps);
+    this.#traffic?.setLamps(line.intersection, line.lamps, this.#simulation.now());
+  }
+
+  #stepTraffic = (): void => {
+    const nowMs = this.#simulation.now();
+    this.#traffic?.advanceTo(nowMs);
+    this.#simulation.at(nowMs + TRAFFIC_STEP_MS, this.#stepTraffic);
+  };
+
+  /** Writes a note to the journal. Used to record changes in traffic demand. */
+  #writeNote(message: string): void {
+    const t = Math.floor(this.#simulation.now());
+    this.#lines.push({ t, node: 'city', kind: 'error', message });
+  }
+
+  /** Proposes the preemption calls through a running node, as an operator command would. */
+  #preempt({ route, forS }: Extract<Action, { kind: 'preempt' }>): void {
+    const [proposer] = this.#simulation.running();
+    if (proposer === undefined) throw new Error('no node is running to accept the preemption request');
+    for (const leg of planRouteLegs(this.#simulation.district, route, forS))
+      this.#simulation.place(proposer).propose(createPreemptCommand(leg));
+  }
+
+  #delay(from: string, to: string, ms: number): void {
+    this.#simulation.delay(from, to, ms);
+    this.#simulation.delay(to, from, ms);
+  }
+}

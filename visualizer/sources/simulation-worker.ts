@@ -1,0 +1,82 @@
+/**
+ * The web worker that runs the simulation. It handles messages in order, and advances virtual time
+ * only on request.
+ */
+
+import type { SimulationSpec, WorkerResponse, WorkerRequest } from './simulation-messages.ts';
+import { SimulationRun } from './simulation-run.ts';
+import { createDemoDistrict } from './districts.ts';
+
+/** Virtual time between progress reports while fast-forwarding to the time in a link. */
+const PROGRESS_INTERVAL_MS = 1000;
+
+const send = (message: WorkerResponse) => postMessage(message);
+
+let run: SimulationRun | undefined;
+
+const createProgressReport = (simulation: SimulationRun): WorkerResponse => {
+  const { violation } = simulation;
+  const common = { kind: 'ran' as const, nowMs: simulation.nowMs, lines: simulation.takeLines() };
+  return violation === undefined ? common : { ...common, violation };
+};
+
+const start = async (spec: SimulationSpec): Promise<void> => {
+  run = new SimulationRun({ seed: spec.seed, district: createDemoDistrict(spec.district) });
+  send({ kind: 'began', opening: run.snapshot });
+  for (const { atMs, deed: action } of spec.done) {
+    await fastForward(run, atMs);
+    run.act(action);
+  }
+  // Journal timestamps are whole milliseconds, so run to the end of the target millisecond.
+  await fastForward(run, spec.untilMs > 0 ? Math.floor(spec.untilMs) + 1 : 0);
+  send(createProgressReport(run));
+};
+
+const fastForward = async (simulation: SimulationRun, untilMs: number): Promise<void> => {
+  while (simulation.nowMs + PROGRESS_INTERVAL_MS < untilMs && simulation.violation === undefined) {
+    await simulation.run(simulation.nowMs + PROGRESS_INTERVAL_MS);
+    send({ kind: 'ran', nowMs: simulation.nowMs, lines: simulation.takeLines() });
+  }
+  await simulation.run(untilMs);
+};
+
+const handleMessage = async (message: WorkerRequest): Promise<void> => {
+  if (message.kind === 'begin') return start(message.plan);
+  if (!run) return;
+  if (message.kind === 'run') {
+    await run.run(run.nowMs + message.ms);
+    send(createProgressReport(run));
+    return;
+  }
+  if (message.kind === 'look') {
+    const { ticket, node, machine } = message;
+    send({ kind: 'looked', ticket, context: run.contextOf(node, machine) });
+    return;
+  }
+  if (message.kind === 'forecast') {
+    send({ kind: 'looked', ticket: message.ticket, context: run.forecastOf(message.node) });
+    return;
+  }
+  if (message.kind === 'read') {
+    send({ kind: 'looked', ticket: message.ticket, context: run.contentsOf(message.key) });
+    return;
+  }
+  if (message.kind === 'readAll') {
+    send({ kind: 'looked', ticket: message.ticket, context: run.allContents() });
+    return;
+  }
+  const { ticket, action } = message;
+  const response = { kind: 'acted' as const, ticket, atMs: run.nowMs };
+  try {
+    run.act(action);
+    send(response);
+  } catch (error) {
+    send({ ...response, problem: (error as Error).message });
+  }
+};
+
+// Handle messages sequentially, because the simulation must not be modified during a step.
+let queue = Promise.resolve();
+addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
+  queue = queue.then(() => handleMessage(data));
+});
