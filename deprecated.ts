@@ -1,13 +1,23 @@
 /** The names that release 0.1 exported for what has since been renamed. They remain supported. */
-import { type SensorListener } from './actors/sensors.ts';
-import { type SocketAddress } from './cabinet/address.ts';
-import { createSafetyChecker, type SafetyChecker, type LampObservation, type SafetyViolation, type SafetyResult } from './protocol/cabinet/lamp-safety-checker.ts';
-import { type SensorFrame } from './protocol/cabinet/sensor-readings.ts';
-import { type LampDriverAddress } from './runtime/lamp-driver-client.ts';
-import { type ExitReason } from './runtime/run-node.ts';
-import { createSimulation, type Simulation, type SimulationOptions } from './simulation/district/simulation.ts';
-import { type SimulatedNode } from './simulation/district/simulated-node.ts';
+import type { SensorListener } from './actors/sensors.ts';
+import type { SocketAddress } from './cabinet/address.ts';
+import {
+  createSafetyChecker,
+  type LampObservation,
+  type SafetyChecker,
+  type SafetyResult,
+  type SafetyViolation,
+} from './protocol/cabinet/lamp-safety-checker.ts';
+import type { SensorFrame } from './protocol/cabinet/sensor-readings.ts';
+import type { LampDriverAddress } from './runtime/lamp-driver-client.ts';
+import type { ExitReason } from './runtime/run-node.ts';
 import { createDistrict, type DistrictOptions } from './simulation/district/generated-district.ts';
+import type { SimulatedNode } from './simulation/district/simulated-node.ts';
+import {
+  createSimulation,
+  type Simulation,
+  type SimulationOptions,
+} from './simulation/district/simulation.ts';
 
 /** @deprecated Use {@link SensorListener}. */
 export type HearSensors = SensorListener;

@@ -20,7 +20,7 @@ export { realClock } from './actors/bus/clock.ts';
 export type { LampHandlers, LampPort, OpenLamps } from './actors/lamps.ts';
 export type { GreenwaveNode, NodeOptions, Reading, SurveyOptions } from './actors/node-types.ts';
 export type { Answer } from './actors/request-client.ts';
-export type { SensorListener, OpenSensors, SensorPort } from './actors/sensors.ts';
+export type { OpenSensors, SensorListener, SensorPort } from './actors/sensors.ts';
 export type { Batch, Store } from './actors/storage.ts';
 export { volatileStore } from './actors/storage.ts';
 export { createNode } from './runtime/create-node.ts';
@@ -49,11 +49,11 @@ export { runLamps } from './runtime/run-lamp-driver.ts';
 
 // Simulation.
 
-export type { Simulation, SimulationOptions } from './simulation/district/simulation.ts';
-export { createSimulation } from './simulation/district/simulation.ts';
-export type { SimulatedNode } from './simulation/district/simulated-node.ts';
 export type { DistrictOptions } from './simulation/district/generated-district.ts';
 export { createDistrict } from './simulation/district/generated-district.ts';
+export type { SimulatedNode } from './simulation/district/simulated-node.ts';
+export type { Simulation, SimulationOptions } from './simulation/district/simulation.ts';
+export { createSimulation } from './simulation/district/simulation.ts';
 export type { FaultLevel } from './simulation/scenarios/fault-schedule.ts';
 export type { Outcome, SimulateOptions } from './simulation/scenarios/run-seed.ts';
 export { simulate } from './simulation/scenarios/run-seed.ts';
@@ -91,7 +91,12 @@ export { arrivalsMachine } from './machines/vehicle-detection/arrivals.ts';
 export type { Problem } from './protocol/assert.ts';
 export { ConfigError } from './protocol/assert.ts';
 export type { Lamp, Lamps } from './protocol/cabinet/lamp.ts';
-export type { SafetyChecker, LampObservation, SafetyViolation, SafetyResult } from './protocol/cabinet/lamp-safety-checker.ts';
+export type {
+  LampObservation,
+  SafetyChecker,
+  SafetyResult,
+  SafetyViolation,
+} from './protocol/cabinet/lamp-safety-checker.ts';
 export { createSafetyChecker } from './protocol/cabinet/lamp-safety-checker.ts';
 export type { SensorFrame } from './protocol/cabinet/sensor-readings.ts';
 export type { BusEvent, Emitted, Fact, Message } from './protocol/cluster/event.ts';
@@ -107,9 +112,9 @@ export type {
 } from './protocol/district/district.ts';
 export type { Plan } from './protocol/district/plan.ts';
 export { intersectionOf } from './protocol/district/queries.ts';
+export type { District } from './protocol/district/resolved-district.ts';
 export type { Discovery, Timing } from './protocol/district/timing.ts';
 export { discoveryDefault, lan } from './protocol/district/timing.ts';
-export type { District } from './protocol/district/resolved-district.ts';
 export type { JournalLine } from './protocol/journal/journal.ts';
 export type { ExpectedChange, GroupForecast } from './protocol/signal-forecast.ts';
 

@@ -42,7 +42,10 @@ export class CabinetInputs {
       orders.flatMap(({ order, of = '', on = false }) => (order === 'input' ? [[of, on]] : [])),
     );
     for (const name of new Set([...before.keys(), ...this.#forced.keys()])) {
-      const [wasActive, isActive] = [this.#isActive(name, before), this.#isActive(name, this.#forced)];
+      const [wasActive, isActive] = [
+        this.#isActive(name, before),
+        this.#isActive(name, this.#forced),
+      ];
       if (wasActive !== isActive) this.#emit(name, isActive);
     }
   }

@@ -13,9 +13,9 @@ import { createLifecycle, reportFailures, watchForRestart } from './node-lifecyc
 import type { GreenwaveNode, NodeOptions, Reading } from './node-types.ts';
 import { NodeWiring, type ResolvedNodeOptions } from './node-wiring.ts';
 import { createJournal } from './observability/journal.ts';
+import { RequestClient } from './request-client.ts';
 import { createStatusClient } from './status-client.ts';
 import { createStatusResponder } from './status-responder.ts';
-import { RequestClient } from './request-client.ts';
 
 export type { GreenwaveNode, NodeOptions };
 

@@ -2,7 +2,13 @@
  * Sends external requests to a node's machines. Responses are matched to requests by ticket number,
  * because they may arrive late and out of order.
  */
-import type { AppendRequest, LeaseReadRequest, Emitted, Fact, Only } from '../protocol/cluster/event.ts';
+import type {
+  AppendRequest,
+  Emitted,
+  Fact,
+  LeaseReadRequest,
+  Only,
+} from '../protocol/cluster/event.ts';
 
 /**
  * The response to a proposal. On success, `problems` is empty and `index` is the position of the
@@ -11,7 +17,9 @@ import type { AppendRequest, LeaseReadRequest, Emitted, Fact, Only } from '../pr
  */
 export type Answer = Pick<Only<Fact, 'replica.answered'>, 'index' | 'problems' | 'transient'>;
 
-type ClientRequest = Omit<AppendRequest, 'owner' | 'ticket'> | Omit<LeaseReadRequest, 'owner' | 'ticket'>;
+type ClientRequest =
+  | Omit<AppendRequest, 'owner' | 'ticket'>
+  | Omit<LeaseReadRequest, 'owner' | 'ticket'>;
 
 /** The `owner` value of requests that originate outside the machines. */
 const OPERATOR = 'operator';
@@ -34,7 +42,9 @@ export class RequestClient {
     const ticket = ++this.#lastTicket;
     return new Promise((resolve) => {
       this.#pending.set(ticket, resolve);
-      this.#send(Object.assign({}, request, { owner: OPERATOR, ticket }) as AppendRequest | LeaseReadRequest);
+      this.#send(
+        Object.assign({}, request, { owner: OPERATOR, ticket }) as AppendRequest | LeaseReadRequest,
+      );
     });
   }
 

@@ -9,8 +9,8 @@ import type { GreenwaveNode } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import { AlarmTracker } from './observability/alarm-tracker.ts';
 import { ForecastPublisher } from './observability/forecast-publisher.ts';
-import { computeNodeForecast } from './observability/node-forecast.ts';
 import { IntersectionStatus } from './observability/intersection-status.ts';
+import { computeNodeForecast } from './observability/node-forecast.ts';
 
 interface ReplyAddress {
   readonly host: string;
@@ -56,7 +56,10 @@ export const createStatusResponder = (
       }
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
-      if (event.alarms && (alarms.standing().length > 0 || intersectionStatus.getOverrides().orders)) {
+      if (
+        event.alarms &&
+        (alarms.standing().length > 0 || intersectionStatus.getOverrides().orders)
+      ) {
         sendAlarms(event);
       }
     } else if (event.type === 'node.acknowledge') {

@@ -24,7 +24,9 @@ const CONNECT_TIMEOUT_MS = 2_000;
  * The address at which a lamp driver listens: a Unix socket path, or a TCP host and port on
  * loopback.
  */
-export type SocketAddress = { readonly path: string } | { readonly host: string; readonly port: number };
+export type SocketAddress =
+  | { readonly path: string }
+  | { readonly host: string; readonly port: number };
 
 /**
  * Thrown when a lamp driver cannot start for a reason that an operator can fix, such as a missing
@@ -43,7 +45,11 @@ interface DistrictIdentity {
  * Creates the error for a lamp driver that finds another driver already running. `pid` is undefined
  * if the operating system does not reveal it, for example for a process in another container.
  */
-export const createInUseError = (served: string, at: string, pid: number | undefined): CabinetError => {
+export const createInUseError = (
+  served: string,
+  at: string,
+  pid: number | undefined,
+): CabinetError => {
   const location = pid === undefined ? at : `process ${pid}, ${at}`;
   const remedy = pid === undefined ? '' : `, or stop it now with: kill ${pid}`;
   return new CabinetError(
@@ -76,7 +82,10 @@ export const sensorSocket = (district: DistrictIdentity, intersection: string): 
 export const statusSocket = (district: DistrictIdentity, node: string): string =>
   deriveSocketPath(district, [node, 'node', 'status']);
 
-const deriveSocketPath = ({ name, discovery }: DistrictIdentity, parts: readonly string[]): string => {
+const deriveSocketPath = (
+  { name, discovery }: DistrictIdentity,
+  parts: readonly string[],
+): string => {
   const { address, port } = discovery;
   const digest = digestOf([name, address, port, ...parts]);
   const relativePath = join(`greenwave-${process.getuid?.() ?? 'user'}`, `${digest}.sock`);

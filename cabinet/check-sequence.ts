@@ -10,11 +10,11 @@ import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../protocol/district/district.ts';
 import {
   type Claim,
+  type ConflictTable,
   claimOf,
   durationsOf,
-  isGreen,
   type HeadState,
-  type ConflictTable,
+  isGreen,
 } from './conflict-table.ts';
 import {
   computeEffectiveStartMs,
@@ -70,7 +70,10 @@ export const validateSchedules = (
   if (commanded.every(({ timeline }) => isTimelineFinished(timeline, nowMs))) {
     return `the whole sequence is in the past (now ${formatMs(nowMs)})`;
   }
-  const expanded = schedules.map((schedule) => ({ ...schedule, intervals: buildIntervals(schedule, timing) }));
+  const expanded = schedules.map((schedule) => ({
+    ...schedule,
+    intervals: buildIntervals(schedule, timing),
+  }));
   for (const { group, spans: intervals, isCommanded } of expanded) {
     const problem = isCommanded ? validateIntervals(group, intervals) : undefined;
     if (problem) return `${group.id}: ${problem}`;
@@ -87,7 +90,9 @@ export const validateSchedules = (
 
 const formatMs = (instant: number): string => `${Math.round(instant)} ms`;
 const formatInterval = ({ fromMs, untilMs }: LampInterval): string =>
-  Number.isFinite(fromMs) ? `from ${formatMs(fromMs)} to ${formatMs(untilMs)}` : `until ${formatMs(untilMs)}`;
+  Number.isFinite(fromMs)
+    ? `from ${formatMs(fromMs)} to ${formatMs(untilMs)}`
+    : `until ${formatMs(untilMs)}`;
 
 const validateTimeline = (timeline: Timeline, nowMs: number): string | undefined => {
   let fromMs = Number.NEGATIVE_INFINITY;
@@ -106,7 +111,10 @@ const validateTimeline = (timeline: Timeline, nowMs: number): string | undefined
 };
 
 /** Returns the past and future lamp states of a signal group as contiguous intervals. */
-const buildIntervals = ({ group, shown, timeline }: GroupSchedule, timing: StartTiming): LampInterval[] => {
+const buildIntervals = (
+  { group, shown, timeline }: GroupSchedule,
+  timing: StartTiming,
+): LampInterval[] => {
   const { nowMs } = timing;
   const intervals = buildPastIntervals(shown, nowMs);
   const add = (lamp: Lamp, fromMs: number, untilMs: number) => {
@@ -116,7 +124,8 @@ const buildIntervals = ({ group, shown, timeline }: GroupSchedule, timing: Start
       intervals.push({ lamp, claim: claimOf(lamp, last?.claim), fromMs, untilMs });
     }
   };
-  const skippedUntilMs = shown.claim === 'none' ? computeSkippedGreenEndMs(group, timeline, timing) : nowMs;
+  const skippedUntilMs =
+    shown.claim === 'none' ? computeSkippedGreenEndMs(group, timeline, timing) : nowMs;
   const target = targetStateAt(timeline, nowMs);
   let fromMs = nowMs;
   for (const { lamp, untilMs } of timeline ?? []) {
@@ -150,18 +159,26 @@ const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => 
  * Returns the time until which a red signal group stays red. If too little of its scheduled green
  * remains for the minimum green, the group skips that green entirely.
  */
-const computeSkippedGreenEndMs = (group: Group, timeline: Timeline | undefined, timing: StartTiming): number => {
+const computeSkippedGreenEndMs = (
+  group: Group,
+  timeline: Timeline | undefined,
+  timing: StartTiming,
+): number => {
   const { nowMs } = timing;
   const target = targetStateAt(timeline, nowMs);
   if (target.lamp === 'red') return nowMs;
   const requiredGreenMs = durationsOf(group).minGreenMs - TOLERANCE_MS;
-  if (target.lamp !== 'amber' && computeRemainingGreenMs(target, timing) >= requiredGreenMs) return nowMs;
+  if (target.lamp !== 'amber' && computeRemainingGreenMs(target, timing) >= requiredGreenMs)
+    return nowMs;
   const isNext = ({ lamp, untilMs }: Timeline[number]) => untilMs > nowMs && lamp === 'red';
   const next = timeline?.findIndex(isNext) ?? 0;
   return timeline?.[next - 1]?.untilMs ?? nowMs;
 };
 
-const validateIntervals = (group: Group, intervals: readonly LampInterval[]): string | undefined => {
+const validateIntervals = (
+  group: Group,
+  intervals: readonly LampInterval[],
+): string | undefined => {
   const { minGreenMs, amberMs } = durationsOf(group);
   let greenFromMs = intervals[0]?.fromMs ?? 0;
   for (const [k, interval] of intervals.entries()) {

@@ -14,8 +14,8 @@ import {
   type LampsShowing,
   type LineFromDriver,
   type LineFromNode,
-  serialiseLampLine,
   parseLineFromDriver,
+  serialiseLampLine,
   type Timelines,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { SocketAddress } from './address.ts';
@@ -113,7 +113,8 @@ export interface LampsClient {
 }
 
 /** Connects to a lamp driver, and reconnects until the client is closed. */
-export const connectLamps = (options: LampsClientOptions): LampsClient => new LampsConnection(options);
+export const connectLamps = (options: LampsClientOptions): LampsClient =>
+  new LampsConnection(options);
 
 class LampsConnection implements LampsClient {
   readonly #options: LampsClientOptions;

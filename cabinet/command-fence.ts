@@ -41,7 +41,9 @@ export class CommandFence {
     const unknown = commandedGroups.find((id) => !groups.includes(id));
     if (unknown !== undefined) return `unknown signal group ${unknown}`;
     const node = this.#findCommander(command);
-    const otherNodeGroup = commandedGroups.find((id) => commanderOf(this.#intersection, id) !== node);
+    const otherNodeGroup = commandedGroups.find(
+      (id) => commanderOf(this.#intersection, id) !== node,
+    );
     if (otherNodeGroup !== undefined || node === undefined) {
       return `signal groups ${commandedGroups[0]} and ${otherNodeGroup} are commanded by different nodes`;
     }

@@ -113,7 +113,8 @@ export interface ConflictTable {
 export const createConflictTable = ({ conflicts, yields }: Intersection): ConflictTable => {
   const conflicting = indexPairs(conflicts);
   const yieldTargets = indexPairs(yields);
-  const yieldsTo = (a: GroupClaim, b: GroupClaim) => yieldTargets.get(a.group)?.has(b.group) === true;
+  const yieldsTo = (a: GroupClaim, b: GroupClaim) =>
+    yieldTargets.get(a.group)?.has(b.group) === true;
   return {
     hasConflict(a, b) {
       if (a.group === b.group || a.claim === 'none' || b.claim === 'none') return false;
@@ -123,7 +124,10 @@ export const createConflictTable = ({ conflicts, yields }: Intersection): Confli
       if (aYields || bYields) {
         return !(aYields && a.claim === 'yielding') && !(bYields && b.claim === 'yielding');
       }
-      return conflicting.get(a.group)?.has(b.group) === true || conflicting.get(b.group)?.has(a.group) === true;
+      return (
+        conflicting.get(a.group)?.has(b.group) === true ||
+        conflicting.get(b.group)?.has(a.group) === true
+      );
     },
   };
 };

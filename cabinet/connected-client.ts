@@ -43,7 +43,8 @@ export const authoriseClear = (
   { intersection, proof }: LampsClear,
   operators: OperatorAuthenticator | undefined,
 ): { readonly refused?: string; readonly nonce?: string } => {
-  if (client.registrations.size > 0) return { refused: 'only an operator can clear a latch, not a node' };
+  if (client.registrations.size > 0)
+    return { refused: 'only an operator can clear a latch, not a node' };
   if (!operators?.hasOperators) return {};
   const { nonce } = client;
   client.nonce = undefined;
@@ -75,5 +76,7 @@ export const authoriseCommand = (
     const commander = commanderOf(driver.intersection, group);
     return commander !== undefined && commander !== registration.node;
   });
-  return otherNodeGroup === undefined ? undefined : `${otherNodeGroup} is not commanded by ${registration.node}`;
+  return otherNodeGroup === undefined
+    ? undefined
+    : `${otherNodeGroup} is not commanded by ${registration.node}`;
 };

@@ -24,16 +24,19 @@ import type {
   LampsSequence,
   Timeline,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { createSafetyChecker, type SafetyChecker } from '../protocol/cabinet/lamp-safety-checker.ts';
+import {
+  createSafetyChecker,
+  type SafetyChecker,
+} from '../protocol/cabinet/lamp-safety-checker.ts';
 import { LATCHED_PREFIX } from '../protocol/cabinet/latch-refusal.ts';
 import type { LastSequence } from '../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import { DriverTimer, type DriverClock, readClock } from './driver-timer.ts';
-import { validateSchedules, MAX_HORIZON_MS } from './check-sequence.ts';
+import { MAX_HORIZON_MS, validateSchedules } from './check-sequence.ts';
 import { CommandFence, commanderOf } from './command-fence.ts';
 import { computeStartUpRedMs } from './conflict-table.ts';
-import { SignalHeads, type OverrideDisplay, type TargetLookup } from './heads.ts';
+import { type DriverClock, DriverTimer, readClock } from './driver-timer.ts';
+import { type OverrideDisplay, SignalHeads, type TargetLookup } from './heads.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { isTimelineFinished, nextChangeMs, targetStateAt } from './timeline.ts';
 
@@ -227,7 +230,9 @@ class LampDriver implements Driver {
 
   #validateFlash(node: string, override: FlashCommand, nowMs: number): string | undefined {
     const { untilMs } = override;
-    const [now, end, horizon] = [nowMs, untilMs, MAX_HORIZON_MS].map((ms) => `${Math.round(ms)} ms`);
+    const [now, end, horizon] = [nowMs, untilMs, MAX_HORIZON_MS].map(
+      (ms) => `${Math.round(ms)} ms`,
+    );
     if (!(untilMs > nowMs)) return `the whole override is in the past (now ${now})`;
     if (untilMs > nowMs + MAX_HORIZON_MS)
       return `ends at ${end}, more than ${horizon} after the current time (${now})`;
@@ -263,7 +268,9 @@ class LampDriver implements Driver {
   status(): DriverStatus {
     const mode = this.#mode;
     if (mode === 'latched') return { mode, reason: this.#latchReason };
-    return this.#override && this.#isOverridden() ? { mode, ordered: this.#override.lamps } : { mode };
+    return this.#override && this.#isOverridden()
+      ? { mode, ordered: this.#override.lamps }
+      : { mode };
   }
 
   isBusy(): boolean {
@@ -293,7 +300,10 @@ class LampDriver implements Driver {
   clear(): MaybePromise<ClearLatchResult> {
     if (this.#mode !== 'latched') return {};
     const reason = this.#latchReason;
-    const refuse = (cause: string) => ({ reason, refused: `the latch cannot be cleared: ${cause}` });
+    const refuse = (cause: string) => ({
+      reason,
+      refused: `the latch cannot be cleared: ${cause}`,
+    });
     const fault = this.#readFault();
     if (fault !== undefined) return { reason, refused: `the fault is still present: ${fault}` };
     if (this.#clearing) return refuse('another operator is already clearing it');
@@ -378,7 +388,8 @@ class LampDriver implements Driver {
       }
       if (!this.#checkAndSwitch(nowMs)) return;
     }
-    if (this.#mode === 'steady') this.#reportSkippedGreens(this.#heads.findSkippedGreens(nowMs, getTarget));
+    if (this.#mode === 'steady')
+      this.#reportSkippedGreens(this.#heads.findSkippedGreens(nowMs, getTarget));
     if (this.#areTimelinesFinished(nowMs) && this.#heads.isSettled(nowMs)) this.#handleIdle(nowMs);
     this.#scheduleTimer(nowMs);
   }

@@ -60,7 +60,9 @@ const createFileBackend = ({ groups }: Intersection, bulbFiles: readonly BulbFil
     light: (requested) => {
       const errors: string[] = [];
       for (const { group, bulb, isOn, isGo } of switchesFor(groups, requested)) {
-        const entry = bulbFiles.find((candidate) => candidate.group === group && candidate.bulb === bulb);
+        const entry = bulbFiles.find(
+          (candidate) => candidate.group === group && candidate.bulb === bulb,
+        );
         if (!entry || switched.get(entry) === isOn) continue;
         if (isGo && errors.length > 0) break;
         switched.delete(entry);

@@ -71,8 +71,10 @@ export const lockHardware = async (
   };
   try {
     const lockedPath = await openAll(paths, files);
-    const result: LockResult = lockedPath === undefined && O_EXLOCK === 0 ? await flock(files) : { lockedPath };
-    if (result.lockedPath !== undefined) throw await createLockConflictError(result.lockedPath, served);
+    const result: LockResult =
+      lockedPath === undefined && O_EXLOCK === 0 ? await flock(files) : { lockedPath };
+    if (result.lockedPath !== undefined)
+      throw await createLockConflictError(result.lockedPath, served);
     if (result.error !== undefined) warnUnlocked(result.error);
   } catch (error) {
     release();
@@ -130,7 +132,9 @@ const flock = async (files: readonly LockedFile[]): Promise<LockResult> => {
   });
   const failed = new Promise<never>((_, reject) => child.on('error', reject));
   const timeoutController = new AbortController();
-  const timeout = sleep(LOCK_TIMEOUT_MS, undefined, { signal: timeoutController.signal }).catch(() => undefined);
+  const timeout = sleep(LOCK_TIMEOUT_MS, undefined, { signal: timeoutController.signal }).catch(
+    () => undefined,
+  );
   const output = Promise.all([child.stdout, child.stderr].map((out) => (out ? text(out) : '')));
   try {
     const streams = await Promise.race([output, failed, timeout]);
@@ -142,7 +146,11 @@ const flock = async (files: readonly LockedFile[]): Promise<LockResult> => {
   }
 };
 
-const parseFlockOutput = (stdout: string, stderr: string, files: readonly LockedFile[]): LockResult => {
+const parseFlockOutput = (
+  stdout: string,
+  stderr: string,
+  files: readonly LockedFile[],
+): LockResult => {
   if (stdout === '') return stderr === '' ? {} : { error: stderr };
   const [descriptor, code] = stdout.trim().split(' ');
   const { path = '' } = files[Number(descriptor) - FIRST_INHERITED_FD] ?? {};

@@ -12,24 +12,29 @@ import { isShared } from '../protocol/district/queries.ts';
 import type { GroupSchedule } from './check-sequence.ts';
 import {
   type Claim,
-  type GroupClaim,
+  type ConflictTable,
   claimOf,
   createConflictTable,
   durationsOf,
   findFirstConflict,
-  isGreen,
+  type GroupClaim,
   type HeadState,
-  type ConflictTable,
+  isGreen,
 } from './conflict-table.ts';
-import { computePlannedState, MIN_RED_BEFORE_RESUME_MS, computeClearanceMs, hasConflictingStart } from './protected-green.ts';
+import {
+  computeClearanceMs,
+  computePlannedState,
+  hasConflictingStart,
+  MIN_RED_BEFORE_RESUME_MS,
+} from './protected-green.ts';
 import {
   computeEffectiveStartMs,
   computeRemainingGreenMs,
-  type StartTiming,
   SINGLE_DRIVER_START_TOLERANCE_MS,
   START_TOLERANCE_MS,
-  TOLERANCE_MS,
+  type StartTiming,
   type TargetState,
+  TOLERANCE_MS,
 } from './timeline.ts';
 
 /** The display that an operator override can select instead of normal signalling. */
@@ -107,11 +112,18 @@ export class SignalHeads {
    * Returns the current state and future timeline of each signal group, assuming that `commanded`
    * replaces the `accepted` timelines.
    */
-  buildSchedules(commanded: Timelines, accepted: ReadonlyMap<string, Timeline>, nowMs: number): GroupSchedule[] {
+  buildSchedules(
+    commanded: Timelines,
+    accepted: ReadonlyMap<string, Timeline>,
+    nowMs: number,
+  ): GroupSchedule[] {
     return [...this.#heads].map(([id, { group, shown: actual, interruptedGreenSinceMs }]) => {
       const isCommanded = Object.hasOwn(commanded, id);
       const timeline = isCommanded ? commanded[id] : accepted.get(id);
-      const shown = computePlannedState(actual, interruptedGreenSinceMs, { accepted: accepted.get(id), nowMs });
+      const shown = computePlannedState(actual, interruptedGreenSinceMs, {
+        accepted: accepted.get(id),
+        nowMs,
+      });
       return { group, shown, timeline, isCommanded };
     });
   }
@@ -150,7 +162,8 @@ export class SignalHeads {
         this.#tryStart(head, getTarget(head.group.id), nowMs);
       }
     }
-    if (this.#startToleranceMs > this.#defaultStartToleranceMs) this.#resetToleranceIfOnTime(nowMs, getTarget);
+    if (this.#startToleranceMs > this.#defaultStartToleranceMs)
+      this.#resetToleranceIfOnTime(nowMs, getTarget);
     return before.some(({ head, shown }) => head.shown !== shown);
   }
 
@@ -164,7 +177,8 @@ export class SignalHeads {
       !isGreen(shown.lamp) && isGreenOrRedAmber(getTarget(group.id).lamp);
     const isOnTime = ({ shown }: Head) =>
       shown.sinceMs === nowMs && isGreen(shown.lamp) && nowMs - shown.dueMs <= START_TOLERANCE_MS;
-    if (heads.some(isOnTime) && !heads.some(isWaiting)) this.#startToleranceMs = this.#defaultStartToleranceMs;
+    if (heads.some(isOnTime) && !heads.some(isWaiting))
+      this.#startToleranceMs = this.#defaultStartToleranceMs;
   }
 
   /**
@@ -189,7 +203,9 @@ export class SignalHeads {
       .filter(({ group, shown }) => {
         const target = getTarget(group.id);
         return (
-          shown.lamp === 'red' && isGreenOrRedAmber(target.lamp) && !this.#hasTimeForMinGreen(group, target, nowMs)
+          shown.lamp === 'red' &&
+          isGreenOrRedAmber(target.lamp) &&
+          !this.#hasTimeForMinGreen(group, target, nowMs)
         );
       })
       .map(({ group }) => group.id);
@@ -249,7 +265,9 @@ export class SignalHeads {
     const isInterrupted = isTurningPermissive && this.#hasConflictingStart(head, getTarget);
     if (isGreen(lamp) && (isInterrupted || !isGreen(target.lamp))) {
       const isOnTime = this.#isShared && !isInterrupted;
-      head.heldUntilMs = isOnTime ? nowMs : computeEarliestGreenEndMs(head, isInterrupted ? undefined : target);
+      head.heldUntilMs = isOnTime
+        ? nowMs
+        : computeEarliestGreenEndMs(head, isInterrupted ? undefined : target);
       if (nowMs < head.heldUntilMs) return;
       if (isInterrupted) this.#interruptGreen(head);
       const amber = claimOf('amber', claimAt(head.shown, nowMs));
@@ -267,7 +285,10 @@ export class SignalHeads {
       const permissive = { lamp: target.lamp, claim: 'yielding', insideUntilMs } as const;
       head.shown = { ...head.shown, ...permissive, sinceMs: nowMs };
     } else if (lamp === 'amber' && target.lamp !== 'amber' && nowMs >= amberEndMs(head)) {
-      head.shown = { ...createRedState(nowMs, head.shown), dueMs: target.lamp === 'red' ? due : nowMs };
+      head.shown = {
+        ...createRedState(nowMs, head.shown),
+        dueMs: target.lamp === 'red' ? due : nowMs,
+      };
     } else if (lamp === 'redAmber' && !this.#hasTimeForMinGreen(head.group, target, nowMs)) {
       head.shown = createRedState(nowMs, head.shown);
     }
@@ -277,7 +298,11 @@ export class SignalHeads {
     const others = [...this.#heads].map(([id, { shown }]) => {
       return { group: id, claim: shown.claim, target: getTarget(id) };
     });
-    return hasConflictingStart(this.table, { group: group.id, target: getTarget(group.id) }, others);
+    return hasConflictingStart(
+      this.table,
+      { group: group.id, target: getTarget(group.id) },
+      others,
+    );
   }
 
   /**
@@ -313,7 +338,10 @@ export class SignalHeads {
 
   #hasTimeForMinGreen(group: Group, target: TargetState, nowMs: number): boolean {
     const requiredMs = durationsOf(group).minGreenMs - TOLERANCE_MS;
-    return isGreenOrRedAmber(target.lamp) && computeRemainingGreenMs(target, this.startTiming(nowMs)) >= requiredMs;
+    return (
+      isGreenOrRedAmber(target.lamp) &&
+      computeRemainingGreenMs(target, this.startTiming(nowMs)) >= requiredMs
+    );
   }
 
   #isClear(candidate: GroupClaim, nowMs: number): boolean {
@@ -322,7 +350,10 @@ export class SignalHeads {
       const { previousClaim } = other.shown;
       const claim = claimAt(other.shown, nowMs);
       if (this.table.hasConflict(candidate, { group, claim })) return false;
-      return nowMs >= clearanceEndMs(other) || !this.table.hasConflict(candidate, { group, claim: previousClaim });
+      return (
+        nowMs >= clearanceEndMs(other) ||
+        !this.table.hasConflict(candidate, { group, claim: previousClaim })
+      );
     });
   }
 }
@@ -335,7 +366,8 @@ const claimAt = ({ claim, insideUntilMs = 0 }: HeadState, nowMs: number): Claim 
   claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;
 
 /** Returns the earliest time at which an interrupted green may resume. */
-const computeResumeMs = (head: Head): number => Math.max(clearanceEndMs(head), head.shown.sinceMs + MIN_RED_BEFORE_RESUME_MS);
+const computeResumeMs = (head: Head): number =>
+  Math.max(clearanceEndMs(head), head.shown.sinceMs + MIN_RED_BEFORE_RESUME_MS);
 
 const isGreenOrRedAmber = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
 
@@ -344,7 +376,10 @@ const isGreenOrRedAmber = (lamp: Lamp): boolean => lamp === 'redAmber' || isGree
  * which may be slightly later than scheduled. At a shared intersection a green ends on schedule
  * instead, because its right of way expires then.
  */
-const computeEarliestGreenEndMs = ({ group, shown }: Head, target: TargetState | undefined): number => {
+const computeEarliestGreenEndMs = (
+  { group, shown }: Head,
+  target: TargetState | undefined,
+): number => {
   const { greenLitMs, greenSinceMs } = shown;
   const minGreenEndMs = greenLitMs + durationsOf(group).minGreenMs;
   // A green that is cut short after a suspension is not held for its full minimum duration.

@@ -40,7 +40,10 @@ export class CabinetInputs {
       this.#activePreemptions.delete(group);
       const expire = () => void this.set({ ...change, active: false });
       if (active) {
-        this.#activePreemptions.set(group, forMs === undefined ? undefined : clock.setTimeout(expire, forMs));
+        this.#activePreemptions.set(
+          group,
+          forMs === undefined ? undefined : clock.setTimeout(expire, forMs),
+        );
       }
     }
     onChange({ ...change, active });

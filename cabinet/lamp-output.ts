@@ -6,8 +6,8 @@
 
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../protocol/district/district.ts';
-import type { DriverClock } from './driver-timer.ts';
 import { type Bulbs, bulbsFor, describeMismatch, isFlashing, perceiveLamp } from './bulbs.ts';
+import type { DriverClock } from './driver-timer.ts';
 import type { Hardware } from './hardware.ts';
 
 /** Duration of the on phase, and of the off phase, of a flashing lamp. */
@@ -72,7 +72,8 @@ export class LampOutput {
   fault(): string | undefined {
     const nowMs = this.#options.clock.now();
     this.#detectFault(nowMs);
-    const isRecent = this.#fault && nowMs - this.#fault.atMs <= 2 * FLASH_HALF_PERIOD_MS + BULB_POLL_INTERVAL_MS;
+    const isRecent =
+      this.#fault && nowMs - this.#fault.atMs <= 2 * FLASH_HALF_PERIOD_MS + BULB_POLL_INTERVAL_MS;
     return isRecent ? this.#fault?.reason : undefined;
   }
 
@@ -124,7 +125,9 @@ export class LampOutput {
       const sensed = hardware.sense();
       const reason = describeMismatch(groups, this.#lit, sensed);
       if (reason === undefined) return undefined;
-      const lamps = Object.fromEntries(groups.map(({ id }) => [id, this.#perceivedLamp(id, sensed)]));
+      const lamps = Object.fromEntries(
+        groups.map(({ id }) => [id, this.#perceivedLamp(id, sensed)]),
+      );
       return { reason, atMs: nowMs, lamps, isCertain: false };
     } catch (error) {
       return { reason: (error as Error).message, atMs: nowMs, isCertain: true };
@@ -163,9 +166,12 @@ export class LampOutput {
   #scheduleUpdate(nowMs: number): void {
     const { clock } = this.#options;
     clock.clearTimeout(this.#timer);
-    const pollIntervalMs = this.#mismatchSinceMs === undefined ? BULB_POLL_INTERVAL_MS : MISMATCH_POLL_INTERVAL_MS;
+    const pollIntervalMs =
+      this.#mismatchSinceMs === undefined ? BULB_POLL_INTERVAL_MS : MISMATCH_POLL_INTERVAL_MS;
     const elapsedMs = (nowMs - this.#flashFromMs) % FLASH_HALF_PERIOD_MS;
-    const ms = this.#isFlashing() ? Math.min(pollIntervalMs, FLASH_HALF_PERIOD_MS - elapsedMs) : pollIntervalMs;
+    const ms = this.#isFlashing()
+      ? Math.min(pollIntervalMs, FLASH_HALF_PERIOD_MS - elapsedMs)
+      : pollIntervalMs;
     this.#timer = clock.setTimeout(() => this.#update(clock.now()), ms);
   }
 }

@@ -6,8 +6,8 @@
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
-import type { DriverClock } from './driver-timer.ts';
 import { type Bulbs, bulbsFor, describeMismatch } from './bulbs.ts';
+import type { DriverClock } from './driver-timer.ts';
 import type { Hardware } from './hardware.ts';
 import { hostClock } from './host-clock.ts';
 import { FAULT_THRESHOLD_MS } from './lamp-output.ts';

@@ -22,8 +22,10 @@ export type MaybePromise<T> = T | Promise<T>;
  * Calls `callback` with the value: synchronously for a plain value, or after resolution for a
  * promise.
  */
-export const whenResolved = <T, R>(value: MaybePromise<T>, callback: (value: T) => R): MaybePromise<R> =>
-  value instanceof Promise ? value.then(callback) : callback(value);
+export const whenResolved = <T, R>(
+  value: MaybePromise<T>,
+  callback: (value: T) => R,
+): MaybePromise<R> => (value instanceof Promise ? value.then(callback) : callback(value));
 
 /** Creates an in-memory latch, which is lost when the process exits. */
 export const memoryLatch = (): Latch => {

@@ -11,8 +11,8 @@ import { type BigIntStats, lstatSync } from 'node:fs';
 import { lstat, mkdir, rename, unlink } from 'node:fs/promises';
 import { connect, type Server } from 'node:net';
 import { dirname } from 'node:path';
-import { serialiseLampLine, parseLineFromDriver } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { CabinetError, type SocketAddress, isListening, createInUseError } from './address.ts';
+import { parseLineFromDriver, serialiseLampLine } from '../protocol/cabinet/lamp-driver-lines.ts';
+import { CabinetError, createInUseError, isListening, type SocketAddress } from './address.ts';
 import { readSocketLines } from './lines.ts';
 
 /** Default interval between checks that the socket file still exists. */
@@ -61,7 +61,9 @@ export class MonitoredSocket {
       monitored.#schedulePoll();
     } else {
       if (!/^(127(\.\d+){3}|::1|localhost)$/.test(address.host)) {
-        throw new CabinetError(`${address.host}: a lamp driver can only listen on a loopback address`);
+        throw new CabinetError(
+          `${address.host}: a lamp driver can only listen on a loopback address`,
+        );
       }
       await monitored.#listen();
     }
@@ -77,7 +79,8 @@ export class MonitoredSocket {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     const { server, address } = this.#options;
-    const stats = 'path' in address && lstatSync(address.path, { bigint: true, throwIfNoEntry: false });
+    const stats =
+      'path' in address && lstatSync(address.path, { bigint: true, throwIfNoEntry: false });
     if (stats && !this.#isOwn(stats)) {
       // Do not close the server: that would unlink the path, which now belongs to another server's
       // socket.
@@ -98,7 +101,11 @@ export class MonitoredSocket {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code !== 'EADDRINUSE') throw new CabinetError(message);
-      throw createInUseError(served, 'path' in address ? address.path : `port ${address.port}`, undefined);
+      throw createInUseError(
+        served,
+        'path' in address ? address.path : `port ${address.port}`,
+        undefined,
+      );
     }
     // Not awaited, so that the caller can finish its setup before the first connection event is
     // handled.
@@ -145,7 +152,9 @@ export class MonitoredSocket {
 
   async #statSocket(): Promise<BigIntStats | undefined> {
     const { address } = this.#options;
-    return 'path' in address ? lstat(address.path, { bigint: true }).catch(() => undefined) : undefined;
+    return 'path' in address
+      ? lstat(address.path, { bigint: true }).catch(() => undefined)
+      : undefined;
   }
 
   #isOwn({ dev, ino }: BigIntStats): boolean {
@@ -174,7 +183,8 @@ const removeStaleSocket = async (path: string, served: string): Promise<void> =>
   const stats = await lstat(path).catch(() => undefined);
   if (!stats) return;
   if (!stats.isSocket()) throw new CabinetError(`${path} exists but is not a socket`);
-  if (await isListening(path)) throw createInUseError(served, path, (await queryDriverProcess(path))?.pid);
+  if (await isListening(path))
+    throw createInUseError(served, path, (await queryDriverProcess(path))?.pid);
   // Another driver may have replaced the socket since the check, so move it aside and probe it
   // again before deleting it.
   const movedPath = `${path}.${process.pid}`;

@@ -12,11 +12,11 @@ import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../protocol/district/district.ts';
 import {
   type Claim,
+  type ConflictTable,
   claimOf,
   durationsOf,
-  isGreen,
   type HeadState,
-  type ConflictTable,
+  isGreen,
 } from './conflict-table.ts';
 import { type TargetState, targetStateAt } from './timeline.ts';
 

@@ -16,29 +16,29 @@ import {
   type LampsStatus,
   type LineFromDriver,
   type LineFromNode,
-  serialiseLampLine,
   parseLineFromNode,
+  serialiseLampLine,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
 import type { SocketAddress } from './address.ts';
-import type { DriverClock } from './driver-timer.ts';
 import {
-  type ConnectedClient,
   authoriseClear,
-  type OperatorAuthenticator,
   authoriseCommand,
+  type ConnectedClient,
+  type OperatorAuthenticator,
 } from './connected-client.ts';
 import { createDriver, type Driver } from './driver.ts';
+import type { DriverClock } from './driver-timer.ts';
 import type { Hardware } from './hardware.ts';
 import { type HardwareLock, lockHardware } from './hardware-lock.ts';
 import { CabinetInputs } from './inputs.ts';
-import { MonitoredSocket, waitForPreviousDriver } from './monitored-socket.ts';
 import { LampOutput } from './lamp-output.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { readSocketLines } from './lines.ts';
-import { type TimerLag, readProcessMetrics } from './process-metrics.ts';
+import { MonitoredSocket, waitForPreviousDriver } from './monitored-socket.ts';
+import { readProcessMetrics, type TimerLag } from './process-metrics.ts';
 
 /** Maximum number of concurrent connections. */
 const CLIENTS_MAX = 256;
@@ -108,7 +108,10 @@ export interface Cabinet {
  * down. Throws a `CabinetError` if another driver listens at the address or controls the same
  * bulbs.
  */
-export const openCabinet = async (address: SocketAddress, options: CabinetOptions): Promise<Cabinet> => {
+export const openCabinet = async (
+  address: SocketAddress,
+  options: CabinetOptions,
+): Promise<Cabinet> => {
   const server = new CabinetServer(options);
   await server.open(address);
   return server;
@@ -140,7 +143,9 @@ class CabinetServer implements Cabinet {
     const { intersections, latchOf } = this.#options;
     try {
       const latches = await Promise.all(
-        intersections.map(async (intersection) => [intersection, await latchOf(intersection.id)] as const),
+        intersections.map(
+          async (intersection) => [intersection, await latchOf(intersection.id)] as const,
+        ),
       );
       this.#socket = await MonitoredSocket.open({ server: this.#server, address, served, report });
       this.#start(latches);
@@ -294,7 +299,8 @@ class CabinetServer implements Cabinet {
       ...(last && { last }),
     });
     this.#sendLamps(client, intersection, driver);
-    for (const input of this.#inputs.get(intersection)?.listActive() ?? []) this.#send(client, input);
+    for (const input of this.#inputs.get(intersection)?.listActive() ?? [])
+      this.#send(client, input);
   }
 
   #sendLamps(client: ConnectedClient, intersection: string, driver: Driver): void {
@@ -332,9 +338,12 @@ class CabinetServer implements Cabinet {
     const { intersection, incarnation, counter } = line;
     const registration = client.registrations.get(intersection);
     const execute = () =>
-      line.type === 'lamps.flash' ? driver.flash(registration?.node ?? '', line) : driver.accept(line);
+      line.type === 'lamps.flash'
+        ? driver.flash(registration?.node ?? '', line)
+        : driver.accept(line);
     const refused = authoriseCommand(client, line, driver) ?? execute().refused;
-    const last = refused !== undefined && registration && driver.lastAcceptedFrom(registration.node);
+    const last =
+      refused !== undefined && registration && driver.lastAcceptedFrom(registration.node);
     this.#send(client, {
       type: 'lamps.answer',
       intersection,

@@ -66,7 +66,13 @@ export const targetStateAt = (timeline: Timeline | undefined, nowMs: number): Ta
     else if (!isGreen(lamp)) break;
     greenUntilMs = untilMs;
   }
-  return { lamp: step.lamp, fromMs, greenFromMs, greenUntilMs, nextGreen: findNextGreen(steps, index) };
+  return {
+    lamp: step.lamp,
+    fromMs,
+    greenFromMs,
+    greenUntilMs,
+    nextGreen: findNextGreen(steps, index),
+  };
 };
 
 const findNextGreen = (steps: Timeline, index: number): TargetState['nextGreen'] => {
@@ -98,9 +104,12 @@ export interface StartTiming {
  * Returns the effective start of a green that was scheduled for `fromMs` and starts now: `fromMs`
  * if the delay is within the tolerance, otherwise the current time.
  */
-export const computeEffectiveStartMs = (fromMs: number, { nowMs, startToleranceMs }: StartTiming): number =>
-  nowMs - fromMs <= startToleranceMs ? fromMs : nowMs;
+export const computeEffectiveStartMs = (
+  fromMs: number,
+  { nowMs, startToleranceMs }: StartTiming,
+): number => (nowMs - fromMs <= startToleranceMs ? fromMs : nowMs);
 
 /** Returns the remaining green time for a signal group whose green starts now. */
 export const computeRemainingGreenMs = (target: TargetState, timing: StartTiming): number =>
-  target.greenUntilMs - Math.max(target.greenFromMs, computeEffectiveStartMs(target.fromMs, timing));
+  target.greenUntilMs -
+  Math.max(target.greenFromMs, computeEffectiveStartMs(target.fromMs, timing));

@@ -8,7 +8,7 @@ import { ConfigError } from '../protocol/assert.ts';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
 import { MissingFileError, OperatorError } from '../runtime/files/operator-error.ts';
 import { formatSystemError } from '../runtime/files/system-errors.ts';
-import { printError, closeLog } from '../runtime/io/live-output.ts';
+import { closeLog, printError } from '../runtime/io/live-output.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
 import { reorderArguments } from './options/argument-order.ts';
@@ -108,7 +108,9 @@ export const runProgram = async (args: readonly string[]): Promise<void> => {
     called = command;
   });
   try {
-    const argsToParse = isUnknownCommand(program, argsWithoutHelp[0]) ? argsWithoutHelp.slice(0, 1) : args;
+    const argsToParse = isUnknownCommand(program, argsWithoutHelp[0])
+      ? argsWithoutHelp.slice(0, 1)
+      : args;
     await program.parseAsync(argsToParse, { from: 'user' });
   } catch (error) {
     process.exitCode = reportError(error, called);

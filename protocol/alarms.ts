@@ -97,7 +97,9 @@ export const applyAlarmChange = (
   const index = alarms.findIndex((entry) => isSameAlarm(entry, fields));
   const existing = alarms[index];
   if (transition === 'raised') {
-    return existing ? alarms.with(index, { ...existing, ...fields }) : [...alarms, { ...fields, sinceMs: t }];
+    return existing
+      ? alarms.with(index, { ...existing, ...fields })
+      : [...alarms, { ...fields, sinceMs: t }];
   }
   if (!existing) return alarms;
   if (transition === 'ended') return alarms.toSpliced(index, 1);

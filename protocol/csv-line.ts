@@ -7,7 +7,8 @@
  * Normalises a name by converting it to lower case and removing everything except letters and
  * digits.
  */
-export const normaliseName = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
+export const normaliseName = (name: string): string =>
+  name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 
 /** Splits a line into fields. Quoted fields may contain the separator. */
 export const splitLine = (line: string, separator: string): string[] => {

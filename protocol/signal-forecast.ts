@@ -45,7 +45,11 @@ const EXACT_RANGE_MS = 1000;
  * Formats a forecast change: `9 s` for an exact time, `about 9 s` for the likely time, or `after 9
  * s` if only the earliest time is available.
  */
-export const formatExpectedChange = ({ earliestMs, latestMs, likelyMs }: ExpectedChange): string => {
+export const formatExpectedChange = ({
+  earliestMs,
+  latestMs,
+  likelyMs,
+}: ExpectedChange): string => {
   const text = `${Math.round((likelyMs ?? earliestMs) / 1000)} s`;
   if (latestMs !== undefined && latestMs - earliestMs <= EXACT_RANGE_MS) return text;
   return likelyMs === undefined ? `after ${text}` : `about ${text}`;

@@ -58,7 +58,10 @@ export interface IncarnationOptions {
 /**
  * Starts the first incarnation. Returns a function that gracefully stops the current incarnation.
  */
-export const runIncarnations = (first: Store, { create, open, onError }: IncarnationOptions): (() => Promise<void>) => {
+export const runIncarnations = (
+  first: Store,
+  { create, open, onError }: IncarnationOptions,
+): (() => Promise<void>) => {
   const start = (store: Store, outbids: number): GreenwaveNode => {
     let hasEnded = false;
     const restart = (cause: Omit<PreviousIncarnation, 'store'>, restartCount: number) => {
@@ -67,7 +70,9 @@ export const runIncarnations = (first: Store, { create, open, onError }: Incarna
       hasEnded = true;
       node.kill();
       // The store must be closed before its directory can be reopened.
-      const next = store.close().then(async () => start(await open({ store, ...cause }), restartCount));
+      const next = store
+        .close()
+        .then(async () => start(await open({ store, ...cause }), restartCount));
       running = next.catch((error: unknown) => {
         onError(error);
         return undefined;

@@ -71,9 +71,12 @@ export const lampsAt =
           if (checkSuperseded(line.last)) return;
           if (line.digest === digest) readiness.markReady(client.clockOffset()?.boundMs ?? 0);
           else
-            readiness.markMismatched('the lamp driver has a different description of the intersection');
+            readiness.markMismatched(
+              'the lamp driver has a different description of the intersection',
+            );
         },
-        onClockSync: () => readiness.onClockSync(client.clockOffset()?.boundMs ?? Number.POSITIVE_INFINITY),
+        onClockSync: () =>
+          readiness.onClockSync(client.clockOffset()?.boundMs ?? Number.POSITIVE_INFINITY),
         onReply: (line) => {
           if (checkSuperseded(line.last)) return;
           if (line.refused !== undefined)

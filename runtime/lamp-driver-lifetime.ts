@@ -21,6 +21,7 @@ export const untilStopped = (lamps: RunningLamps, lingerS: number | undefined): 
       if (lamps.isNeeded()) lastNeededMs = hostClock.now();
       else if (hostClock.now() - lastNeededMs >= (lingerS ?? Infinity) * 1000) end();
     };
-    const pollTimer = lingerS === undefined ? undefined : setInterval(poll, LINGER_POLL_INTERVAL_MS);
+    const pollTimer =
+      lingerS === undefined ? undefined : setInterval(poll, LINGER_POLL_INTERVAL_MS);
     onStopSignal(end);
   });

@@ -10,7 +10,10 @@ export type LampsKind =
   | { readonly kind: 'files'; readonly folder: string };
 
 /** Creates the hardware backend for an intersection. Returns undefined for terminal output. */
-export const createHardware = (driver: LampsKind, intersection: Intersection): Hardware | undefined => {
+export const createHardware = (
+  driver: LampsKind,
+  intersection: Intersection,
+): Hardware | undefined => {
   if (driver.kind === 'files') return fileHardware(driver.folder, intersection);
   return driver.kind === 'memory' ? memoryHardware(intersection) : undefined;
 };

@@ -82,7 +82,11 @@ export class MissingNodes {
       this.#hasReported = false;
       return;
     }
-    if (this.#hasReported || nowMs - this.#lastHealthyMs < (isAlone ? ISOLATED_WARNING_MS : LEADERLESS_WARNING_MS)) return;
+    if (
+      this.#hasReported ||
+      nowMs - this.#lastHealthyMs < (isAlone ? ISOLATED_WARNING_MS : LEADERLESS_WARNING_MS)
+    )
+      return;
     this.#hasReported = true;
     this.#report();
   }

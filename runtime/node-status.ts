@@ -4,7 +4,7 @@
  * The counters persist across incarnations within the same process.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
-import { TimerLag, readProcessMetrics } from '../cabinet/process-metrics.ts';
+import { readProcessMetrics, TimerLag } from '../cabinet/process-metrics.ts';
 import { boundAt, type Estimate } from '../machines/consensus/clock-estimate.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../machines/consensus/timekeeper.ts';
@@ -109,6 +109,7 @@ const clockBoundMs = (timekeeper: Timekeeper | undefined, nowMs: number): number
 
 const countRejections = (node: GreenwaveNode): Record<string, number> => {
   const sums: Record<string, number> = {};
-  for (const { why: reason, count: rejectedCount } of node.rejections()) sums[reason] = (sums[reason] ?? 0) + rejectedCount;
+  for (const { why: reason, count: rejectedCount } of node.rejections())
+    sums[reason] = (sums[reason] ?? 0) + rejectedCount;
   return sums;
 };

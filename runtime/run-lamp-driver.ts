@@ -4,9 +4,9 @@
  * (`docs/lamp-driver.md`).
  */
 import { CabinetError, cabinetSocket, createSocketDirectory } from '../cabinet/address.ts';
-import type { DriverClock } from '../cabinet/driver-timer.ts';
 import type { OperatorAuthenticator } from '../cabinet/connected-client.ts';
 import type { Driver } from '../cabinet/driver.ts';
+import type { DriverClock } from '../cabinet/driver-timer.ts';
 import { latchFile } from '../cabinet/file-latch.ts';
 import type { Hardware } from '../cabinet/hardware.ts';
 import { hostClock, hostTimestamp } from '../cabinet/host-clock.ts';
@@ -18,9 +18,9 @@ import type { District } from '../protocol/district/resolved-district.ts';
 import { OperatorError } from './files/operator-error.ts';
 import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';
-import { waitForDiskIdle, openDiskLatch } from './io/disk.ts';
+import { openDiskLatch, waitForDiskIdle } from './io/disk.ts';
 import { openIo } from './io/io-process.ts';
-import { watchKeyFile, loadOptionalKeyring } from './keys/keyring.ts';
+import { loadOptionalKeyring, watchKeyFile } from './keys/keyring.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
 /**

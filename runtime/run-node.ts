@@ -22,9 +22,15 @@ import type { Transport } from '../transport/transport.ts';
 import { udpTcp } from '../transport/udp-tcp.ts';
 import { createNode } from './create-node.ts';
 import { OperatorError } from './files/operator-error.ts';
-import { type NodeFactory, runIncarnations, createStoreOpener } from './incarnations.ts';
+import { createStoreOpener, type NodeFactory, runIncarnations } from './incarnations.ts';
 import { InspectorStream } from './inspector-client.ts';
-import { watchKeyFile, INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from './keys/keyring.ts';
+import {
+  INSECURE_WARNING,
+  isInsecure,
+  type KeyOptions,
+  loadKeyring,
+  watchKeyFile,
+} from './keys/keyring.ts';
 import { lampsAt } from './lamp-driver-client.ts';
 import { MissingNodes } from './missing-nodes.ts';
 import { NodeStatusCollector } from './node-status.ts';
@@ -180,7 +186,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       sensors: options.sensors ?? sensorsAt(sensorSocket(district, intersection.id), report),
       journal,
       hasContents: options.hasContents === true,
-      suspension: (onSuspended) => watchSuspension(realClock, hostUptimeMs, onSuspended, statusCollector.lateness),
+      suspension: (onSuspended) =>
+        watchSuspension(realClock, hostUptimeMs, onSuspended, statusCollector.lateness),
       failed: (reason) => ended({ why: 'failed', reason: `${id} failed: ${reason}` }),
       ...next,
       ...(inspector && { inspect: inspector.inspect }),

@@ -12,8 +12,8 @@
 import { connect, createServer, type Socket } from 'node:net';
 import type { OpenSensors } from '../actors/sensors.ts';
 import { CabinetError, createSocketDirectory, sensorSocket } from '../cabinet/address.ts';
-import { MonitoredSocket } from '../cabinet/monitored-socket.ts';
 import { readSocketLines } from '../cabinet/lines.ts';
+import { MonitoredSocket } from '../cabinet/monitored-socket.ts';
 import { type SensorFrame, sensorFrameSchema } from '../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { schemaCheck } from '../protocol/schema-check.ts';

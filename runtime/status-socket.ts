@@ -7,7 +7,7 @@
  * read in time is disconnected.
  */
 import { createServer, type Socket } from 'node:net';
-import { isListening, createSocketDirectory } from '../cabinet/address.ts';
+import { createSocketDirectory, isListening } from '../cabinet/address.ts';
 import { MonitoredSocket } from '../cabinet/monitored-socket.ts';
 import type { NodeStatus } from '../protocol/host-status.ts';
 
@@ -53,7 +53,13 @@ export const serveStatus = (options: StatusSocketOptions): { close(): void } => 
       createSocketDirectory(path);
       const isInUse = await isListening(path);
       if (isInUse) throw new Error(`another process is listening at ${path}`);
-      socket = await MonitoredSocket.open({ server, address: { path }, served, report, pollIntervalMs: POLL_INTERVAL_MS });
+      socket = await MonitoredSocket.open({
+        server,
+        address: { path },
+        served,
+        report,
+        pollIntervalMs: POLL_INTERVAL_MS,
+      });
       if (isClosed) void socket.close();
     } catch (error) {
       if (isClosed) return;

@@ -75,7 +75,8 @@ const measureDifference = (clock: DriverClock, uptimeMs: () => number): Differen
   const beforeMs = clock.now();
   const upMs = uptimeMs();
   const afterMs = clock.now();
-  const resolutionMs = upMs % COARSE_RESOLUTION_MS === 0 ? COARSE_RESOLUTION_MS : FINE_RESOLUTION_MS;
+  const resolutionMs =
+    upMs % COARSE_RESOLUTION_MS === 0 ? COARSE_RESOLUTION_MS : FINE_RESOLUTION_MS;
   return { minMs: upMs - afterMs, maxMs: upMs + resolutionMs - beforeMs };
 };
 

@@ -223,12 +223,16 @@ describe('pure code', () => {
     'async',
     'await',
   ])('in machines does not use %s', (pattern) => {
-    const found = within('machines').filter(({ code }) => new RegExp(`\\b${pattern}\\b`).test(code));
+    const found = within('machines').filter(({ code }) =>
+      new RegExp(`\\b${pattern}\\b`).test(code),
+    );
     expect(found.map(({ path }) => path)).toEqual([]);
   });
 
   test.each(['invoke', 'fromCallback'])('in machines uses %s only in the supervisor', (pattern) => {
-    const found = within('machines').filter(({ code }) => new RegExp(`\\b${pattern}\\b`).test(code));
+    const found = within('machines').filter(({ code }) =>
+      new RegExp(`\\b${pattern}\\b`).test(code),
+    );
     expect(found.map(({ path }) => path)).toEqual(['machines/node.ts']);
   });
 
@@ -291,7 +295,8 @@ describe('every event', () => {
     for (const type of types) {
       // Ignore XState's internal events, such as delayed transitions, which are not sent over the
       // event bus.
-      if (!type.startsWith('xstate.')) receiversByType.set(type, [...(receiversByType.get(type) ?? []), receiver]);
+      if (!type.startsWith('xstate.'))
+        receiversByType.set(type, [...(receiversByType.get(type) ?? []), receiver]);
     }
   };
   for (const [name, machine] of Object.entries(concerns)) addReceiver(name, machine.events);
@@ -311,7 +316,9 @@ describe('every event', () => {
       (type) => !receiversByType.has(type) && JOURNAL_ONLY_EVENTS[type] === undefined,
     );
     expect(unhandled).toEqual([]);
-    const wronglyListed = Object.keys(JOURNAL_ONLY_EVENTS).filter((type) => receiversByType.has(type));
+    const wronglyListed = Object.keys(JOURNAL_ONLY_EVENTS).filter((type) =>
+      receiversByType.has(type),
+    );
     expect(wronglyListed).toEqual([]);
   });
 

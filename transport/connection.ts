@@ -13,9 +13,9 @@ import type { SharedKeys } from './keyring.ts';
 import {
   ACK_TIMEOUT_MS,
   CONNECT_TIMEOUT_MS,
+  DROPPABLE_QUEUE_BYTES_MAX,
   KEEP_ALIVE_MS,
   QUEUE_BYTES_MAX,
-  DROPPABLE_QUEUE_BYTES_MAX,
 } from './limits.ts';
 import { wrapInTls } from './tls.ts';
 import type { Address, Loss } from './transport.ts';
@@ -62,7 +62,9 @@ export class Connection {
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_MS,
     });
-    this.#raw.on('error', ({ code }: NodeJS.ErrnoException) => this.#fail(classifySocketError(code)));
+    this.#raw.on('error', ({ code }: NodeJS.ErrnoException) =>
+      this.#fail(classifySocketError(code)),
+    );
     this.#socket = keys === undefined ? this.#raw : wrapInTls(this.#raw, keys);
     this.#socket
       .on(keys === undefined ? 'connect' : 'secureConnect', () => {

@@ -3,7 +3,7 @@
  * they are due; on a cut link, until the link is restored or a timeout expires. Used by
  * `faulty.ts`.
  */
-import { QUEUE_BYTES_MAX, DROPPABLE_QUEUE_BYTES_MAX } from './limits.ts';
+import { DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from './limits.ts';
 import type { Loss } from './transport.ts';
 
 /**

@@ -175,7 +175,8 @@ class FaultyPort implements Port {
   #delayMs(peer: PeerFaults | undefined, canRetransmit: boolean): number {
     const { random } = this.#options;
     const { lossRatio, latencyMsMax } = this.#faults;
-    const retransmitMs = canRetransmit && lossRatio > 0 && random() < lossRatio ? RETRANSMIT_DELAY_MS : 0;
+    const retransmitMs =
+      canRetransmit && lossRatio > 0 && random() < lossRatio ? RETRANSMIT_DELAY_MS : 0;
     return (peer?.slowMs ?? 0) + (latencyMsMax > 0 ? random() * latencyMsMax : 0) + retransmitMs;
   }
 

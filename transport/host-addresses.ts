@@ -42,7 +42,8 @@ export const validateUnicastAddress = (address: string): string | undefined => {
 /** Returns an error message if no interface of this host currently has the address. */
 export const validateLocalAddress = (address: string): string | undefined => {
   const localAddresses = hostAddresses();
-  const isLocal = isLoopbackAddress(address) || localAddresses.some((entry) => entry.address === address);
+  const isLocal =
+    isLoopbackAddress(address) || localAddresses.some((entry) => entry.address === address);
   return isLocal
     ? undefined
     : `no interface of this host has the address ${address}; ` +

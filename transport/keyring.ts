@@ -22,19 +22,19 @@ import {
 } from 'node:crypto';
 import type { Command } from '../protocol/cluster/log-commands.ts';
 import {
+  type AuthenticationResult,
   type Author,
   hasMacField,
   KEY_ID_CHARS,
-  type AuthenticationResult,
   MAC_FIELD_CHARS,
-  MAC_SUFFIX,
   MAC_PREFIX,
+  MAC_SUFFIX,
   type MessageAuthenticator,
   TAG_CHARS,
 } from '../protocol/cluster/message-authentication.ts';
 import {
-  findLimitViolation,
   findAcknowledgeViolation,
+  findLimitViolation,
   type OperatorLimits,
 } from '../protocol/cluster/operator-limits.ts';
 import { extractGrant, formatGrantField, readGrant } from './operator-grant.ts';
@@ -158,7 +158,9 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
     const { grant } = this.#keySet;
     const granted = isSigned && grant !== undefined ? formatGrantField(grant) : '';
     const signatureChars = isSigned ? SIGNATURE_FIELD_CHARS : 0;
-    const sealed = Buffer.allocUnsafe(bodyLength + granted.length + signatureChars + MAC_FIELD_CHARS);
+    const sealed = Buffer.allocUnsafe(
+      bodyLength + granted.length + signatureChars + MAC_FIELD_CHARS,
+    );
     sealed.set(bytes.subarray(0, bodyLength));
     let end = bodyLength + sealed.write(granted, bodyLength, 'latin1');
     if (isSigned) {
@@ -193,12 +195,24 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
     const operator = this.#keySet.operatorPublic;
     const bodyLength = text.length - SIGNATURE_FIELD_CHARS;
     if (!operator || bodyLength < 1) return { by: 'node' };
-    if (text.compare(signaturePrefixBytes, 0, signaturePrefixBytes.length, bodyLength, bodyLength + signaturePrefixBytes.length) !== 0) {
+    if (
+      text.compare(
+        signaturePrefixBytes,
+        0,
+        signaturePrefixBytes.length,
+        bodyLength,
+        bodyLength + signaturePrefixBytes.length,
+      ) !== 0
+    ) {
       return { by: 'node' };
     }
     // A signature has several valid base64 encodings. This is harmless, because the MAC covers the
     // exact text.
-    const encodedSignature = text.toString('latin1', bodyLength + signaturePrefixBytes.length, text.length - 1);
+    const encodedSignature = text.toString(
+      'latin1',
+      bodyLength + signaturePrefixBytes.length,
+      text.length - 1,
+    );
     const signature = Buffer.from(encodedSignature, 'base64url');
     const signed = text.subarray(0, bodyLength);
     const granted = extractGrant(signed);
@@ -233,7 +247,11 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
    * Verifies the signature of a text. Returns an empty object for the operator key, the limits for
    * a delegated key with a valid `grant`, or undefined if verification fails.
    */
-  verifySigner(text: string, proof: string, grant?: string): { limits?: OperatorLimits } | undefined {
+  verifySigner(
+    text: string,
+    proof: string,
+    grant?: string,
+  ): { limits?: OperatorLimits } | undefined {
     if (grant === undefined) return this.hasSigned(text, proof) ? {} : undefined;
     const { operatorPublic } = this.#keySet;
     const granted = operatorPublic && readGrant(grant, operatorPublic);
@@ -249,10 +267,13 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
 
   /** Returns true if `proof` is a valid MAC of the text under one of the district's keys. */
   verifyTextMac(text: string, proof: string): boolean {
-    const expected = [...this.#keys.values()].map((key) => buildMacField(key, this.#encodeText(text)));
+    const expected = [...this.#keys.values()].map((key) =>
+      buildMacField(key, this.#encodeText(text)),
+    );
     const actual = Buffer.from(proof);
     return expected.some(
-      (candidate) => candidate.length === actual.length && timingSafeEqual(Buffer.from(candidate), actual),
+      (candidate) =>
+        candidate.length === actual.length && timingSafeEqual(Buffer.from(candidate), actual),
     );
   }
 

@@ -116,7 +116,9 @@ export class Listener {
     };
     const reader = new FrameReader();
     const deliver = (frame: Uint8Array) => this.#options.onFrame(frame, host);
-    socket.setTimeout(FIRST_FRAME_TIMEOUT_MS, () => disconnect('timed out waiting for the first frame'));
+    socket.setTimeout(FIRST_FRAME_TIMEOUT_MS, () =>
+      disconnect('timed out waiting for the first frame'),
+    );
     socket
       .on('data', (chunk) => {
         let frames = 0;

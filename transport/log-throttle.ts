@@ -26,6 +26,10 @@ export const throttleLog = (
       return;
     }
     kinds.set(kind, { loggedAtMs: now(), suppressed: 0 });
-    log(previous?.suppressed ? `${message} (${previous.suppressed} similar messages suppressed)` : message);
+    log(
+      previous?.suppressed
+        ? `${message} (${previous.suppressed} similar messages suppressed)`
+        : message,
+    );
   };
 };

@@ -6,7 +6,7 @@
  * Ordering needs no clock: each frame has a timer, and whichever timer fires delivers the frame at
  * the head of the queue.
  */
-import { QUEUE_BYTES_MAX, DROPPABLE_QUEUE_BYTES_MAX } from './limits.ts';
+import { DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from './limits.ts';
 import type { Host, MemoryLinks, Receiver } from './memory-links.ts';
 import type { Address, Loss } from './transport.ts';
 

@@ -8,7 +8,13 @@
  */
 import { assert } from '../protocol/assert.ts';
 import { discoveryDefault } from '../protocol/district/timing.ts';
-import { type Faults, HOSTS_MAX, type Host, MemoryLinks, type MemoryOptions } from './memory-links.ts';
+import {
+  type Faults,
+  HOSTS_MAX,
+  type Host,
+  MemoryLinks,
+  type MemoryOptions,
+} from './memory-links.ts';
 import { MemoryPort } from './memory-port.ts';
 import type { Handlers, Port, Transport } from './transport.ts';
 

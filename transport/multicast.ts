@@ -10,10 +10,10 @@ import { createSocket, type Socket } from 'node:dgram';
 import { formatAddresses, hostAddresses, SenderFilter } from './host-addresses.ts';
 import {
   FLUSH_TIMEOUT_MS,
-  RECEIVE_BUFFER_BYTES,
-  REJOIN_INTERVAL_MS,
   PENDING_DATAGRAMS_MAX,
   PENDING_DROPPABLE_DATAGRAMS_MAX,
+  RECEIVE_BUFFER_BYTES,
+  REJOIN_INTERVAL_MS,
 } from './limits.ts';
 import type { Address } from './transport.ts';
 
@@ -73,7 +73,11 @@ export class Multicast {
    */
   send(bytes: Uint8Array, isDroppable = false) {
     const { group } = this.#options;
-    if (!this.#socket || this.#pendingSends >= (isDroppable ? PENDING_DROPPABLE_DATAGRAMS_MAX : PENDING_DATAGRAMS_MAX)) return;
+    if (
+      !this.#socket ||
+      this.#pendingSends >= (isDroppable ? PENDING_DROPPABLE_DATAGRAMS_MAX : PENDING_DATAGRAMS_MAX)
+    )
+      return;
     this.#pendingSends += 1;
     this.#socket.send(bytes, group.port, group.host, this.#onSent);
   }
@@ -130,14 +134,20 @@ export class Multicast {
     if (previousState === 'closed') return;
     this.#state = 'lost';
     if (previousState !== 'joined') return;
-    this.#report(`failed (${this.#describeFailure(error)}); retrying every ${REJOIN_INTERVAL_MS} ms`);
+    this.#report(
+      `failed (${this.#describeFailure(error)}); retrying every ${REJOIN_INTERVAL_MS} ms`,
+    );
   }
 
   #describeFailure(error: unknown): string {
     const reason = error instanceof Error ? error.message : String(error);
     const localAddresses = hostAddresses();
     const { interface: ownAddress } = this.#options;
-    if (localAddresses.some(({ address }) => address === ownAddress) || ownAddress.startsWith('127.')) return reason;
+    if (
+      localAddresses.some(({ address }) => address === ownAddress) ||
+      ownAddress.startsWith('127.')
+    )
+      return reason;
     return (
       `${reason}; no active interface has the address ${ownAddress} (this host has ${formatAddresses(localAddresses)}): ` +
       'check the cable, or restart with --interface if the address has changed'

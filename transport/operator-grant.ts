@@ -34,7 +34,10 @@ const encodeForSigning = (content: string): Buffer => Buffer.from(`greenwave gra
  * Creates a signed grant that lets a delegated key issue commands within `limits`. `key` is the
  * public key, encoded as in key files.
  */
-export const createGrant = (operatorPrivate: KeyObject, grant: Static<typeof grantSchema>): string => {
+export const createGrant = (
+  operatorPrivate: KeyObject,
+  grant: Static<typeof grantSchema>,
+): string => {
   const content = Buffer.from(JSON.stringify(grant)).toString('base64url');
   return `${content}.${sign(null, encodeForSigning(content), operatorPrivate).toString('base64url')}`;
 };
@@ -45,7 +48,9 @@ export const createGrant = (operatorPrivate: KeyObject, grant: Static<typeof gra
  */
 export const readGrant = (text: string, operatorPublic: KeyObject): Grant | undefined => {
   const [content = '', signature = ''] = text.split('.');
-  if (!verify(null, encodeForSigning(content), operatorPublic, Buffer.from(signature, 'base64url'))) {
+  if (
+    !verify(null, encodeForSigning(content), operatorPublic, Buffer.from(signature, 'base64url'))
+  ) {
     return undefined;
   }
   const grant: unknown = JSON.parse(Buffer.from(content, 'base64url').toString());
@@ -71,5 +76,7 @@ export const extractGrant = (message: Buffer): string | undefined => {
   // A message without a grant ends with the closing brace of its payload instead of a quote.
   if (message.at(-1) !== 0x22) return undefined;
   const offset = message.lastIndexOf(GRANT_PREFIX);
-  return offset < 0 ? undefined : message.toString('latin1', offset + GRANT_PREFIX.length, message.length - 1);
+  return offset < 0
+    ? undefined
+    : message.toString('latin1', offset + GRANT_PREFIX.length, message.length - 1);
 };

@@ -10,7 +10,11 @@ import { render } from 'preact';
 import { Shell } from './shell/shell.tsx';
 import { applyTheme } from './shell/theme.ts';
 import type { Source } from './sources/source.ts';
-import { type SourceAddress, resolveSourceAddress, createSource } from './sources/source-address.ts';
+import {
+  createSource,
+  resolveSourceAddress,
+  type SourceAddress,
+} from './sources/source-address.ts';
 import { ViewModel } from './view-model/view-model.ts';
 
 const model = signal<ViewModel | undefined>(undefined);
@@ -27,7 +31,9 @@ const navigate = (address: SourceAddress): void => {
 };
 
 const Page = () =>
-  model.value && <Shell key={model.value} model={model.value} onNavigate={navigate} onOpen={openSource} />;
+  model.value && (
+    <Shell key={model.value} model={model.value} onNavigate={navigate} onOpen={openSource} />
+  );
 
 applyTheme();
 navigate(resolveSourceAddress(location));

@@ -122,7 +122,8 @@ export const createBusQueue = ({
     }
   });
   return (event: { readonly type: string; readonly at?: number }, by?: string): void => {
-    const timestamped = event.at === undefined ? withTimestamp(event, now()) : (event as TimestampedEvent);
+    const timestamped =
+      event.at === undefined ? withTimestamp(event, now()) : (event as TimestampedEvent);
     trace?.onEnqueue(timestamped);
     observe(timestamped, by);
     enqueue(timestamped);

@@ -59,7 +59,8 @@ export class AlarmTracker {
   acknowledge(about: string, by: string): boolean {
     const matching = this.#alarms.filter((active) => (active.about ?? active.node) === about);
     for (const { alarm, about: subject, by: previousOperator } of matching) {
-      if (previousOperator !== by) this.#applyChange({ standing: 'acknowledged', alarm, ...toAboutField(subject), by });
+      if (previousOperator !== by)
+        this.#applyChange({ standing: 'acknowledged', alarm, ...toAboutField(subject), by });
     }
     return matching.length > 0;
   }

@@ -12,7 +12,11 @@ import {
 import type { Clock } from '../bus/clock.ts';
 
 /** Event types that invalidate the previous forecast. */
-const INVALIDATING_EVENTS: ReadonlySet<string> = new Set(['lamps.show', 'lamps.shown', 'phases.changed']);
+const INVALIDATING_EVENTS: ReadonlySet<string> = new Set([
+  'lamps.show',
+  'lamps.shown',
+  'phases.changed',
+]);
 /** Changes within this interval are combined into one forecast. */
 const BATCH_INTERVAL_MS = 50;
 
@@ -42,7 +46,8 @@ export class ForecastPublisher {
 
   /** Schedules an update for all subscribers if a bus event invalidates the forecast. */
   onEvent({ type }: { readonly type: string }): void {
-    if (this.#subscribers.length === 0 || this.#isScheduled || !INVALIDATING_EVENTS.has(type)) return;
+    if (this.#subscribers.length === 0 || this.#isScheduled || !INVALIDATING_EVENTS.has(type))
+      return;
     this.#isScheduled = true;
     this.#options.clock.setTimeout(this.#publish, BATCH_INTERVAL_MS);
   }

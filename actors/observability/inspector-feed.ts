@@ -17,13 +17,13 @@ import type { AnyActorRef, InspectionEvent } from 'xstate';
 import { messages } from '../../protocol/cluster/event.ts';
 import { type Clock, realClock } from '../bus/clock.ts';
 import {
-  formatActorMessage,
-  serialiseDefinition,
-  formatEventMessage,
-  serialiseEvent,
-  type SnapshotLike,
   type ActorIdentity,
+  formatActorMessage,
+  formatEventMessage,
   formatSnapshotMessage,
+  type SnapshotLike,
+  serialiseDefinition,
+  serialiseEvent,
   serialiseSnapshot,
 } from './inspector-format.ts';
 
@@ -140,7 +140,13 @@ export class InspectorFeed {
     if (this.#droppedCount === 0 || !root) return [];
     const event = { type: 'inspector.dropped', count: this.#droppedCount };
     const t = this.#options.wall();
-    const droppedRecord: InspectionRecord = { kind: 'event', target: root, t, event, source: undefined };
+    const droppedRecord: InspectionRecord = {
+      kind: 'event',
+      target: root,
+      t,
+      event,
+      source: undefined,
+    };
     return [...this.describeAll(), ...serialiseRecords([droppedRecord])];
   }
 
@@ -193,7 +199,8 @@ export class InspectorFeed {
       isSent: false,
     };
     this.#actors.set(actor, target);
-    if (this.#hasRoom()) this.#addRecord({ kind: 'actor', target, t: this.#options.wall(), snapshot });
+    if (this.#hasRoom())
+      this.#addRecord({ kind: 'actor', target, t: this.#options.wall(), snapshot });
     return target;
   }
 
@@ -240,13 +247,21 @@ export const serialiseRecords = (records: readonly InspectionRecord[]): string[]
   return dropSupersededSnapshots(records).map((record) => {
     const { target, t } = record;
     if (record.kind === 'event') {
-      return formatEventMessage(target, { event: eventText(record.event), source: record.source, t });
+      return formatEventMessage(target, {
+        event: eventText(record.event),
+        source: record.source,
+        t,
+      });
     }
     const snapshot = serialiseSnapshot(record.snapshot);
     if (record.kind === 'snapshot') {
       return formatSnapshotMessage(target, { event: eventText(record.event), snapshot, t });
     }
-    return formatActorMessage(target, { definition: serialiseDefinition(target.actor, target.name), snapshot, t });
+    return formatActorMessage(target, {
+      definition: serialiseDefinition(target.actor, target.name),
+      snapshot,
+      t,
+    });
   });
 };
 
@@ -256,8 +271,18 @@ export const serialiseRecords = (records: readonly InspectionRecord[]): string[]
 export const describeActors = (actors: readonly ObservedActor[], t: number): string[] => {
   const event = unknownEvent;
   return serialiseRecords([
-    ...actors.map((target): InspectionRecord => ({ kind: 'actor', target, t, snapshot: target.snapshot })),
-    ...actors.map((target): InspectionRecord => ({ kind: 'snapshot', target, t, event, snapshot: target.snapshot })),
+    ...actors.map(
+      (target): InspectionRecord => ({ kind: 'actor', target, t, snapshot: target.snapshot }),
+    ),
+    ...actors.map(
+      (target): InspectionRecord => ({
+        kind: 'snapshot',
+        target,
+        t,
+        event,
+        snapshot: target.snapshot,
+      }),
+    ),
   ]);
 };
 

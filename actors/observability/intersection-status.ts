@@ -3,7 +3,11 @@
  */
 import type { SensorState } from '../../machines/vehicle-detection/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { type BusEvent, SENSOR_CHARS_MAX, REPORTED_SENSORS_MAX } from '../../protocol/cluster/event.ts';
+import {
+  type BusEvent,
+  REPORTED_SENSORS_MAX,
+  SENSOR_CHARS_MAX,
+} from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 
 export class IntersectionStatus {

@@ -54,7 +54,13 @@ export const createJournal = (options: JournalOptions) => {
     if (isRequest(busEvent.type)) return;
     const t = wall();
     if (Object.hasOwn(messages, busEvent.type)) {
-      const { type, from, bytes, incarnation: senderIncarnation, counter = 0 } = busEvent as InboundMessage;
+      const {
+        type,
+        from,
+        bytes,
+        incarnation: senderIncarnation,
+        counter = 0,
+      } = busEvent as InboundMessage;
       const id = messageId(senderIncarnation, counter);
       write({ t, node, kind: 'heard', type, peer: from, id, bytes });
       return;
@@ -64,7 +70,17 @@ export const createJournal = (options: JournalOptions) => {
       const peer = fact.to === ALL ? 'all' : fact.to;
       const { message: type, bytes } = fact;
       const id = messageId(incarnation, fact.counter);
-      write({ t, node, kind: 'said', type, peer, id, bytes, ...getContentsField(), ...getCauseField() });
+      write({
+        t,
+        node,
+        kind: 'said',
+        type,
+        peer,
+        id,
+        bytes,
+        ...getContentsField(),
+        ...getCauseField(),
+      });
     } else if (fact.type === 'wire.repeated') {
       const { message: type, peer, bytes } = fact;
       const id = messageId(fact.peerIncarnation, fact.counter);

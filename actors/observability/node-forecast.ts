@@ -3,7 +3,10 @@
 import type { Context as Holder } from '../../machines/shared-intersection/holder.ts';
 import { controllerStateOf, type Context as Phases } from '../../machines/signal-control/phases.ts';
 import { forecastGrantedChanges } from '../../machines/signal-forecast/granted-changes.ts';
-import { forecastSignals, toRelativeChanges } from '../../machines/signal-forecast/signal-forecast.ts';
+import {
+  forecastSignals,
+  toRelativeChanges,
+} from '../../machines/signal-forecast/signal-forecast.ts';
 import type { Context as Arrivals } from '../../machines/vehicle-detection/arrivals.ts';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import { isShared } from '../../protocol/district/queries.ts';
@@ -15,7 +18,12 @@ export type StateOf = (
 ) => { readonly value: unknown; readonly context: unknown } | undefined;
 
 /** The states of the phases machine in which the lamps follow that machine's sequences. */
-const SEQUENCED_STATES: ReadonlySet<unknown> = new Set(['allRed', 'green', 'amber', 'redClearance']);
+const SEQUENCED_STATES: ReadonlySet<unknown> = new Set([
+  'allRed',
+  'green',
+  'amber',
+  'redClearance',
+]);
 
 /** Returns true if the lamps are following the sequences of the phases machine. */
 export const followsPhases = ({ value }: { readonly value: unknown }): boolean =>

@@ -9,19 +9,19 @@ import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
 import { type Command, isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
 import {
+  AUTHENTICATION_FAULT_TEXTS,
   type Authorship,
   hasMacField,
-  UNEXPECTED_MAC_TEXT,
   type MessageAuthenticator,
-  AUTHENTICATION_FAULT_TEXTS,
+  UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { DATAGRAM_BYTES_MAX, FRAME_BYTES_MAX, type Origin } from '../../transport/transport.ts';
 import {
   CounterBound,
   INDEX_STEP_MAX,
-  logIndexOf,
   latestTermOf,
+  logIndexOf,
   TERM_STEP_MAX,
 } from './counter-bound.ts';
 import type { FreshnessChallenge } from './freshness-challenge.ts';
@@ -56,7 +56,9 @@ export interface AdmissionOptions {
    * The authenticator that verifies messages and the challenger for unknown senders. Undefined if
    * the node has no keys.
    */
-  readonly keyed: { readonly seal: MessageAuthenticator; readonly proof: FreshnessChallenge } | undefined;
+  readonly keyed:
+    | { readonly seal: MessageAuthenticator; readonly proof: FreshnessChallenge }
+    | undefined;
   /** Called for a duplicate message that could only be detected after decoding. */
   readonly onDuplicate: (message: ReceivedMessage, counter: number) => void;
 }

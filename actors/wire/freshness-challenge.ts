@@ -72,7 +72,10 @@ export class FreshnessChallenge {
     const backoff = this.#unproven.get(senderKey);
     const isUnresponsive = backoff !== undefined && backoff.waitMs >= UNRESPONSIVE_BACKOFF_MS;
     if (backoff && nowMs < backoff.dueMs) return isUnresponsive;
-    const waitMs = Math.min(CHALLENGE_INTERVAL_MS_MAX, (backoff?.waitMs ?? CHALLENGE_INTERVAL_MS_MIN / 2) * 2);
+    const waitMs = Math.min(
+      CHALLENGE_INTERVAL_MS_MAX,
+      (backoff?.waitMs ?? CHALLENGE_INTERVAL_MS_MIN / 2) * 2,
+    );
     const [oldest] = this.#unproven.keys();
     if (!backoff && this.#unproven.size >= UNPROVEN_MAX && oldest !== undefined) {
       this.#unproven.delete(oldest);
@@ -91,7 +94,10 @@ export class FreshnessChallenge {
     this.#receivedNonces.add(nonce);
     if (this.#responseTimer !== undefined) return;
     const { clock } = this.#options;
-    const delayMs = Math.max(COLLECT_MS, this.#lastResponseMs + RESPONSE_INTERVAL_MS_MIN - clock.now());
+    const delayMs = Math.max(
+      COLLECT_MS,
+      this.#lastResponseMs + RESPONSE_INTERVAL_MS_MIN - clock.now(),
+    );
     this.#responseTimer = clock.setTimeout(this.#sendResponse, delayMs);
   }
 
@@ -118,7 +124,8 @@ export class FreshnessChallenge {
     const { clock, nonce, send, district } = this.#options;
     const nowMs = clock.now();
     this.#lastChallengeMs = nowMs;
-    for (const [issuedNonce, untilMs] of this.#outstanding) if (untilMs < nowMs) this.#outstanding.delete(issuedNonce);
+    for (const [issuedNonce, untilMs] of this.#outstanding)
+      if (untilMs < nowMs) this.#outstanding.delete(issuedNonce);
     const newNonce = nonce();
     this.#outstanding.set(newNonce, nowMs + RESPONSE_TIMEOUT_MS);
     send({ type: 'wire.challenge', district, nonce: newNonce });

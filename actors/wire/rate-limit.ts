@@ -45,7 +45,10 @@ export class RateLimit {
     if (this.#senders.has(peer)) return;
     const nowMs = this.#now();
     const lowPriority = new TokenBucket(LOW_PRIORITY_RATE, nowMs);
-    this.#senders.set(peer, { lowPriority, highPriority: new TokenBucket(HIGH_PRIORITY_RATE, nowMs) });
+    this.#senders.set(peer, {
+      lowPriority,
+      highPriority: new TokenBucket(HIGH_PRIORITY_RATE, nowMs),
+    });
   }
 
   onPeerLeft(peer: string): void {

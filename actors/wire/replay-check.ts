@@ -53,7 +53,9 @@ export class ReplayCheck {
     const proof = this.#challenge;
     const accepted = isChallengeOrProof(message) ? 'neither' : 'new';
     if (!proof) {
-      return isChallengeOrProof(message) || this.#windows.isNew(senderKey, counter) ? accepted : 'repeated';
+      return isChallengeOrProof(message) || this.#windows.isNew(senderKey, counter)
+        ? accepted
+        : 'repeated';
     }
     if (this.#windows.has(senderKey)) {
       if (this.#windows.isNew(senderKey, counter)) {
@@ -76,9 +78,11 @@ export class ReplayCheck {
   }
 
   #respondIfChallenged(message: ReceivedMessage, proof: FreshnessChallenge): void {
-    if (message.type === 'wire.challenge') proof.respond(messageAs<'wire.challenge'>(message).nonce);
+    if (message.type === 'wire.challenge')
+      proof.respond(messageAs<'wire.challenge'>(message).nonce);
   }
 }
 
 const isProof = (message: ReceivedMessage, senderKey: string, proof: FreshnessChallenge): boolean =>
-  message.type === 'wire.proof' && proof.verifyResponse(senderKey, messageAs<'wire.proof'>(message).nonces);
+  message.type === 'wire.proof' &&
+  proof.verifyResponse(senderKey, messageAs<'wire.proof'>(message).nonces);

@@ -8,9 +8,9 @@ import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { AlarmAcknowledgement } from '../../runtime/operator/alarm-acknowledgement.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { districtArgument, operatorOptions } from '../options/options.ts';
-import { withDistrict } from '../options/district-connection.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
@@ -40,7 +40,11 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
         prints: 'ann acknowledged n4: nodeLost (n1, n2, n3, n5, n6)',
       },
     ],
-    exits: { 0: 'the alarm was acknowledged', 1: 'no matching alarm is active', 2: USAGE_OR_DISTRICT_ERROR },
+    exits: {
+      0: 'the alarm was acknowledged',
+      1: 'no matching alarm is active',
+      2: USAGE_OR_DISTRICT_ERROR,
+    },
   })
   .action(async (about: string, file: string, options: Options) => {
     const { by = userInfo().username } = options;

@@ -7,29 +7,33 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { InvalidArgumentError, Option } from 'commander';
+import { BASELINE_CONTROLS } from '../../integrations/sumo/baseline-programs.ts';
 import { type BenchmarkRun, runBenchmark } from '../../integrations/sumo/benchmark/benchmark.ts';
-import { type AnyControl, computeMeans, type BenchmarkRow } from '../../integrations/sumo/benchmark/means.ts';
+import {
+  type AnyControl,
+  type BenchmarkRow,
+  computeMeans,
+} from '../../integrations/sumo/benchmark/means.ts';
 import {
   findScenarios,
   generateScenarios,
 } from '../../integrations/sumo/benchmark/scenario-files.ts';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { BASELINE_CONTROLS } from '../../integrations/sumo/baseline-programs.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createPrinter, startGreenwave } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
-  type RedClearance,
-  reachOption,
+  integerInRange,
   parseRedClearance,
   parseSeconds,
   parseSeedRange,
-  integerInRange,
+  type RedClearance,
+  reachOption,
 } from '../options/options.ts';
 import { formatBenchmarkTable } from '../output/benchmark-table.ts';
-import { roundNumbers, formatTimeSetting } from '../output/drive-text.ts';
+import { formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
 import { SIMULATION_V8_FLAGS } from './simulate.ts';
 
 const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...CONTROLS];
@@ -199,7 +203,8 @@ const runDrive = async (
   const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] }, SIMULATION_V8_FLAGS);
   const closed = once(child, 'close');
   let lastLine = '';
-  if (child.stdout) for await (const line of createInterface({ input: child.stdout })) lastLine = line;
+  if (child.stdout)
+    for await (const line of createInterface({ input: child.stdout })) lastLine = line;
   const [code] = await closed;
   if (lastLine === '') throw new OperatorError(`${file}: greenwave drive exited with code ${code}`);
   return JSON.parse(lastLine) as BenchmarkRow;

@@ -18,8 +18,13 @@ import {
   type SearchProgress,
 } from '../../simulation/model-checker/run-model.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { jobsOption, integerInRange } from '../options/options.ts';
-import { formatSearchProgress, formatModelResult, formatModelTitle, formatCheckSummary } from '../output/model-text.ts';
+import { integerInRange, jobsOption } from '../options/options.ts';
+import {
+  formatCheckSummary,
+  formatModelResult,
+  formatModelTitle,
+  formatSearchProgress,
+} from '../output/model-text.ts';
 
 const STATES_MAX = 1_000_000_000;
 
@@ -79,7 +84,11 @@ const listModels = (selected: readonly Model[], { json }: Options): void => {
   const print = createPrinter();
   for (const model of selected) {
     const { name, title, bounds, limits } = model;
-    print(json ? JSON.stringify({ kind: 'model', name, title, bounds, limits }) : formatModelTitle(model));
+    print(
+      json
+        ? JSON.stringify({ kind: 'model', name, title, bounds, limits })
+        : formatModelTitle(model),
+    );
   }
 };
 
@@ -88,7 +97,8 @@ const checkModels = async (selected: readonly Model[], options: Options): Promis
   const results: ModelResult[] = [];
   const report = (line: SearchProgress | ModelResult) => {
     if (options.json) print(JSON.stringify(line));
-    else if (line.kind === 'progress') process.stderr.write(`${pc.dim(formatSearchProgress(line))}\n`);
+    else if (line.kind === 'progress')
+      process.stderr.write(`${pc.dim(formatSearchProgress(line))}\n`);
     else print(`${formatModelTitle(line)}\n${formatModelResult(line)}\n`);
     if (line.kind === 'model') results.push(line);
   };

@@ -14,16 +14,16 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
-import { loadAndWatchKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
+import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
-import { parseCorridorName, natsOptions } from '../options/nats-options.ts';
+import { natsOptions, parseCorridorName } from '../options/nats-options.ts';
 import {
   districtArgument,
   eventLogOption,
   insecureOption,
+  integerInRange,
   interfaceOption,
   keyFileOption,
-  integerInRange,
 } from '../options/options.ts';
 import { formatLogTime } from '../output/journal-text.ts';
 

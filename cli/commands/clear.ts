@@ -6,8 +6,8 @@
 
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { clearLatch } from '../../runtime/operator/clear-latch.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
 import { districtArgument, keyFileOption } from '../options/options.ts';
 import { formatClearResult } from '../output/clear-text.ts';
 import { printResult } from '../output/result.ts';

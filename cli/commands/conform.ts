@@ -19,11 +19,11 @@ import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   districtArgument,
   insecureOption,
-  parseIpv4Address,
+  integerInRange,
   interfaceOption,
   keyFileOption,
+  parseIpv4Address,
   parseSeconds,
-  integerInRange,
 } from '../options/options.ts';
 import { formatFindings, formatMissingNode } from '../output/conformance-text.ts';
 

@@ -21,13 +21,23 @@ import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/pr
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { selectDefaultSpan } from '../../visualizer/diagrams/default-span.ts';
 import {
-  selectCorridor,
   type DiagramOptions,
   drawDiagrams,
+  selectCorridor,
 } from '../../visualizer/diagrams/diagrams.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { reachOption, parseRedClearance, parseSeconds, integerInRange } from '../options/options.ts';
-import { type DriveSettings, toJsonResults, summariseDriveSettings, formatDriveOutcome } from '../output/drive-text.ts';
+import {
+  integerInRange,
+  parseRedClearance,
+  parseSeconds,
+  reachOption,
+} from '../options/options.ts';
+import {
+  type DriveSettings,
+  formatDriveOutcome,
+  summariseDriveSettings,
+  toJsonResults,
+} from '../output/drive-text.ts';
 import { createProgressReporter } from '../output/progress.ts';
 import { SIMULATION_V8_FLAGS } from './simulate.ts';
 
@@ -173,7 +183,9 @@ const run = async (file: string, options: Options): Promise<boolean> => {
   const outcome = await asOperatorError(() =>
     drive({ ...setup, gui: options.gui, trajectorySpan: diagrams?.span }),
   );
-  const diagramFiles = diagrams ? await drawDiagrams(outcome.recording, setup.district, diagrams) : [];
+  const diagramFiles = diagrams
+    ? await drawDiagrams(outcome.recording, setup.district, diagrams)
+    : [];
   const print = createPrinter();
   const settings = summariseDriveSettings(options);
   if (options.json)

@@ -19,8 +19,8 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
 import { districtArgument, eventLogOption, integerInRange } from '../options/options.ts';
 
 interface Options {

@@ -8,9 +8,9 @@ import { exportGeojson } from '../../integrations/geojson/export-geojson.ts';
 import { exportSumo } from '../../integrations/sumo/export/export-sumo.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { pluralise } from '../output/pluralise.ts';
@@ -107,7 +107,9 @@ greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status 
     const { name } = district;
     if (json) process.stdout.write(`${JSON.stringify({ name, [`${noun}s`]: count, warnings })}\n`);
     else {
-      const warningLines = warnings.map(({ place: location, message }) => `warning: ${location}: ${message}\n`);
+      const warningLines = warnings.map(
+        ({ place: location, message }) => `warning: ${location}: ${message}\n`,
+      );
       const counts = `${pluralise(count, noun)}, ${pluralise(warnings.length, 'warning')}`;
       const destination = usesStdout ? '' : `, written to ${output}`;
       process.stderr.write(`${warningLines.join('')}${name}: ${counts}${destination}\n`);

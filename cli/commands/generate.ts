@@ -4,12 +4,15 @@
  */
 
 import { findMachines } from '../../integrations/generated-tests/machine-modules.ts';
-import { generateTests, isCoverageComplete } from '../../integrations/generated-tests/test-files.ts';
+import {
+  generateTests,
+  isCoverageComplete,
+} from '../../integrations/generated-tests/test-files.ts';
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { toCoverageLines, formatCoverageTable } from '../output/coverage-text.ts';
+import { formatCoverageTable, toCoverageLines } from '../output/coverage-text.ts';
 
 interface Options {
   readonly output: string;

@@ -17,9 +17,13 @@ import {
 } from '../../integrations/synchro/import-synchro.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { formatDistrictChunks } from '../../runtime/files/district-text.ts';
+import {
+  relativeSchemaPath,
+  withWriteErrors,
+  writeDistrict,
+} from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { type ImportResult, isCity } from '../../runtime/import/import-result.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';

@@ -4,14 +4,14 @@
  */
 
 import { Option } from 'commander';
-import { InspectorServer, type InspectorEvent } from '../../integrations/inspector/server.ts';
+import { type InspectorEvent, InspectorServer } from '../../integrations/inspector/server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { parseHttpUrl, integerInRange } from '../options/options.ts';
-import { formatInspectorEvent, formatInspectorAddresses } from '../output/inspector-text.ts';
+import { integerInRange, parseHttpUrl } from '../options/options.ts';
+import { formatInspectorAddresses, formatInspectorEvent } from '../output/inspector-text.ts';
 
 const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
 const MEGABYTE = 2 ** 20;
@@ -59,7 +59,9 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     const server = new InspectorServer({ bytesMax: keep * MEGABYTE, frame, onEvent: log });
     const port = await server.listen(requestedPort).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
-      throw new OperatorError(`port ${requestedPort} is already in use; choose another with --port`);
+      throw new OperatorError(
+        `port ${requestedPort} is already in use; choose another with --port`,
+      );
     });
     const stopped = waitForStopSignal();
     const page = `http://127.0.0.1:${port}`;

@@ -17,17 +17,17 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import {
-  printError,
   closeLog,
-  liveJsonPrinter,
   createLivePrinter,
+  liveJsonPrinter,
   openLog,
+  printError,
 } from '../../runtime/io/live-output.ts';
 import { untilStopped } from '../../runtime/lamp-driver-lifetime.ts';
 import { createHardware, type LampsKind } from '../../runtime/lamp-hardware.ts';
 import { type RunningLamps, runLamps } from '../../runtime/run-lamp-driver.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
 import {
   crashesOption,
   eventLogOption,
@@ -128,7 +128,9 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     // process.
     openLog();
     const print = createLivePrinter();
-    const outputWriter = json ? createJsonWriter(liveJsonPrinter()) : createTextWriter(print, driver);
+    const outputWriter = json
+      ? createJsonWriter(liveJsonPrinter())
+      : createTextWriter(print, driver);
     let running: RunningLamps | undefined;
     const recordLine = handleCrashes({
       name: 'lamps',
@@ -140,7 +142,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       flush: flushOutput,
     });
     const journal = writeToBoth(createJsonWriter(recordLine), outputWriter);
-    const ownerOf = (id = '') => intersections.find((intersection) => intersection.id === id)?.node ?? id;
+    const ownerOf = (id = '') =>
+      intersections.find((intersection) => intersection.id === id)?.node ?? id;
     const eventLog = recordLamps(intersections, {
       district,
       folder: eventLogFolder(district, options),

@@ -14,7 +14,13 @@ import type { MeasureInfo, MeasureName } from '../../integrations/event-log/meas
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { type RowWriter, createCsvWriter, createFileWriter, createJsonLinesWriter, createTableWriter } from '../output/row-writers.ts';
+import {
+  createCsvWriter,
+  createFileWriter,
+  createJsonLinesWriter,
+  createTableWriter,
+  type RowWriter,
+} from '../output/row-writers.ts';
 
 interface Options {
   readonly detectors?: string;

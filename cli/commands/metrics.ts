@@ -11,7 +11,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { validateLocalAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { districtArgument, interfaceOption, integerInRange } from '../options/options.ts';
+import { districtArgument, integerInRange, interfaceOption } from '../options/options.ts';
 
 const METRICS_PORT = 9748;
 

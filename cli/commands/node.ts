@@ -17,11 +17,11 @@ import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
-  printError,
   closeLog,
-  liveJsonPrinter,
   createLivePrinter,
+  liveJsonPrinter,
   openLog,
+  printError,
 } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { waitForRelease } from '../../runtime/io/supervision.ts';
@@ -36,11 +36,11 @@ import {
   eventLogOption,
   insecureOption,
   inspectOption,
+  integerInRange,
   interfaceOption,
   keyFileArguments,
   keyFileOption,
   ttlOption,
-  integerInRange,
 } from '../options/options.ts';
 import { createJournalPrinter } from '../output/node-printer.ts';
 
@@ -128,7 +128,9 @@ const runUntilStopped = async (
   if (options.lamps === undefined) openLog();
   let hasStartedDriver = false;
   const printText = options.json ? () => {} : createLivePrinter();
-  const print = options.json ? liveJsonPrinter() : createJournalPrinter(printText, () => hasStartedDriver);
+  const print = options.json
+    ? liveJsonPrinter()
+    : createJournalPrinter(printText, () => hasStartedDriver);
   const logError = (message: string) => print({ t: Date.now(), node: id, kind: 'error', message });
   // The crash handler does not touch the lamps: the lamp driver is a separate process and ends
   // every green safely.

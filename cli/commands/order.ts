@@ -6,15 +6,15 @@
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { submitOrder } from '../../runtime/operator/order-submission.ts';
 import { activeOrders } from '../../runtime/operator/order-commands.ts';
 import { computeOrderExpiry, type LocalDeadline } from '../../runtime/operator/order-expiry.ts';
 import { OrderReports } from '../../runtime/operator/order-reports.ts';
+import { submitOrder } from '../../runtime/operator/order-submission.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
-import { parseLongDuration, parseEndTime } from '../options/order-expiry.ts';
 import { operatorOptions } from '../options/options.ts';
 import { parseOrderArguments } from '../options/order-arguments.ts';
-import { withDistrict } from '../options/district-connection.ts';
+import { parseEndTime, parseLongDuration } from '../options/order-expiry.ts';
 import { formatOrderList, formatOrderResult } from '../output/order-text.ts';
 import { printResult } from '../output/result.ts';
 

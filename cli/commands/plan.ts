@@ -10,13 +10,17 @@ import { problemsError, readDistrict, shippedDistrict } from '../../runtime/file
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { adoptPlan, type PlanResult } from '../../runtime/operator/plan-adoption.ts';
-import { planChangeError, buildOperatorPlan, releasePlan } from '../../runtime/operator/plan-change.ts';
+import {
+  buildOperatorPlan,
+  planChangeError,
+  releasePlan,
+} from '../../runtime/operator/plan-change.ts';
 import { readPlanFile } from '../../runtime/operator/plan-file.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { operatorOptions, positiveNumberUpTo } from '../options/options.ts';
 import { parseOffsets, parseSplits } from '../options/plan-options.ts';
-import { withDistrict } from '../options/district-connection.ts';
-import { formatPlanResult, formatPlanRelease } from '../output/plan-text.ts';
+import { formatPlanRelease, formatPlanResult } from '../output/plan-text.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
@@ -42,7 +46,11 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
     'district file (default: FILE if it is a district file, otherwise districts/arterial.json)',
   )
   .option('--plan <id>', 'plan to use from a district file (default: the first)')
-  .option('--cycle <seconds>', 'change the common cycle length of the active plan', positiveNumberUpTo(600))
+  .option(
+    '--cycle <seconds>',
+    'change the common cycle length of the active plan',
+    positiveNumberUpTo(600),
+  )
   .option(
     '--offset <list>',
     'change offsets of the active plan (start of the first ' +
@@ -120,7 +128,11 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
 /**
  * Rejects arguments that conflict with changing or releasing the active plan, such as a plan file.
  */
-const assertNoConflicts = (isChange: boolean, districtFile: string | undefined, options: Options): void => {
+const assertNoConflicts = (
+  isChange: boolean,
+  districtFile: string | undefined,
+  options: Options,
+): void => {
   if (isChange && options.automatic) {
     throw new OperatorError('--automatic cannot be combined with --cycle, --offset or --split');
   }
@@ -136,7 +148,11 @@ const finish = (result: PlanResult, options: Options): never => {
   process.exit(result.nodes.every(({ litMs, onCall }) => litMs !== null || onCall) ? 0 : 1);
 };
 
-const adoptFile = async (file: string | undefined, districtFile: string | undefined, options: Options) => {
+const adoptFile = async (
+  file: string | undefined,
+  districtFile: string | undefined,
+  options: Options,
+) => {
   if (file === undefined) {
     throw new OperatorError(
       'specify a plan file, a change (--cycle, --offset or --split), or --automatic',

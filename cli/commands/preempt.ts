@@ -10,14 +10,18 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { resolveLegs, parseRoute } from '../../runtime/operator/command-targets.ts';
+import { parseRoute, resolveLegs } from '../../runtime/operator/command-targets.ts';
 import type { DistrictClient } from '../../runtime/operator/district-client.ts';
-import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { clearCalls, preemptLocally } from '../../runtime/operator/preemption.ts';
+import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { operatorOptions, parseShortDuration } from '../options/options.ts';
-import { withDistrict } from '../options/district-connection.ts';
-import { formatPreemptionCall, formatClearedCall, formatLocalCall } from '../output/preemption-text.ts';
+import {
+  formatClearedCall,
+  formatLocalCall,
+  formatPreemptionCall,
+} from '../output/preemption-text.ts';
 import { printResult } from '../output/result.ts';
 
 const DEFAULT_DURATION_S = 60;

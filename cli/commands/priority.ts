@@ -9,9 +9,9 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { districtArgument, operatorOptions, parseShortDuration } from '../options/options.ts';
-import { withDistrict } from '../options/district-connection.ts';
 import { printResult } from '../output/result.ts';
 
 const DEFAULT_DURATION_S = 45;
@@ -26,7 +26,12 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
   .argument('<intersection>', 'intersection id')
   .argument('<group>', 'signal group that serves the vehicle')
   .addArgument(districtArgument())
-  .option('--for <seconds>', 'maximum time until the vehicle arrives', parseShortDuration, DEFAULT_DURATION_S)
+  .option(
+    '--for <seconds>',
+    'maximum time until the vehicle arrives',
+    parseShortDuration,
+    DEFAULT_DURATION_S,
+  )
   .addOptions(operatorOptions())
   .document({
     notes: [

@@ -63,7 +63,8 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
   .action(async (file: string, node: string, options: Options) => {
     const district = readDistrict(file);
     if (!intersectionOf(district, node)) throw new OperatorError(`${file} has no node ${node}`);
-    if (options.yes) assertCanRecover(options.data, loadOptionalKeyring(district.name, options), options);
+    if (options.yes)
+      assertCanRecover(options.data, loadOptionalKeyring(district.name, options), options);
     const result = await recoverStore(node, options);
     printResult(result, options, () => formatRecoveryResult(node, result, options.data));
   });

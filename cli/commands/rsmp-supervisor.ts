@@ -10,7 +10,7 @@ import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { validateLocalAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { interfaceOption, parseSeconds, integerInRange } from '../options/options.ts';
+import { integerInRange, interfaceOption, parseSeconds } from '../options/options.ts';
 import { formatSiteMessage } from '../output/rsmp-text.ts';
 
 const PORT = 13_111;

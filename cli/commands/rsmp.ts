@@ -17,19 +17,19 @@ import {
   type SiteOptions,
 } from '../../integrations/rsmp/gateway/site-settings.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { printError, createLivePrinter } from '../../runtime/io/live-output.ts';
+import { createLivePrinter, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
-import { loadAndWatchKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
+import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { selectIntersections } from '../options/intersection-selection.ts';
+import { commaSeparatedList } from '../options/list-option.ts';
 import {
   districtArgument,
+  integerInRange,
   interfaceOption,
   keyFileOption,
-  integerInRange,
 } from '../options/options.ts';
 import { parseSupervisorAddress } from '../options/rsmp-options.ts';
-import { commaSeparatedList } from '../options/list-option.ts';
 
 interface Options extends KeyOptions, SiteOptions {
   readonly intersection: readonly string[];
@@ -44,7 +44,12 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
       .argParser(parseSupervisorAddress)
       .makeOptionMandatory(),
   )
-  .option('--intersection <list>', 'connect only these intersections, such as a1,a2', commaSeparatedList(), [])
+  .option(
+    '--intersection <list>',
+    'connect only these intersections, such as a1,a2',
+    commaSeparatedList(),
+    [],
+  )
   .option(
     '--site-id <pattern>',
     'prefix of the RSMP ids; {district}, {intersection} and {number} are substituted',
@@ -128,11 +133,17 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
     const selected = selectIntersections(file, district, options.intersection);
     const { keyFile, insecure, interface: address, json } = options;
     const settings = resolveSiteSettings(district, options, () =>
-      printError(insecure ? pc.yellow(INSECURE_WARNING) : `greenwave: ${READ_ONLY_REASON}: use --ca or --insecure`),
+      printError(
+        insecure
+          ? pc.yellow(INSECURE_WARNING)
+          : `greenwave: ${READ_ONLY_REASON}: use --ca or --insecure`,
+      ),
     );
     const print = createLivePrinter();
     const logEvent = (intersection: string, event: SiteEvent) =>
-      print(json ? formatJson(intersection, event) : `${intersection} ${event.event}: ${event.text}`);
+      print(
+        json ? formatJson(intersection, event) : `${intersection} ${event.event}: ${event.text}`,
+      );
     const stopped = waitForStopSignal();
     // With a key file, --insecure applies only to the RSMP connection.
     const keys = keyFile === undefined ? insecure && { insecure } : { keyFile };

@@ -20,7 +20,9 @@ export const schemaCommand: DocumentedCommand = new DocumentedCommand('schema')
     },
   })
   .action(({ output, check }: { output: string; check?: true }) => {
-    const files = new Map([...buildSchemaFiles()].map(([name, text]) => [join(output, name), text]));
+    const files = new Map(
+      [...buildSchemaFiles()].map(([name, text]) => [join(output, name), text]),
+    );
     if (check) return assertUpToDate(files, 'run npm run schema');
     makeFolder(output);
     writeFiles(files);

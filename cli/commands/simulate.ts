@@ -16,19 +16,19 @@ import { sumOutcomes } from '../../simulation/scenarios/run-totals.ts';
 import { shrinkSchedule } from '../../simulation/scenarios/shrink-schedule.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
+  integerInRange,
   jobsOption,
   parseIndexList,
-  positiveNumberUpTo,
-  referenceOption,
   parseSeedRange,
   parseSharerCount,
-  integerInRange,
+  positiveNumberUpTo,
+  referenceOption,
 } from '../options/options.ts';
 import {
   computeDurationMs,
   replayCommand,
-  toSimulateOptions,
   type SimulateArguments,
+  toSimulateOptions,
   workerArguments,
 } from '../options/simulate-arguments.ts';
 import { createProgressReporter } from '../output/progress.ts';
@@ -69,7 +69,11 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
     'duration of fault injection, in virtual minutes (default: 10)',
     positiveNumberUpTo(HOURS_MAX * 60),
   )
-  .option('--hours <count>', 'duration of fault injection, in virtual hours', positiveNumberUpTo(HOURS_MAX))
+  .option(
+    '--hours <count>',
+    'duration of fault injection, in virtual hours',
+    positiveNumberUpTo(HOURS_MAX),
+  )
   .addOption(
     new Option('--faults <level>', 'fault intensity').choices(faultLevels).default('heavy'),
   )
@@ -145,7 +149,9 @@ const runCity = async (districts: number, options: SimulateArguments): Promise<b
     onProgress: (k, nowMs, untilMs) =>
       report(() => `district ${k + 1} of ${districts}: ${Math.round((100 * nowMs) / untilMs)} %`),
   });
-  createPrinter()(options.json ? JSON.stringify({ kind: 'city', ...totals }) : formatCityTotals(totals));
+  createPrinter()(
+    options.json ? JSON.stringify({ kind: 'city', ...totals }) : formatCityTotals(totals),
+  );
   return totals.problems.length === 0;
 };
 
@@ -208,7 +214,8 @@ const runMany = async (seeds: readonly number[], options: SimulateArguments): Pr
   const summary = { ...total, seeds: `${seeds[0]}..${seeds.at(-1)}` };
   print(options.json ? JSON.stringify(summary) : formatRunTotals(total));
   const unfinished = seeds.length - outcomes.length;
-  if (unfinished > 0) log(pc.red(`${unfinished} seeds did not finish because a worker process failed`));
+  if (unfinished > 0)
+    log(pc.red(`${unfinished} seeds did not finish because a worker process failed`));
   return unfinished === 0 && total.violations.length === 0;
 };
 

@@ -60,7 +60,8 @@ export const runSplit = (
   const city = readCity(file);
   const { length: count } = city.intersections;
   const showsProgress = count > INTERSECTIONS_MAX;
-  if (showsProgress) writer.writeMessage(`${file} has ${count} intersections; computing borders …\n`);
+  if (showsProgress)
+    writer.writeMessage(`${file} has ${count} intersections; computing borders …\n`);
   const split = splitCity(city, most);
   writeDistrictFiles(split.districts, {
     cityFile: file,

@@ -99,7 +99,9 @@ contract …
 const survey = async (district: District, options: Options): Promise<Survey> => {
   const { nats } = options;
   if (nats === undefined) return surveyNodes(district, { ...options, forMs: options.for * 1000 });
-  const { fetchRemoteNodeStatus: nodesOver } = await import('../../integrations/nats/client/remote-access.ts');
+  const { fetchRemoteNodeStatus: nodesOver } = await import(
+    '../../integrations/nats/client/remote-access.ts'
+  );
   const known = new ReceivedStatuses();
   for (const message of await nodesOver(district, { ...options, nats })) known.record(message);
   return { received: known, warnings: [], rejections: [] };

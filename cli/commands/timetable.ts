@@ -9,9 +9,9 @@ import { readDistrict, shippedDistrict } from '../../runtime/files/district-file
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { AUTOMATIC_PLAN, parseTimetable } from '../../runtime/operator/timetable-rows.ts';
+import { withDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { operatorOptions } from '../options/options.ts';
-import { withDistrict } from '../options/district-connection.ts';
 import { printResult } from '../output/result.ts';
 import { formatTimetable } from '../output/timetable-text.ts';
 

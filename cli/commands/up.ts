@@ -17,12 +17,12 @@ import {
   crashesOption,
   insecureOption,
   inspectOption,
+  integerInRange,
   interfaceOption,
   keyFileOption,
-  parseVehiclesPerHour,
   parseSeconds,
+  parseVehiclesPerHour,
   ttlOption,
-  integerInRange,
 } from '../options/options.ts';
 import { parseSupervisorAddress } from '../options/rsmp-options.ts';
 import { QueueModelTraffic } from '../up/queue-model-traffic.ts';
@@ -138,7 +138,9 @@ const setUp = async (file: string | undefined, options: Options): Promise<Distri
     const { setUpSumo } = await import('../up/sumo-traffic.ts');
     return setUpSumo(options.sumo, file, options);
   }
-  const sumoOptions = (['sense', 'gui', 'reach'] as const).filter((name) => options[name] !== undefined);
+  const sumoOptions = (['sense', 'gui', 'reach'] as const).filter(
+    (name) => options[name] !== undefined,
+  );
   if (sumoOptions.length > 0)
     throw new OperatorError(`--${sumoOptions.join(' and --')} can only be used with --sumo`);
   const districtFile = file ?? shippedDistrict;

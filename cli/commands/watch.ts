@@ -7,9 +7,9 @@
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { printError, journalNotice, createLivePrinter } from '../../runtime/io/live-output.ts';
+import { createLivePrinter, journalNotice, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
-import { loadAndWatchKeyring, type KeyOptions } from '../../runtime/keys/keyring.ts';
+import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import { watchDistrict } from '../../runtime/operator/watch-district.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
@@ -17,9 +17,9 @@ import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documente
 import {
   districtArgument,
   insecureOption,
+  integerInRange,
   interfaceOption,
   keyFileOption,
-  integerInRange,
 } from '../options/options.ts';
 
 interface Options extends KeyOptions {

@@ -10,7 +10,10 @@ import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { INSPECTOR_URL } from '../../runtime/inspector-client.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { LampsKind } from '../../runtime/lamp-hardware.ts';
-import { type NodesPerIntersection, nodesPerIntersectionChoices } from '../../simulation/district/shared-district.ts';
+import {
+  type NodesPerIntersection,
+  nodesPerIntersectionChoices,
+} from '../../simulation/district/shared-district.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { natsOptions } from './nats-options.ts';
 

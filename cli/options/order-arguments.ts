@@ -41,13 +41,19 @@ interface Flags {
 /** True if the argument looks like the name of a district file. */
 const isFile = (arg: string): boolean => extname(arg) === '.json';
 
-export const parseOrderArguments = (args: readonly string[], { all, next }: Flags): OrderArguments => {
+export const parseOrderArguments = (
+  args: readonly string[],
+  { all, next }: Flags,
+): OrderArguments => {
   const [first, ...others] = args;
   const isList = !all && others.length === 0 && (first === undefined || isFile(first));
   if (isList) return { file: first ?? shippedDistrict };
   const [orderName, ...rest] = all ? args : others;
   const order = orderName !== undefined && isFile(orderName) ? undefined : orderName;
-  const parameters = order !== undefined && Object.hasOwn(ORDER_PARAMETERS, order) ? ORDER_PARAMETERS[order] : undefined;
+  const parameters =
+    order !== undefined && Object.hasOwn(ORDER_PARAMETERS, order)
+      ? ORDER_PARAMETERS[order]
+      : undefined;
   if (order === undefined || !parameters) {
     const orders = Object.keys(ORDER_PARAMETERS).join(', ');
     const problem = order === undefined ? 'missing order' : `unknown order ${order}`;

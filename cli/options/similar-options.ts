@@ -9,7 +9,9 @@
  */
 export const findSimilarOptions = (typed: string, options: readonly string[]): string[] => {
   const parts = splitOptionName(typed);
-  const related = options.filter((option) => splitOptionName(option).some((part) => parts.includes(part)));
+  const related = options.filter((option) =>
+    splitOptionName(option).some((part) => parts.includes(part)),
+  );
   return related.length > 0 ? related : options.filter((option) => isMistyped(typed, option));
 };
 

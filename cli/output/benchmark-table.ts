@@ -6,14 +6,19 @@ import type { AnyControl, BenchmarkMean } from '../../integrations/sumo/benchmar
  * Formats a table with one row per scenario and one column per control mode. `!` marks runs with
  * safety violations.
  */
-export const formatBenchmarkTable = (means: readonly BenchmarkMean[], controls: readonly AnyControl[]): string => {
+export const formatBenchmarkTable = (
+  means: readonly BenchmarkMean[],
+  controls: readonly AnyControl[],
+): string => {
   const table = new Table({
     head: ['', ...controls],
     style: { head: [], border: [], compact: true },
   });
   for (const scenario of new Set(means.map((mean) => mean.scenario))) {
     const cells = controls.map((control) => {
-      const mean = means.find((candidate) => candidate.scenario === scenario && candidate.control === control);
+      const mean = means.find(
+        (candidate) => candidate.scenario === scenario && candidate.control === control,
+      );
       if (!mean) return '';
       const { meanDelayS, leastS, mostS, unsafe, teleports } = mean;
       const marks = `${unsafe > 0 ? ' !' : ''}${teleports > 2 ? ` ${teleports} teleports` : ''}`;

@@ -9,7 +9,8 @@ export const formatClearResult = ({
   refused,
 }: ClearResult): string => {
   const latchLines = reason === null ? [] : [`${intersection} was latched to flashing: ${reason}`];
-  if (refused !== undefined) return [...latchLines, `The latch was not cleared: ${refused}`].join('\n');
+  if (refused !== undefined)
+    return [...latchLines, `The latch was not cleared: ${refused}`].join('\n');
   if (!isCleared) return `${intersection} is not latched: nothing to clear.`;
   const outcome = isRunning
     ? 'Cleared: the intersection shows steady red, then resumes normal control.'

@@ -6,7 +6,10 @@ import type { ConformanceReport } from '../../simulation/conformance/conformance
 import type { RequirementResult } from '../../simulation/conformance/requirement-results.ts';
 import type { Address } from '../../transport/transport.ts';
 
-export const formatMissingNode = ({ ended, others }: ConformanceReport, { host, port }: Address): string => {
+export const formatMissingNode = (
+  { ended, others }: ConformanceReport,
+  { host, port }: Address,
+): string => {
   const othersText =
     others.length > 0
       ? `; other nodes detected: ${others.join(', ')}`
@@ -32,10 +35,12 @@ export const formatFindings = ({ node, verdicts, ended, pauseMs }: ConformanceRe
     style: { head: [], border: [] },
   });
   for (const { verdict, place: section, sentence, times, detail } of verdicts) {
-    const detailText = detail === undefined ? '' : `\n${verdict === 'failed' ? detail : pc.dim(detail)}`;
+    const detailText =
+      detail === undefined ? '' : `\n${verdict === 'failed' ? detail : pc.dim(detail)}`;
     table.push([colours[verdict](verdict), section, `${sentence}${detailText}`, times]);
   }
-  const count = (of: RequirementResult['verdict']) => verdicts.filter(({ verdict }) => verdict === of).length;
+  const count = (of: RequirementResult['verdict']) =>
+    verdicts.filter(({ verdict }) => verdict === of).length;
   const totals = (['passed', 'failed', 'not reached', 'not asked'] as const)
     .map((of) => `${count(of)} ${of}`)
     .join(', ');

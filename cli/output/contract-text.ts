@@ -61,7 +61,9 @@ export const formatContractStep = (step: ContractStep): string[] => {
       ];
     case 'switched': {
       const absent = step.absent.length > 0 ? `; absent: ${step.absent.join(', ')}` : '';
-      return [`step 2 committed after ${formatDuration(step.ms)}: the change is in effect${absent}`];
+      return [
+        `step 2 committed after ${formatDuration(step.ms)}: the change is in effect${absent}`,
+      ];
     }
   }
 };

@@ -9,7 +9,9 @@ const KINDS: readonly ElementKind[] = ['state', 'transition', 'guard'];
 
 const formatCoveredCount = ({ covered, uncovered }: Coverage, kind: ElementKind): string => {
   const coveredCount = covered.filter((element) => element.kind === kind).length;
-  const declaredUnreachable = uncovered.filter((element) => element.kind === kind && element.reason).length;
+  const declaredUnreachable = uncovered.filter(
+    (element) => element.kind === kind && element.reason,
+  ).length;
   const total = uncovered.filter((element) => element.kind === kind).length + coveredCount;
   const text = `${coveredCount}${declaredUnreachable > 0 ? ` + ${declaredUnreachable}` : ''} of ${total}`;
   return coveredCount + declaredUnreachable === total ? pc.green(text) : pc.red(text);

@@ -122,7 +122,12 @@ const formatPlanning = ({ planning }: DriveOutcome): string => {
  * Formats the injected faults, leader changes and flashing periods. Returns no lines if there were
  * none.
  */
-const formatFaults = ({ deeds: faults, leaders, leaderlessS, flashing }: DriveOutcome): string[] => {
+const formatFaults = ({
+  deeds: faults,
+  leaders,
+  leaderlessS,
+  flashing,
+}: DriveOutcome): string[] => {
   const leaderTexts = leaders.map(({ atS, leader, term, district }) => {
     const districtSuffix = district === undefined ? '' : ` of ${district}`;
     return `${leader}${districtSuffix} from ${s(atS)} s (term ${term})`;
@@ -130,7 +135,9 @@ const formatFaults = ({ deeds: faults, leaders, leaderlessS, flashing }: DriveOu
   const showsLeaders = faults.length > 0 || leaders.length !== 1 || leaderlessS > 0;
   return [
     ...faults.map(({ atS, what }) => `at ${s(atS)} s: ${what}`),
-    ...(showsLeaders ? [`leaders: ${leaderTexts.join(', ')}; no leader for ${s(leaderlessS)} s`] : []),
+    ...(showsLeaders
+      ? [`leaders: ${leaderTexts.join(', ')}; no leader for ${s(leaderlessS)} s`]
+      : []),
     ...flashing.map(
       ({ intersection, atS, forS }) => `${intersection} flashed for ${s(forS)} s from ${s(atS)} s`,
     ),

@@ -59,7 +59,9 @@ export const formatImport = (result: ImportResult, output: string): string => {
   }
   const hidden = Math.max(0, intersections.length - ROWS_SHOWN_MAX);
   const more = hidden > 0 ? `and ${pluralise(hidden, 'more intersection')}\n` : '';
-  const notes = warnings.map(({ place: location, message }) => `warning: ${location}: ${message}\n`);
+  const notes = warnings.map(
+    ({ place: location, message }) => `warning: ${location}: ${message}\n`,
+  );
   for (const { id, cycleS, intersections: count } of plans) {
     const hint =
       count < intersections.length

@@ -96,7 +96,10 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
  * `18:03:21.120Z` on a host that uses UTC. Every line includes the offset, because log lines are
  * read in isolation and because one hour repeats when daylight saving time ends.
  */
-export const formatLogTime = (t: number, offsetMinutes = -new Date(t).getTimezoneOffset()): string => {
+export const formatLogTime = (
+  t: number,
+  offsetMinutes = -new Date(t).getTimezoneOffset(),
+): string => {
   const time = new Date(t + offsetMinutes * 60_000).toISOString().slice(11, 23);
   if (offsetMinutes === 0) return `${time}Z`;
   const parts = [Math.floor(Math.abs(offsetMinutes) / 60), Math.abs(offsetMinutes) % 60];

@@ -55,10 +55,15 @@ const LAMP_COLOURS: Record<Lamp, (text: string) => string> = {
   dark: pc.dim,
 };
 
-export const createTextWriter = (print: (line: string) => void, { kind }: LampsKind): LineWriter => ({
+export const createTextWriter = (
+  print: (line: string) => void,
+  { kind }: LampsKind,
+): LineWriter => ({
   lamps: ({ t, intersection, lamps }) => {
     if (kind !== 'terminal') return;
-    const heads = Object.entries(lamps).map(([group, lamp]) => LAMP_COLOURS[lamp](`${group} ${lamp}`));
+    const heads = Object.entries(lamps).map(([group, lamp]) =>
+      LAMP_COLOURS[lamp](`${group} ${lamp}`),
+    );
     print(`${pc.dim(formatLogTime(t))} ${pc.bold(intersection)}  ${heads.join('  ')}`);
   },
   report: ({ kind, intersection = '', message }) => {

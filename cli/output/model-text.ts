@@ -17,14 +17,21 @@ export const formatModelTitle = ({
   limits,
 }: Pick<Model, 'name' | 'title' | 'bounds' | 'limits'>): string => {
   const most = Object.entries(bounds).map(([name, most]) => `${most} ${name}`);
-  return [`${pc.bold(name)}: ${title}`, `  bounds: ${most.join(', ')}`, ...limits.map(formatLimit)].join(
-    '\n',
-  );
+  return [
+    `${pc.bold(name)}: ${title}`,
+    `  bounds: ${most.join(', ')}`,
+    ...limits.map(formatLimit),
+  ].join('\n');
 };
 
 const formatLimit = (text: string): string => `  limit: ${text}`;
 
-export const formatSearchProgress = ({ name, states, depth, statesPerCpuSecond }: SearchProgress): string =>
+export const formatSearchProgress = ({
+  name,
+  states,
+  depth,
+  statesPerCpuSecond,
+}: SearchProgress): string =>
   `${name}: ${count(states)} states, depth ${depth}, ` +
   `${count(statesPerCpuSecond)} states per CPU-second`;
 

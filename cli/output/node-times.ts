@@ -1,8 +1,9 @@
 /** Formats how long a change took to reach the nodes of a district. */
-import { formatDuration, computePercentiles } from '../../runtime/durations.ts';
+import { computePercentiles, formatDuration } from '../../runtime/durations.ts';
 
 /** Formats a duration, or a dash if the event did not occur. */
-export const formatOptionalDuration = (ms: number | null): string => (ms === null ? '–' : formatDuration(ms));
+export const formatOptionalDuration = (ms: number | null): string =>
+  ms === null ? '–' : formatDuration(ms);
 
 /**
  * Summarises the time that a change took to reach each node. An entry is `null` if the change did

@@ -4,9 +4,9 @@ import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatDuration } from '../../runtime/durations.ts';
-import type { OrderResult } from '../../runtime/operator/order-submission.ts';
 import { isForcing } from '../../runtime/operator/order-commands.ts';
-import { formatOrdersTable, formatExpiry } from './orders-table.ts';
+import type { OrderResult } from '../../runtime/operator/order-submission.ts';
+import { formatExpiry, formatOrdersTable } from './orders-table.ts';
 
 export const formatOrderList = (orders: readonly Order[], timeZone: string | undefined): string =>
   orders.length === 0

@@ -6,7 +6,10 @@ import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { formatTimeOfDay } from '../../runtime/operator/timetable-rows.ts';
 
-export const formatOrdersTable = (orders: readonly Order[], timeZone: string | undefined): string => {
+export const formatOrdersTable = (
+  orders: readonly Order[],
+  timeZone: string | undefined,
+): string => {
   const table = new Table({
     head: ['intersection', 'order', 'until'],
     style: { head: [], border: [] },
@@ -24,8 +27,14 @@ export const formatExpiry = (untilMs: number | undefined, timeZone: string | und
 /**
  * Formats `untilMs` as `17:30`, or as `2026-12-24 17:30` if it is not on the same day as `nowMs`.
  */
-export const formatEndTime = (untilMs: number, nowMs: number, timeZone: string | undefined): string => {
+export const formatEndTime = (
+  untilMs: number,
+  nowMs: number,
+  timeZone: string | undefined,
+): string => {
   const localTime = createLocalTimeConverter(timeZone);
   const { date, minute } = localTime(untilMs);
-  return date === localTime(nowMs).date ? formatTimeOfDay(minute) : `${date} ${formatTimeOfDay(minute)}`;
+  return date === localTime(nowMs).date
+    ? formatTimeOfDay(minute)
+    : `${date} ${formatTimeOfDay(minute)}`;
 };

@@ -6,7 +6,13 @@ import type { PlanResult } from '../../runtime/operator/plan-adoption.ts';
 import type { PlanReleaseResult } from '../../runtime/operator/plan-change.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
-export const formatPlanRelease = ({ released, index, term, commitMs, plan }: PlanReleaseResult): string =>
+export const formatPlanRelease = ({
+  released,
+  index,
+  term,
+  commitMs,
+  plan,
+}: PlanReleaseResult): string =>
   `${released} released as entry ${index} of term ${term}, ` +
   `after ${formatDuration(commitMs)}. Active plan: ${plan}`;
 

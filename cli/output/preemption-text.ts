@@ -4,8 +4,8 @@ import Table from 'cli-table3';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatDuration } from '../../runtime/durations.ts';
-import { type CallOutcome, GREEN_TIMEOUT_MS } from '../../runtime/operator/preemption-tracking.ts';
 import type { ClearedCall, LocalCall } from '../../runtime/operator/preemption.ts';
+import { type CallOutcome, GREEN_TIMEOUT_MS } from '../../runtime/operator/preemption-tracking.ts';
 import { formatOptionalDuration } from './node-times.ts';
 
 /**

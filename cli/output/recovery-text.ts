@@ -1,7 +1,11 @@
 /** Formats the result of `greenwave recover`. */
 import type { RecoveryResult } from '../../runtime/store/recovery.ts';
 
-export const formatRecoveryResult = (node: string, result: RecoveryResult, data: string): string => {
+export const formatRecoveryResult = (
+  node: string,
+  result: RecoveryResult,
+  data: string,
+): string => {
   const { group, generation, lastTerm, lastIndex, snapshotIndex, voters, members, plan } = result;
   const formatList = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(' '));
   const contents = [

@@ -22,7 +22,8 @@ const NUMBER = /^-?\d+(\.\d+)?$/;
 const formatCsvField = (value: Value): string => {
   if (value === null) return '';
   if (value instanceof Date) return formatTimestamp(value);
-  if (typeof value !== 'string') return typeof value === 'number' ? formatNumber(value) : `${value}`;
+  if (typeof value !== 'string')
+    return typeof value === 'number' ? formatNumber(value) : `${value}`;
   const text = FORMULA.test(value) && !NUMBER.test(value) ? `'${value}` : value;
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 };

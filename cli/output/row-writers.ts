@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { MeasureRow } from '../../integrations/event-log/measures/compute-measures.ts';
 import type { MeasureInfo, Row } from '../../integrations/event-log/measures/measure.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { makeWritableFolder, formatWriteError } from '../../runtime/files/system-errors.ts';
+import { formatWriteError, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { formatCsvHeader, formatCsvRow, formatJsonRow, formatMeasureTable } from './row-text.ts';
 
 export interface RowWriter {
@@ -127,7 +127,11 @@ export const createTableWriter = (
         isTruncated ||= count > rows.length;
         const title = `${measure.name}: ${measure.title}`;
         const more = count > rows.length ? `\n  and ${count - rows.length} more rows` : '';
-        print(count === 0 ? `${title}: none\n` : `${title}\n${formatMeasureTable(measure, rows)}${more}\n`);
+        print(
+          count === 0
+            ? `${title}: none\n`
+            : `${title}\n${formatMeasureTable(measure, rows)}${more}\n`,
+        );
       }
       if (isTruncated) print('Use --csv, --json or --output to get all rows.');
     },

@@ -26,7 +26,13 @@ export const formatSplit = (summary: ReturnType<typeof summariseSplit>, output: 
     style: { head: [], border: [], compact: true },
   });
   for (const district of districts.slice(0, ROWS_SHOWN_MAX)) {
-    const counts = [district.intersections, district.nodes, district.links, district.borders, district.neighbours.length];
+    const counts = [
+      district.intersections,
+      district.nodes,
+      district.links,
+      district.borders,
+      district.neighbours.length,
+    ];
     table.push([district.name, ...counts.map(String)]);
   }
   const hidden = districts.length - ROWS_SHOWN_MAX;

@@ -11,7 +11,7 @@ import type {
   NodeForecast,
   NodeStatus,
 } from '../../runtime/operator/district-status.ts';
-import { formatIntersection, extractStreets } from '../../visualizer/model/district-view.ts';
+import { extractStreets, formatIntersection } from '../../visualizer/model/district-view.ts';
 import { formatLogTime } from './journal-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
@@ -45,7 +45,9 @@ const formatClusterTables = (
   }
   const streets = extractStreets(localDistrict);
   const formatIntersectionCell = ({ intersection, district }: NodeStatus) =>
-    intersection && district === localDistrict.name ? formatIntersection(streets, intersection) : (intersection ?? '?');
+    intersection && district === localDistrict.name
+      ? formatIntersection(streets, intersection)
+      : (intersection ?? '?');
   const tables = groups
     .map((one) => {
       const { group, district, view, leader, term, commit } = one;

@@ -33,7 +33,11 @@ export interface DistrictFiles {
 }
 
 /** Returns the `greenwave` arguments that start one node of the district. */
-export const nodeArguments = (node: string, files: DistrictFiles, options: NodeOptions): string[] => {
+export const nodeArguments = (
+  node: string,
+  files: DistrictFiles,
+  options: NodeOptions,
+): string[] => {
   const { file, district, data } = files;
   const intersection = district.intersections.find((one) => nodesOf(one).includes(node));
   const { interface: address, ttl, inspect, contents, insecure } = options;

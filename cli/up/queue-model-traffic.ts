@@ -59,7 +59,8 @@ export class QueueModelTraffic implements TrafficSource {
   }
 
   handleJournalLine(line: JournalLine): void {
-    if (line.kind === 'lamps') this.#model.setLamps(line.intersection, line.lamps, performance.now());
+    if (line.kind === 'lamps')
+      this.#model.setLamps(line.intersection, line.lamps, performance.now());
   }
 
   demand = (perHour: number): void => {

@@ -7,7 +7,7 @@ import { startGreenwave } from '../../runtime/io/process-io.ts';
 import { supervisedEnvironment } from '../../runtime/io/supervision.ts';
 import { keyFileArguments } from '../options/options.ts';
 import type { SocketAddress } from '../options/rsmp-options.ts';
-import { type NodeOptions, type DistrictFiles, captureStderr, stopChild } from './child-process.ts';
+import { captureStderr, type DistrictFiles, type NodeOptions, stopChild } from './child-process.ts';
 
 /**
  * Delay before restarting a gateway process that has exited. A running gateway reconnects by

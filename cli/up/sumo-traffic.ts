@@ -16,9 +16,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { findSumo } from '../../integrations/sumo/executables.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { findSumo } from '../../integrations/sumo/executables.ts';
 import { Results } from '../../integrations/sumo/results.ts';
 import {
   type RunningScenario,
@@ -59,7 +59,8 @@ export const setUpSumo = async (
     findSumo(gui ? 'sumo-gui' : 'sumo', process.env);
     return readScenario(sumocfg, { reach });
   });
-  const file = districtFile ?? (await asOperatorError(async () => writeTemporaryDistrict(scenario)));
+  const file =
+    districtFile ?? (await asOperatorError(async () => writeTemporaryDistrict(scenario)));
   const district = readDistrict(file);
   const options = { scenario, district, sensing: sense, seed, gui: gui === true };
   return { file, district, traffic: (listener) => new SumoTraffic({ ...options, ...listener }) };
@@ -204,7 +205,11 @@ export class SumoTraffic implements TrafficSource {
   }
 
   get #counts() {
-    return { came: this.#departed, left: this.#arrived, inside: Math.max(0, this.#departed - this.#arrived) };
+    return {
+      came: this.#departed,
+      left: this.#arrived,
+      inside: Math.max(0, this.#departed - this.#arrived),
+    };
   }
 
   /** The demand measured so far, in vehicles per hour. */

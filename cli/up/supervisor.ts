@@ -13,23 +13,23 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { journalNotice, createLivePrinter } from '../../runtime/io/live-output.ts';
+import { createLivePrinter, journalNotice } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
 import { releaseChild } from '../../runtime/io/supervision.ts';
 import { generateToken, startWebUi } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import {
-  childEnvironment,
   type ChildExit,
+  captureStderr,
+  childEnvironment,
   lampsArguments,
   type NodeOptions,
   nodeArguments,
-  captureStderr,
   stopChild,
   stopWithParent,
 } from './child-process.ts';
 import { FaultController } from './fault-controller.ts';
-import { PROCESS_ACTIONS, createActionHandler } from './page-actions.ts';
+import { createActionHandler, PROCESS_ACTIONS } from './page-actions.ts';
 import { hostTimers, type RestartAfter, RestartPolicy } from './restart-policy.ts';
 import { type GatewayOptions, RsmpGateway } from './rsmp-gateway.ts';
 import { formatSummaryLine, TerminalState } from './terminal-state.ts';
@@ -182,7 +182,10 @@ export class Supervisor {
     });
     this.#children.set(name, child);
     if (name !== 'lamps') {
-      this.#reportProcessStatus(name, { standing: 'started', ...(child.pid !== undefined && { pid: child.pid }) });
+      this.#reportProcessStatus(name, {
+        standing: 'started',
+        ...(child.pid !== undefined && { pid: child.pid }),
+      });
     }
     if (child.stdout) {
       createInterface({ input: child.stdout }).on('line', (text) => this.#handleChildOutput(text));
@@ -235,7 +238,8 @@ export class Supervisor {
     const description = restartNote === undefined ? how : `${how}; ${restartNote}`;
     const message = [`${name} ${description}`, ...stderrLines].join('\n  ');
     this.#reportError(name, message);
-    if (name !== 'lamps') return void this.#reportProcessStatus(name, { standing: 'ended', how: description });
+    if (name !== 'lamps')
+      return void this.#reportProcessStatus(name, { standing: 'ended', how: description });
     // End the run: a district cannot operate without its lamp driver, and only an operator can fix
     // the failure.
     this.#endRun(message);
@@ -260,7 +264,9 @@ export class Supervisor {
     this.#isStopping = true;
     this.#restartPolicy.stop();
     const nodes = [...this.#children.keys()].filter((name) => name !== 'lamps');
-    await Promise.all(nodes.map((name) => stopChild(this.#children.get(name), NODE_STOP_TIMEOUT_MS)));
+    await Promise.all(
+      nodes.map((name) => stopChild(this.#children.get(name), NODE_STOP_TIMEOUT_MS)),
+    );
     if (this.#children.has('lamps')) this.#screen.note('waiting for the last lamps to turn red …');
     const greensMs = Math.max(...this.#district.intersections.map(computeMaxShutdownMs));
     await stopChild(this.#children.get('lamps'), greensMs + LAMPS_STOP_GRACE_MS);

@@ -5,7 +5,10 @@
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createSafetyChecker, type SafetyViolation } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import {
+  createSafetyChecker,
+  type SafetyViolation,
+} from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -13,10 +16,10 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import {
-  type DistrictView,
   createEmptyView,
-  type NodeView,
+  type DistrictView,
   extractStreets,
+  type NodeView,
 } from '../../visualizer/model/district-view.ts';
 
 export interface Summary {

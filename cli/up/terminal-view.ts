@@ -60,7 +60,8 @@ export const createTerminalView = (
   state: TerminalState,
   { isQuiet, print }: { isQuiet: boolean; print: (line: string) => void },
 ): TerminalView => {
-  if (isQuiet) return { handleJournalLine: () => {}, note: () => {}, summary: formatSummary, close: () => {} };
+  if (isQuiet)
+    return { handleJournalLine: () => {}, note: () => {}, summary: formatSummary, close: () => {} };
   return process.stdout.isTTY ? createLiveView(state) : createPlainView(state, print);
 };
 
@@ -78,7 +79,8 @@ const createPlainView = (state: TerminalState, print: (line: string) => void): T
         print(`${pc.dim(formatLogTime(line.t))} ${formatTraffic(state)}`);
       }
       const isConverged = state.isConverged();
-      if (isConverged && !wasConverged) print(pc.green(`${pc.bold('all')} ${formatConvergence(state)}`));
+      if (isConverged && !wasConverged)
+        print(pc.green(`${pc.bold('all')} ${formatConvergence(state)}`));
       wasConverged = isConverged;
     },
     note: print,
@@ -136,7 +138,12 @@ const createLiveView = (state: TerminalState): TerminalView => {
 };
 
 /** Routine events that are not printed as individual lines. */
-const HIDDEN_EVENTS = new Set(['phases.changed', 'membership.joined', 'wire.opened', 'genesis.formed']);
+const HIDDEN_EVENTS = new Set([
+  'phases.changed',
+  'membership.joined',
+  'wire.opened',
+  'genesis.formed',
+]);
 
 /**
  * Creates a formatter that returns the text of a journal line, or undefined if the line should not
@@ -149,7 +156,8 @@ const createLineFormatter = () => {
     if (line.kind === 'fact' && HIDDEN_EVENTS.has(line.event.type)) return undefined;
     const text = formatJournalLine(line);
     if (text === undefined) return undefined;
-    for (const [old, t] of printedAt) if (isApart(line.t, t, DEDUPLICATION_WINDOW_MS)) printedAt.delete(old);
+    for (const [old, t] of printedAt)
+      if (isApart(line.t, t, DEDUPLICATION_WINDOW_MS)) printedAt.delete(old);
     if (printedAt.has(text)) return undefined;
     printedAt.set(text, line.t);
     return `${pc.dim(formatLogTime(line.t))} ${pc.bold(line.node)} ${text}`;
@@ -186,7 +194,9 @@ const formatTraffic = ({ traffic }: TerminalState): string => {
   const { perHour, inside, queue, outside, delayS } = traffic;
   const delayText = delayS === undefined ? '' : `, ${Math.round(delayS)} s mean delay`;
   const outsideText = outside > 0 ? `, ${outside} waiting to enter` : '';
-  return pc.dim(`${inside} vehicles, ${queue} queued${outsideText}${delayText} (${perHour} per hour)`);
+  return pc.dim(
+    `${inside} vehicles, ${queue} queued${outsideText}${delayText} (${perHour} per hour)`,
+  );
 };
 
 const formatNodeRow = (state: TerminalState, node: NodeView): string[] => {

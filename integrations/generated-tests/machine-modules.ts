@@ -87,7 +87,10 @@ export const loadMachines = async (path: string, output: string): Promise<Machin
  * Resolves each argument to machines: a name selects a built-in machine, and a path selects every
  * machine that the module exports. An empty list selects all built-in machines.
  */
-export const findMachines = async (names: readonly string[], output: string): Promise<MachineSource[]> => {
+export const findMachines = async (
+  names: readonly string[],
+  output: string,
+): Promise<MachineSource[]> => {
   const unknown = names.filter(
     (name) => !isModulePath(name) && !allMachines.some((machine) => machine.name === name),
   );

@@ -48,7 +48,9 @@ const serialiseCoverage = (results: readonly Generated[], file: string): string 
     counts,
     uncovered,
   }));
-  const byMachine = new Map([...readCoverageFile(file), ...updated].map((entry) => [entry.machine, entry]));
+  const byMachine = new Map(
+    [...readCoverageFile(file), ...updated].map((entry) => [entry.machine, entry]),
+  );
   return `${JSON.stringify([...byMachine.values()])}\n`;
 };
 

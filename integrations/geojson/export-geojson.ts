@@ -25,7 +25,8 @@ export const exportGeojson = (
     status,
   }: { readonly origin?: string | undefined; readonly status?: string | undefined },
 ) => {
-  const statusOf = status === undefined ? undefined : readIntersectionStatuses(status, district.name);
+  const statusOf =
+    status === undefined ? undefined : readIntersectionStatuses(status, district.name);
   const { intersections, links, plans } = district;
   const project = createProjection(district, origin);
   const numbers = numbersOf(district).intersections;

@@ -10,7 +10,9 @@ const text = Type.String();
 const nullableText = Type.Unknown();
 
 const statusSchema = Type.Object({
-  nodes: Type.Array(Type.Object({ node: text, district: nullableText, intersection: nullableText })),
+  nodes: Type.Array(
+    Type.Object({ node: text, district: nullableText, intersection: nullableText }),
+  ),
   forecasts: Type.Array(
     Type.Object({
       intersection: text,
@@ -43,7 +45,9 @@ export interface IntersectionStatus {
  */
 export const readIntersectionStatuses = (file: string, district: string) => {
   const status = readStatusFile(file);
-  const districtNodes = status.nodes.filter((one) => one.district === null || one.district === district);
+  const districtNodes = status.nodes.filter(
+    (one) => one.district === null || one.district === district,
+  );
   if (districtNodes.length === 0)
     throw new OperatorError(`${file}: the status contains no node of ${district}`);
   return (id: string): IntersectionStatus => {

@@ -103,7 +103,8 @@ export class History {
       // Delete any previous entry, so that a restarted actor moves to the end of the order.
       this.#delete(id);
       this.#set(id, { node, definition: copy, snapshot: undefined });
-    } else if (type === '@xstate.snapshot' && existing) this.#set(id, { ...existing, snapshot: copy });
+    } else if (type === '@xstate.snapshot' && existing)
+      this.#set(id, { ...existing, snapshot: copy });
     this.#evictDisconnected();
     if (this.#actorBytes > this.#bytesMax / 2) {
       this.#delete(id);

@@ -12,10 +12,10 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { sendRejection, rejectUpgrade, requestTimeouts } from '../../runtime/http/local-http.ts';
+import { rejectUpgrade, requestTimeouts, sendRejection } from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
 import { History } from './history.ts';
-import { type InspectorPage, buildInspectorPage } from './page.ts';
+import { buildInspectorPage, type InspectorPage } from './page.ts';
 import { Viewer } from './viewer.ts';
 
 /** Maximum numbers of concurrently connected nodes and viewers. */
@@ -110,8 +110,11 @@ export class InspectorServer {
       this.#lastRefusal = refusal;
       rejectUpgrade(socket, `refused: ${refusal}`);
     } else if (node === undefined) {
-      this.#viewerServer.handleUpgrade(request, socket, head, (viewer) => this.#acceptViewer(viewer));
-    } else this.#nodeServer.handleUpgrade(request, socket, head, (one) => this.#acceptNode(one, node));
+      this.#viewerServer.handleUpgrade(request, socket, head, (viewer) =>
+        this.#acceptViewer(viewer),
+      );
+    } else
+      this.#nodeServer.handleUpgrade(request, socket, head, (one) => this.#acceptNode(one, node));
   }
 
   #acceptNode(socket: WebSocket, node: string): void {
@@ -126,7 +129,8 @@ export class InspectorServer {
         ? 'binary messages are not supported'
         : this.#history.add(node, data as Buffer);
       if (reason === undefined) for (const viewer of this.#viewers.values()) viewer.pump();
-      else if (reason !== lastReason) this.#onEvent({ kind: 'refused', reason: `${node}: ${reason}` });
+      else if (reason !== lastReason)
+        this.#onEvent({ kind: 'refused', reason: `${node}: ${reason}` });
       lastReason = reason ?? lastReason;
     });
     this.#monitor(socket, () => {

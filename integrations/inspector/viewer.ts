@@ -69,7 +69,8 @@ export class Viewer {
       this.#position = this.#history.first;
       // Restart the replay if messages newer than the definitions were dropped while the
       // definitions were being sent.
-      if (this.#position > this.#replayStart) return this.#restart(this.#position - this.#replayStart);
+      if (this.#position > this.#replayStart)
+        return this.#restart(this.#position - this.#replayStart);
     }
     const missed = this.#history.first - this.#position;
     if (missed > 0) return this.#restart(missed);
@@ -89,7 +90,11 @@ export class Viewer {
    * meantime.
    */
   #nextInitialPart(): Buffer | undefined {
-    for (let part = this.#initialParts[this.#initialIndex]; part; part = this.#initialParts[this.#initialIndex]) {
+    for (
+      let part = this.#initialParts[this.#initialIndex];
+      part;
+      part = this.#initialParts[this.#initialIndex]
+    ) {
       this.#initialIndex += 1;
       const bytes = this.#history.actor(part.id)?.[part.part];
       if (bytes) return bytes;

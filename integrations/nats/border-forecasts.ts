@@ -98,7 +98,8 @@ export class BorderForecasts {
    */
   importForecast(bytes: Uint8Array, district: string, atMs: number): Forecast | undefined {
     const neighbour = this.#neighbours.get(district);
-    if (!neighbour || bytes.length > MESSAGE_BYTES_MAX || !admitMessage(neighbour, atMs)) return undefined;
+    if (!neighbour || bytes.length > MESSAGE_BYTES_MAX || !admitMessage(neighbour, atMs))
+      return undefined;
     const message = decodeJson(bytes, check);
     if (!message || Math.abs(atMs - message.atMs) > FORECAST_AGE_MS_MAX) return undefined;
     const { intersection: from, streets: all } = message;

@@ -6,10 +6,14 @@
 import { formatAlarm } from '../../protocol/alarm-rows.ts';
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
-import { type Command, isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
+import {
+  type Command,
+  isOperatorCommand,
+  type State,
+} from '../../protocol/cluster/log-commands.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { SUMMARY_ALARMS_MAX, type CityEvent, type DistrictMap, type Summary } from './messages.ts';
+import { type CityEvent, type DistrictMap, SUMMARY_ALARMS_MAX, type Summary } from './messages.ts';
 
 /** The publishing district and gateway, and the time on the gateway's clock. */
 export interface ReportHeader {
@@ -72,10 +76,18 @@ export const buildSummary = (
  * Returns a key for detecting summary changes. It excludes timestamps, the commit index and the
  * gateway name.
  */
-export const summaryChangeKey = ({ atMs: _, toldMs, commit, gateway, ...status }: Summary): string =>
-  JSON.stringify(status);
+export const summaryChangeKey = ({
+  atMs: _,
+  toldMs,
+  commit,
+  gateway,
+  ...status
+}: Summary): string => JSON.stringify(status);
 
-export const buildDistrictMap = (header: ReportHeader, { intersections, links }: District): DistrictMap => {
+export const buildDistrictMap = (
+  header: ReportHeader,
+  { intersections, links }: District,
+): DistrictMap => {
   const indexById = new Map(intersections.map(({ id }, index) => [id, index]));
   return {
     ...header,
@@ -103,7 +115,8 @@ export const entryToEvent = (
   }
   // Skip transit priority calls: they are frequent, and the cabinets' event logs record them.
   const isRoutine = command.kind === 'priority.call';
-  const isPublished = (isOperatorCommand(command) && !isRoutine) || command.kind.startsWith('preempt.');
+  const isPublished =
+    (isOperatorCommand(command) && !isRoutine) || command.kind.startsWith('preempt.');
   return isPublished ? { ...header, id, kind: 'agreed', text } : undefined;
 };
 

@@ -4,7 +4,12 @@
  * behind must reload the state.
  */
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { EVENT_BATCH_MAX, RELAYED_TYPES, type RelayedEvent, type RelayedMessage } from './queries.ts';
+import {
+  EVENT_BATCH_MAX,
+  RELAYED_TYPES,
+  type RelayedEvent,
+  type RelayedMessage,
+} from './queries.ts';
 
 /** Maximum number of buffered events: a few seconds of lamp status changes in a large district. */
 const BUFFERED_EVENTS_MAX = 20_000;
@@ -68,7 +73,12 @@ export class EventBuffer {
     });
   }
 
-  #recordMessage({ at: atMs, bytes: _, counter, ...message }: Extract<BusEvent, { from: string }>): boolean {
+  #recordMessage({
+    at: atMs,
+    bytes: _,
+    counter,
+    ...message
+  }: Extract<BusEvent, { from: string }>): boolean {
     const event = { ...message, agoMs: 0 } as RelayedMessage;
     const key = `${event.type} ${event.from}`;
     const text = JSON.stringify(event);
@@ -83,7 +93,8 @@ export class EventBuffer {
   #append(entry: BufferEntry<RelayedEvent>): true {
     this.#entries.push(entry);
     this.last += 1;
-    if (this.#entries.length > BUFFERED_EVENTS_MAX) this.#entries.splice(0, BUFFERED_EVENTS_MAX / 10);
+    if (this.#entries.length > BUFFERED_EVENTS_MAX)
+      this.#entries.splice(0, BUFFERED_EVENTS_MAX / 10);
     return true;
   }
 

@@ -9,13 +9,13 @@ import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import {
-  entryToEvent,
-  diffAlarms,
-  type ObservedDistrict,
   buildDistrictMap,
-  summaryChangeKey,
   buildSummary,
+  diffAlarms,
+  entryToEvent,
+  type ObservedDistrict,
   type ReportHeader,
+  summaryChangeKey,
 } from './district-report.ts';
 import type { CityEvent, DistrictMap, Summary } from './messages.ts';
 import { outboxMachine } from './outbox.ts';
@@ -80,7 +80,8 @@ export interface ReplicaStatus {
 const mayHaveMissedEvents = (
   { commit, atMs, toldMs: publishedUntilMs }: Summary,
   start: Pick<Summary, 'commit' | 'atMs'>,
-): boolean => start.commit > commit || publishedUntilMs < atMs || start.atMs - atMs >= MONITORING_GAP_MS;
+): boolean =>
+  start.commit > commit || publishedUntilMs < atMs || start.atMs - atMs >= MONITORING_GAP_MS;
 
 export class Gateway {
   readonly #options: GatewayOptions;
@@ -167,9 +168,14 @@ export class Gateway {
     const { engine, clock } = this.#options;
     engine.lastSummary((last) => {
       const isSummaryUnchanged = last?.atMs === before?.atMs;
-      if (last === undefined) clock.setTimeout(() => this.#startPublishing(start, before), RETRY_DELAY_MS);
+      if (last === undefined)
+        clock.setTimeout(() => this.#startPublishing(start, before), RETRY_DELAY_MS);
       else if (last === null || last.toldMs >= start.atMs) this.#poll();
-      else if (!isSummaryUnchanged) clock.setTimeout(() => this.#startPublishing(start, last), SUMMARY_INTERVAL_MS + POLL_INTERVAL_MS);
+      else if (!isSummaryUnchanged)
+        clock.setTimeout(
+          () => this.#startPublishing(start, last),
+          SUMMARY_INTERVAL_MS + POLL_INTERVAL_MS,
+        );
       else {
         if (mayHaveMissedEvents(last, start)) {
           const { toldMs: sinceMs } = last;
@@ -223,7 +229,8 @@ export class Gateway {
       this.#reportSkippedEntries(observed.commit);
       this.#lastEntry = { index: observed.commit, atMs: header.atMs };
     }
-    for (const event of diffAlarms(header, this.#reportedAlarms, observed.alarms)) this.#enqueue(event);
+    for (const event of diffAlarms(header, this.#reportedAlarms, observed.alarms))
+      this.#enqueue(event);
     this.#reportedAlarms = observed.alarms;
     if (header.atMs - this.#mapAtMs >= MAP_INTERVAL_MS) {
       this.#mapAtMs = header.atMs;
@@ -233,7 +240,8 @@ export class Gateway {
     const publishedUntilMs = Math.min(header.atMs, oldest?.event.atMs ?? header.atMs);
     const summary = buildSummary(header, { ...observed, toldMs: publishedUntilMs });
     const changeKey = summaryChangeKey(summary);
-    if (changeKey === this.#lastChangeKey && header.atMs - this.#summaryAtMs < SUMMARY_INTERVAL_MS) return;
+    if (changeKey === this.#lastChangeKey && header.atMs - this.#summaryAtMs < SUMMARY_INTERVAL_MS)
+      return;
     this.#lastChangeKey = changeKey;
     this.#summaryAtMs = header.atMs;
     engine.replace(summary);

@@ -15,8 +15,8 @@ import {
   type State,
 } from '../../protocol/cluster/log-commands.ts';
 import {
-  findLimitViolation,
   findAcknowledgeViolation,
+  findLimitViolation,
   type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -166,7 +166,10 @@ export class OrderAuthoriser {
     if (violation !== undefined) return violation;
     // Also check the gateway's own key: the nodes would reject a command that it does not permit.
     const gatewayViolation = keys?.limits && checkKeyLimits(keys.limits, command, state);
-    return gatewayViolation && `the key of the gateway of ${district} does not permit this command: ${gatewayViolation}`;
+    return (
+      gatewayViolation &&
+      `the key of the gateway of ${district} does not permit this command: ${gatewayViolation}`
+    );
   }
 }
 
@@ -174,7 +177,9 @@ const formatSeconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
 /** True for commands that operators may send. Only nodes may propose the other log commands. */
 const isAllowedRemotely = (command: RemoteCommand): boolean =>
-  command.kind === 'alarm.acknowledge' || command.kind === 'preempt.clear' || isOperatorCommand(command);
+  command.kind === 'alarm.acknowledge' ||
+  command.kind === 'preempt.clear' ||
+  isOperatorCommand(command);
 
 const checkKeyLimits = (
   limits: OperatorLimits,

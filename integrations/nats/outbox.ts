@@ -52,7 +52,9 @@ export const outboxMachine = setup({
     add: assign(({ context, event }) => {
       assertEvent(event, 'outbox.add');
       const number = context.last + 1;
-      const waiting = isFull(context) ? context.waiting.slice(OVERFLOW_DROP_COUNT) : context.waiting;
+      const waiting = isFull(context)
+        ? context.waiting.slice(OVERFLOW_DROP_COUNT)
+        : context.waiting;
       return { last: number, waiting: [...waiting, { number, event: event.event }] };
     }),
     drop: assign(({ context }) => ({ waiting: context.waiting.slice(1) })),

@@ -105,7 +105,9 @@ export const responseChecks = {
   ),
   state: schemaCheck(Type.Object({ ...eventBatchFields, state: Type.Unsafe<State>(stateSchema) })),
   /** `isLost` is set if events that the client has not seen were evicted from the buffer. */
-  news: schemaCheck(Type.Object({ ...eventBatchFields, isLost: Type.Optional(Type.Literal(true)) })),
+  news: schemaCheck(
+    Type.Object({ ...eventBatchFields, isLost: Type.Optional(Type.Literal(true)) }),
+  ),
   nodes: schemaCheck(
     Type.Object({ messages: Type.Array(messageSchema, { maxItems: EVENTS_MAX }) }),
   ),

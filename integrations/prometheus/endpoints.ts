@@ -5,7 +5,7 @@
  */
 import type { ServerResponse } from 'node:http';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { sendText, sendRejection } from '../../runtime/http/local-http.ts';
+import { sendRejection, sendText } from '../../runtime/http/local-http.ts';
 import { HostReader, type HostReading } from './host-reader.ts';
 
 interface EndpointResponse {

@@ -9,8 +9,8 @@ import { readSocketLines } from '../../cabinet/lines.ts';
 import {
   type LampsStatus,
   type LineFromDriver,
-  serialiseLampLine,
   parseLineFromDriver,
+  serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -124,13 +124,21 @@ export class HostReader {
 const isStatus = (line: LineFromDriver | undefined): line is LampsStatus =>
   line?.type === 'lamps.status';
 
-type LineHandler<T> = (text: string, end: (result?: T) => void, send: (line: string) => void) => void;
+type LineHandler<T> = (
+  text: string,
+  end: (result?: T) => void,
+  send: (line: string) => void,
+) => void;
 
 /**
  * Connects to a Unix socket, and passes each received line to `onLine` until the callback ends the
  * exchange. Resolves with undefined on a timeout or connection failure.
  */
-const exchange = <T>(path: string, onLine: LineHandler<T>, firstLine = ''): Promise<T | undefined> =>
+const exchange = <T>(
+  path: string,
+  onLine: LineHandler<T>,
+  firstLine = '',
+): Promise<T | undefined> =>
   new Promise((resolve) => {
     const socket = connect({ path });
     const end = (result?: T) => {

@@ -3,7 +3,12 @@
 import { createServer } from 'node:http';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { listenOnFreePort, sendRejection, checkRequest, requestTimeouts } from '../../runtime/http/local-http.ts';
+import {
+  checkRequest,
+  listenOnFreePort,
+  requestTimeouts,
+  sendRejection,
+} from '../../runtime/http/local-http.ts';
 import { createMetricsHandler } from './endpoints.ts';
 
 /** Enough for a few Prometheus servers and health probes, each with a persistent connection. */
@@ -34,7 +39,10 @@ export const serveMetrics = async (
   const boundPort = await listenOnFreePort(server, host, { first: port, tries: 1 });
   if (boundPort === undefined)
     throw new OperatorError(`port ${port} is in use; choose another port with --port`);
-  const allowedHosts = [`${host}:${boundPort}`, ...(host === '127.0.0.1' ? [`localhost:${boundPort}`] : [])];
+  const allowedHosts = [
+    `${host}:${boundPort}`,
+    ...(host === '127.0.0.1' ? [`localhost:${boundPort}`] : []),
+  ];
   server.on('request', (request, response) => {
     const rejection = checkRequest(request, allowedHosts);
     const path = (request.url ?? '/').split('?', 1)[0] ?? '/';

@@ -6,7 +6,7 @@ import { createServer as createTlsServer } from 'node:tls';
 import { readInputFile } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readFrames } from './gateway/frames.ts';
-import { SupervisorSession, type SiteReport } from './session/supervisor.ts';
+import { type SiteReport, SupervisorSession } from './session/supervisor.ts';
 import { executeLine } from './supervisor-console.ts';
 
 const WATCHDOG_MS = 30_000;

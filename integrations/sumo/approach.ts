@@ -27,7 +27,7 @@ export interface ApproachLane {
   readonly speedMps: number;
   /** The path from the stop line upstream. The first segment is the approach lane itself. */
   readonly stretches: readonly ApproachSegment[];
-  /** Length of the traced upstream path, at most `SENSED_M_MAX`. */
+  /** Length of the traced upstream path, at most `SENSOR_RANGE_M`. */
   readonly reachM: number;
 }
 
@@ -90,12 +90,16 @@ const createUpstreamTracer = (network: SumoNetwork): ((lane: SumoLane) => Approa
       segments.push({ ...next, isJoined: incoming.length > 1 });
       const startM: number = next.endM + next.lane.lengthM;
       const predecessor = findMainConnection(incoming);
-      const canContinue = predecessor && predecessor.signal === undefined && startM < SENSOR_RANGE_M;
+      const canContinue =
+        predecessor && predecessor.signal === undefined && startM < SENSOR_RANGE_M;
       const from: SumoLane | undefined = canContinue
         ? edges.get(predecessor.from)?.lanes[predecessor.fromLane]
         : undefined;
       const isNew = from && segments.every((one) => one.lane.id !== from.id);
-      next = canContinue && isNew ? { lane: from, endM: startM + internalLengthM(predecessor) } : undefined;
+      next =
+        canContinue && isNew
+          ? { lane: from, endM: startM + internalLengthM(predecessor) }
+          : undefined;
     }
     return segments;
   };

@@ -6,7 +6,7 @@
  */
 import { flattenRings } from './nema.ts';
 import { formatProgramFile } from './program-file.ts';
-import { orderPhases, isYellow, type SumoPhase, type SumoProgram } from './signal-programs.ts';
+import { isYellow, orderPhases, type SumoPhase, type SumoProgram } from './signal-programs.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 
 export const BASELINE_CONTROLS = ['sumo-fixed', 'sumo-actuated'] as const;
@@ -44,8 +44,12 @@ export const formatBaselinePrograms = (
   const baselinePrograms = [...lights.values()].map(({ light, offsetS, phases }): SumoProgram => {
     const timedPhases = phases.flatMap((phase, k) => {
       const previous = phases.at(k - 1) as SumoPhase;
-      const { clearance, adjusted } = applyChangeIntervals(previous, phase, { amberS, redClearanceS });
-      const isActuatedGreen = type === 'actuated' && !hasYellow(adjusted) && /[gG]/.test(adjusted.state);
+      const { clearance, adjusted } = applyChangeIntervals(previous, phase, {
+        amberS,
+        redClearanceS,
+      });
+      const isActuatedGreen =
+        type === 'actuated' && !hasYellow(adjusted) && /[gG]/.test(adjusted.state);
       const { durationS, state } = adjusted;
       const bounds = isActuatedGreen ? { minS: MIN_DURATION_S, maxS: MAX_DURATION_S } : {};
       return [...clearance, { durationS, state, ...bounds }];
@@ -71,7 +75,9 @@ const applyChangeIntervals = (
   /** A turn that changes from permissive to protected green also needs red clearance. */
   const turnsGreen = (linkState: string, link: number) => {
     const previousState = previous.state[link] ?? 'r';
-    return linkState === 'G' ? previousState !== 'G' : linkState === 'g' && !/g/i.test(previousState);
+    return linkState === 'G'
+      ? previousState !== 'G'
+      : linkState === 'g' && !/g/i.test(previousState);
   };
   const needsClearance = hasYellow(previous) && [...state].some(turnsGreen) && redClearanceS > 0;
   if (!needsClearance) return { clearance: [], adjusted: phase };

@@ -80,7 +80,9 @@ export const computeLoopSites = (lanes: readonly ApproachLane[]): LoopSite[] => 
   const sites = new Map<string, LoopSite>();
   const add = (approach: ApproachLane, loopType: LoopSite['place'], distanceM: number) => {
     const { intersection, id: lane, groups, stretches } = approach;
-    const containing = stretches.find(({ lane, endM }) => distanceM <= endM + lane.lengthM - LANE_START_MARGIN_M);
+    const containing = stretches.find(
+      ({ lane, endM }) => distanceM <= endM + lane.lengthM - LANE_START_MARGIN_M,
+    );
     const segment = containing ?? stretches.at(-1);
     if (!segment) return;
     const { kind, lengthM: laneM } = segment.lane;
@@ -122,11 +124,16 @@ export const computeLoopSites = (lanes: readonly ApproachLane[]): LoopSite[] => 
  */
 const computeAdvanceSetbackM = ({ speedMps, stretches }: ApproachLane): number => {
   const startOf = ({ endM, lane }: ApproachSegment) => endM + lane.lengthM;
-  const merge = stretches.find((one) => one.isJoined && startOf(one) > MERGE_TRAVEL_S_MIN * speedMps);
+  const merge = stretches.find(
+    (one) => one.isJoined && startOf(one) > MERGE_TRAVEL_S_MIN * speedMps,
+  );
   const last = merge ?? stretches.at(-1);
   if (!last) return 0;
   const isLong = last.lane.lengthM > 2 * INSERTION_ZONE_M;
-  return Math.min(ADVANCE_TRAVEL_S * speedMps, startOf(last) - (isLong ? INSERTION_ZONE_M : LANE_START_MARGIN_M));
+  return Math.min(
+    ADVANCE_TRAVEL_S * speedMps,
+    startOf(last) - (isLong ? INSERTION_ZONE_M : LANE_START_MARGIN_M),
+  );
 };
 
 /**
@@ -166,7 +173,10 @@ const addServedLane = (
 const OUTPUT_ATTRIBUTES = 'period="1000000" file="NUL"';
 
 /** Formats the additional file that defines these detectors. */
-export const formatDetectorsFile = (loops: readonly LoopSite[], areas: readonly AreaSite[]): string => {
+export const formatDetectorsFile = (
+  loops: readonly LoopSite[],
+  areas: readonly AreaSite[],
+): string => {
   const lines = [
     ...loops.map(
       ({ id, lane, positionM, lengthM }) =>

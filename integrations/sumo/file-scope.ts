@@ -31,7 +31,10 @@ export class FileScope {
   /** True if `name`, referenced in `file`, is a socket or a path outside the allowed directory. */
   isOutside(name: string, file: string = this.file): boolean {
     if (SPECIAL_OUTPUTS.has(name.toLowerCase())) return false;
-    return escapesRoot(this.#root, resolveReference(name, file)) || (SOCKET.test(name) && !TIME.test(name));
+    return (
+      escapesRoot(this.#root, resolveReference(name, file)) ||
+      (SOCKET.test(name) && !TIME.test(name))
+    );
   }
 
   /** Returns the remedy to show for references that are outside the allowed directory. */

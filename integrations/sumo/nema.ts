@@ -29,7 +29,11 @@ const mergeConcurrentPhases = (concurrent: readonly SumoPhase[]): SumoPhase[] =>
   const state = [...(concurrent[0]?.state ?? '')]
     .map((_, link) => {
       const linkStates = concurrent.map((phase) => phase.state[link] ?? 'r');
-      return linkStates.find((linkState) => linkState === 'G') ?? linkStates.find((one) => one !== 'r') ?? 'r';
+      return (
+        linkStates.find((linkState) => linkState === 'G') ??
+        linkStates.find((one) => one !== 'r') ??
+        'r'
+      );
     })
     .join('');
   const yellowS = longest(({ nema }) => nema?.yellowS ?? 0);

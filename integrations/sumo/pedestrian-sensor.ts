@@ -11,7 +11,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { WaitingPedestrian } from '../../simulation/traffic/pedestrian-waits.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 import type { Command } from './traci/commands.ts';
-import { type Observations, createSubscription } from './traci/observations.ts';
+import { createSubscription, type Observations } from './traci/observations.ts';
 import { edge, person } from './traci/variables.ts';
 
 export interface PedestrianSensor {
@@ -24,7 +24,9 @@ export interface PedestrianSensor {
   /** Returns the pedestrians who are waiting after a step. */
   observe(observations: Observations): WaitingPedestrian[];
   /** Returns one reading per signalised crossing, keyed by intersection. */
-  readingsOf(waiting: readonly WaitingPedestrian[]): ReadonlyMap<string, readonly PedestrianReading[]>;
+  readingsOf(
+    waiting: readonly WaitingPedestrian[],
+  ): ReadonlyMap<string, readonly PedestrianReading[]>;
 }
 
 /** Speed below which a pedestrian counts as waiting. */
@@ -40,10 +42,15 @@ export const createPedestrianSensor = (
   network: Pick<SumoNetwork, 'edges' | 'connections'>,
 ): PedestrianSensor => {
   const signalsByEntry = indexCrossingSignals(intersections, network);
-  const walkingAreas = [...new Set([...signalsByEntry.keys()].map((key) => key.split(' ')[0] ?? ''))];
+  const walkingAreas = [
+    ...new Set([...signalsByEntry.keys()].map((key) => key.split(' ')[0] ?? '')),
+  ];
   const groupsByIntersection = new Map<string, Set<string>>();
   for (const { intersection, group } of signalsByEntry.values()) {
-    groupsByIntersection.set(intersection, (groupsByIntersection.get(intersection) ?? new Set()).add(group));
+    groupsByIntersection.set(
+      intersection,
+      (groupsByIntersection.get(intersection) ?? new Set()).add(group),
+    );
   }
   let pendingIds: readonly string[] = [];
   return {
@@ -56,7 +63,9 @@ export const createPedestrianSensor = (
     observe: (observations) => {
       if (walkingAreas.length === 0) return [];
       const subscribed = personSubscription.in(observations);
-      const present = [...walkingAreaSubscription.in(observations).values()].flatMap(({ personIds }) => personIds);
+      const present = [...walkingAreaSubscription.in(observations).values()].flatMap(
+        ({ personIds }) => personIds,
+      );
       pendingIds = present.filter((id) => !subscribed.has(id));
       return [...subscribed].flatMap(([id, { speedMps, edge: at, nextEdge }]) => {
         const signal = speedMps < STOPPED_MPS ? signalsByEntry.get(`${at} ${nextEdge}`) : undefined;

@@ -12,7 +12,7 @@ import { createGzip } from 'node:zlib';
 import { optionOf } from './config.ts';
 import { SumoError } from './error.ts';
 import type { SumoScenario } from './scenario.ts';
-import { readStatistics, type Statistics, type Trips, createTripsReader } from './trips.ts';
+import { createTripsReader, readStatistics, type Statistics, type Trips } from './trips.ts';
 
 const TRIPS_FILE = 'greenwave-trips.xml';
 const STATISTICS_FILE = 'greenwave-statistics.xml';

@@ -12,23 +12,28 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { SensorFrame, Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import type {
+  Reading,
+  Readings,
+  Sensing,
+  SensorFrame,
+} from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { WaitingPedestrian } from '../../simulation/traffic/pedestrian-waits.ts';
 import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
 import { SumoError } from './error.ts';
-import { SumoTrafficLight } from './traffic-light.ts';
-import { type PedestrianSensor, createPedestrianSensor } from './pedestrian-sensor.ts';
 import { explainNewerNetwork, explainUnknownOption } from './executables.ts';
+import { createPedestrianSensor, type PedestrianSensor } from './pedestrian-sensor.ts';
 import type { SumoScenario } from './scenario.ts';
-import { type Sensors, createSensors } from './sensors.ts';
-import { type SightingSensor, createSightingSensor } from './sightings.ts';
+import { createSensors, type Sensors } from './sensors.ts';
+import { createSightingSensor, type SightingSensor } from './sightings.ts';
 import { type MatchedLight, matchLights } from './signal-heads.ts';
-import { type SumoExit, type Sumo, type SumoOptions, startSumo, toSumoError } from './sumo.ts';
+import { type Sumo, type SumoExit, type SumoOptions, startSumo, toSumoError } from './sumo.ts';
 import type { Command, Outcome } from './traci/commands.ts';
 import { get } from './traci/commands.ts';
 import { createSubscription } from './traci/observations.ts';
 import { simulation, trafficLight, vehicle } from './traci/variables.ts';
+import { SumoTrafficLight } from './traffic-light.ts';
 
 export interface RunningScenarioOptions
   extends Pick<SumoOptions, 'environment' | 'program' | 'answerMsMax'> {
@@ -140,7 +145,10 @@ const buildArguments = async (
   return ['-c', scenario.file, '--additional-files', files, ...args];
 };
 
-const queryLights = async ({ client }: Sumo, { scenario, intersections }: RunningScenarioOptions) => {
+const queryLights = async (
+  { client }: Sumo,
+  { scenario, intersections }: RunningScenarioOptions,
+) => {
   const ids = await client.request(get(trafficLight, 'ids'));
   const links = await client.requestAll(ids.map((id) => get(trafficLight, 'controlledLinks', id)));
   const values = unwrapOutcomes(links);
@@ -150,7 +158,12 @@ const queryLights = async ({ client }: Sumo, { scenario, intersections }: Runnin
 
 const initialiseSubscriptions = async (
   { client }: Sumo,
-  { sensors, people, spotter, lights }: Pick<ScenarioComponents, 'sensors' | 'people' | 'spotter' | 'lights'>,
+  {
+    sensors,
+    people,
+    spotter,
+    lights,
+  }: Pick<ScenarioComponents, 'sensors' | 'people' | 'spotter' | 'lights'>,
 ): Promise<{ timeS: number; stepS: number }> => {
   const [timeS, stepS, vehicleIds] = await Promise.all([
     client.request(get(simulation, 'timeS')),
@@ -200,7 +213,9 @@ const createRunningScenario = ({
   stepS,
   timeS: startS,
 }: ScenarioComponents): RunningScenario => {
-  const trafficLights = new Map(lights.map((light) => [light.intersection, new SumoTrafficLight(light)]));
+  const trafficLights = new Map(
+    lights.map((light) => [light.intersection, new SumoTrafficLight(light)]),
+  );
   const trafficLightOf = (intersection: string): SumoTrafficLight => {
     const sumoLight = trafficLights.get(intersection);
     if (!sumoLight) throw new SumoError(`${intersection} is not an intersection of this scenario`);
@@ -210,14 +225,17 @@ const createRunningScenario = ({
   const step = async (toS?: number): Promise<ScenarioStep> => {
     const lampCommands = [...trafficLights.values()].flatMap((sumoLight) => sumoLight.commands());
     const subscriptions = [...sensors.next(), ...people.next(), ...(spotter?.next() ?? [])];
-    const observations = await sumo.client.step([...lampCommands, ...subscriptions], toS).catch((error) => {
-      throw toSumoError(error);
-    });
+    const observations = await sumo.client
+      .step([...lampCommands, ...subscriptions], toS)
+      .catch((error) => {
+        throw toSumoError(error);
+      });
     const status = simulationSubscription.in(observations).get('');
     if (!status) throw new SumoError('SUMO did not report the simulation time');
     nowS = status.timeS;
     const shown = stateSubscription.in(observations);
-    for (const sumoLight of trafficLights.values()) sumoLight.checkState(shown.get(sumoLight.light)?.state);
+    for (const sumoLight of trafficLights.values())
+      sumoLight.checkState(shown.get(sumoLight.light)?.state);
     const { departed, arrived, teleportStarted, emergencyStopping, colliding, expected } = status;
     const arrivedIds = new Set(arrived);
     const driving = departed.filter((id) => !arrivedIds.has(id));

@@ -5,9 +5,9 @@
 import { isEnabled, readSumoConfig, type SumoConfig } from './config.ts';
 import { readTextAttribute } from './element.ts';
 import { SumoError, UnreadableFileError } from './error.ts';
-import { readConfigText, mayContainAny, streamNetworkText as plainText } from './files.ts';
 import type { Environment } from './executables.ts';
 import { FileScope } from './file-scope.ts';
+import { mayContainAny, streamNetworkText as plainText, readConfigText } from './files.ts';
 import { mergePrograms, programElements, type SumoProgram } from './signal-programs.ts';
 import { NetworkError, readSumoNetwork, type SumoNetwork } from './sumo-network.ts';
 import { createXmlReader } from './xml.ts';
@@ -128,11 +128,16 @@ const INCLUDE_DEPTH_MAX = 16;
 type FileSection = { readonly programs: SumoProgram[]; readonly included?: string };
 
 /** Returns the signal programs of an additional file and its includes, in SUMO's load order. */
-const readAdditional = async (file: string, scope: FileScope, depth = 0): Promise<SumoProgram[]> => {
+const readAdditional = async (
+  file: string,
+  scope: FileScope,
+  depth = 0,
+): Promise<SumoProgram[]> => {
   const programs: SumoProgram[] = [];
   for (const section of await withFileContext(file, () => parseSections(file, scope, depth))) {
     programs.push(...section.programs);
-    if (section.included) programs.push(...(await readAdditional(section.included, scope, depth + 1)));
+    if (section.included)
+      programs.push(...(await readAdditional(section.included, scope, depth + 1)));
   }
   return programs;
 };
@@ -151,7 +156,11 @@ const checkRoutes = async (file: string, scope: FileScope, depth = 0): Promise<v
 /** A route file that contains none of these strings has no device output files and no includes. */
 const REFERENCE_MARKERS = ['.file', '<include', '&#', '<!DOCTYPE'];
 
-const parseSections = async (file: string, scope: FileScope, depth: number): Promise<FileSection[]> => {
+const parseSections = async (
+  file: string,
+  scope: FileScope,
+  depth: number,
+): Promise<FileSection[]> => {
   const sections: FileSection[] = [];
   let programs: SumoProgram[] = [];
   const check = scope.createElementChecker(file);
@@ -160,7 +169,10 @@ const parseSections = async (file: string, scope: FileScope, depth: number): Pro
       check(name, attributes, fail);
       if (name === 'include') {
         if (depth === INCLUDE_DEPTH_MAX) fail(`includes are nested more than ${depth} levels deep`);
-        const included = scope.resolveInput(readTextAttribute({ name, attributes, fail }, 'href'), file);
+        const included = scope.resolveInput(
+          readTextAttribute({ name, attributes, fail }, 'href'),
+          file,
+        );
         sections.push({ programs, included });
         programs = [];
       }

@@ -15,11 +15,16 @@ import {
 } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type ApproachLane, findApproachLanes } from './approach.ts';
-import { computeAreaSites, formatDetectorsFile, type LoopSite, computeLoopSites } from './detectors.ts';
+import {
+  computeAreaSites,
+  computeLoopSites,
+  formatDetectorsFile,
+  type LoopSite,
+} from './detectors.ts';
 import type { MatchedLight } from './signal-heads.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 import type { Command } from './traci/commands.ts';
-import { type Observations, createSubscription } from './traci/observations.ts';
+import { createSubscription, type Observations } from './traci/observations.ts';
 import { inductionLoop, laneArea, type ValuesOf, vehicle } from './traci/variables.ts';
 
 /** The intersections to monitor, and their network. */
@@ -82,7 +87,11 @@ const NO_COMMANDS: readonly Command<unknown>[] = [];
 
 const createLoopSensors = (ids: readonly string[], lanes: readonly ApproachLane[]): Sensors => {
   const sites = computeLoopSites(lanes);
-  const loops = createSubscription(inductionLoop, ['vehicleData', 'occupancyPercent', 'sinceDetectionS']);
+  const loops = createSubscription(inductionLoop, [
+    'vehicleData',
+    'occupancyPercent',
+    'sinceDetectionS',
+  ]);
   /** The vehicles on each loop after the last step. */
   const present = new Map(sites.map(({ id }) => [id, new Set<string>()]));
   let last: ReadonlyMap<string, LoopValues> = new Map();
@@ -96,7 +105,10 @@ const createLoopSensors = (ids: readonly string[], lanes: readonly ApproachLane[
       const entered = onLoop.has(id) ? [] : [{ loop, isOn: true, agoS: nowS - enteredS }];
       if (leftS === undefined) onLoop.add(id);
       else onLoop.delete(id);
-      return [...entered, ...(leftS === undefined ? [] : [{ loop, isOn: false, agoS: nowS - leftS }])];
+      return [
+        ...entered,
+        ...(leftS === undefined ? [] : [{ loop, isOn: false, agoS: nowS - leftS }]),
+      ];
     });
     return edges
       .map((edge) => ({ ...edge, agoS: Math.max(0, edge.agoS) }))
@@ -200,13 +212,19 @@ const createVehicleSensors = (
       const currentApproaches = new Map<string, Approaching>();
       for (const [id, { speedMps: speed, lane, signalsAhead }] of vehicles.in(observations)) {
         const speedMps = Math.max(0, speed);
-        const addReading = ({ intersection, lane: from, group }: Approaching, distanceM?: number) => {
+        const addReading = (
+          { intersection, lane: from, group }: Approaching,
+          distanceM?: number,
+        ) => {
           const zone = distanceM === undefined ? 'inside' : 'approach';
           const at = { vehicle: id, place: zone, lane: from, group, speedMps } as const;
           lists.get(intersection)?.push({ kind: 'vehicle', ...at, distanceM: distanceM ?? 0 });
         };
         const previous = approaches.get(id);
-        const inside = previous && junctionsByIntersection.get(previous.intersection)?.has(junctionOf(lane)) && previous;
+        const inside =
+          previous &&
+          junctionsByIntersection.get(previous.intersection)?.has(junctionOf(lane)) &&
+          previous;
         if (inside) addReading(inside);
         const [ahead] = signalsAhead;
         const linkInfo = ahead && linksByKey.get(`${ahead.link} ${ahead.light}`);
@@ -259,7 +277,10 @@ const indexLinks = (
 const junctionOf = (lane: string): string => /^:(.+)_\d+_\d+$/.exec(lane)?.[1] ?? '';
 
 /** Maps each intersection to the ids of its junctions. */
-const indexJunctions = (intersections: readonly Intersection[], { edges, connections }: SumoNetwork) => {
+const indexJunctions = (
+  intersections: readonly Intersection[],
+  { edges, connections }: SumoNetwork,
+) => {
   const vias = new Map<string, string>();
   for (const { from, fromLane, via } of connections) {
     const lane = edges.get(from)?.lanes[fromLane]?.id;

@@ -6,7 +6,7 @@ import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
 import type { MatchedLight } from './signal-heads.ts';
 import type { Command } from './traci/commands.ts';
-import { type Observations, createSubscription } from './traci/observations.ts';
+import { createSubscription, type Observations } from './traci/observations.ts';
 import { vehicle } from './traci/variables.ts';
 
 export interface SightingSensor {
@@ -34,7 +34,9 @@ export const createSightingSensor = (
 ): SightingSensor => {
   // The `vehicles` sensing level already subscribes to each vehicle's next traffic lights.
   const isSubscribed = sensing === 'vehicles';
-  let signalsByLink: ReadonlyMap<string, Pick<VehicleObservation, 'intersection' | 'group'>> | undefined;
+  let signalsByLink:
+    | ReadonlyMap<string, Pick<VehicleObservation, 'intersection' | 'group'>>
+    | undefined;
   let pendingIds: readonly string[] = [];
   return {
     begin: (present) => (isSubscribed ? [] : present.map(vehicleSubscription.on)),

@@ -61,7 +61,9 @@ export const matchLights = (
     const length = Math.max(lights.get(light)?.length ?? 0, stateLength);
     const heads: (SignalHead | undefined)[] = Array.from({ length }, () => undefined);
     if (movements.length === 0) {
-      mismatches.push(`${intersection} has no movements; create the district with greenwave import`);
+      mismatches.push(
+        `${intersection} has no movements; create the district with greenwave import`,
+      );
     }
     for (const { group, link, from, to, stopThenTurn } of movements) {
       const linkRef = linksByLanes.get(`${from} ${to}`);

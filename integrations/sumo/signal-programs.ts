@@ -61,7 +61,8 @@ export const programElements: Readonly<
       light: readTextAttribute(element, 'id'),
       id: readTextAttribute(element, 'programID'),
       type,
-      offsetS: offset === undefined || offset === 'begin' ? 0 : readNumberAttribute(element, 'offset'),
+      offsetS:
+        offset === undefined || offset === 'begin' ? 0 : readNumberAttribute(element, 'offset'),
       phases: [],
       ...(offset === 'begin' && { isFromBegin: true as const }),
       ...(type === 'NEMA' && { params: new Map<string, string>() }),
@@ -102,10 +103,16 @@ export const programElements: Readonly<
   },
   wautSwitch: ({ programs }, element) => {
     const { switches = element.fail('<wautSwitch> outside a <WAUT>') } = programs.at(-1) ?? {};
-    switches.push({ atS: readNumberAttribute(element, 'time'), to: readTextAttribute(element, 'to') });
+    switches.push({
+      atS: readNumberAttribute(element, 'time'),
+      to: readTextAttribute(element, 'to'),
+    });
   },
   wautJunction: ({ programs }, element) => {
-    const [light, id] = [readTextAttribute(element, 'junctionID'), readTextAttribute(element, 'wautID')];
+    const [light, id] = [
+      readTextAttribute(element, 'junctionID'),
+      readTextAttribute(element, 'wautID'),
+    ];
     programs.push({ light, id, type: WAUT_TYPE, offsetS: 0, phases: [] });
   },
   param: ({ programs }, { attributes: { key = '', value = '' } }) => {

@@ -8,7 +8,7 @@
 import type { Group } from '../../protocol/district/district.ts';
 import { type Element, readNumberAttribute, readTextAttribute, splitList } from './element.ts';
 import { programElements, type SumoProgram } from './signal-programs.ts';
-import { type XmlHandler, createXmlReader } from './xml.ts';
+import { createXmlReader, type XmlHandler } from './xml.ts';
 
 export type Point = readonly [x: number, y: number];
 
@@ -177,7 +177,8 @@ const elementHandlers: Readonly<Record<string, (draft: NetworkDraft, element: El
       kind: classifyLane(splitList(allow)),
       lengthM: readNumberAttribute(element, 'length'),
       speedMps: readNumberAttribute(element, 'speed'),
-      shape: edge.lanes.length === 0 && !SHAPELESS_FUNCTIONS.has(edge.use) ? parseShape(element) : [],
+      shape:
+        edge.lanes.length === 0 && !SHAPELESS_FUNCTIONS.has(edge.use) ? parseShape(element) : [],
     });
   },
   junction: ({ junctions }, element) => {

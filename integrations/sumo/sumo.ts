@@ -219,7 +219,8 @@ const describeExit = ({ code, signal, errors }: SumoExit): string => {
   const errorLines = errors.match(/^Error.*(\n .*)*/gm)?.flatMap((one) => one.split('\n')) ?? [];
   const details = (errorLines.length > 0 ? errorLines : lines).slice(-10).join('\n  ');
   // Some options, such as `save-configuration`, make SUMO write a file and exit.
-  const cause = details === '' && code === 0 ? '; an option in the scenario made it exit early' : '';
+  const cause =
+    details === '' && code === 0 ? '; an option in the scenario made it exit early' : '';
   return `SUMO ${status}${cause}${details && `:\n  ${details}`}`;
 };
 

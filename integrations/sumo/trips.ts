@@ -6,7 +6,7 @@
  */
 import { SumoError } from './error.ts';
 import { parseSumoTime } from './time.ts';
-import { type XmlReader, createXmlReader } from './xml.ts';
+import { createXmlReader, type XmlReader } from './xml.ts';
 
 export interface Trips {
   /** Number of vehicles that were scheduled to depart. */

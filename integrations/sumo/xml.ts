@@ -49,7 +49,9 @@ export const createXmlReader = ({ open, content, fail }: XmlHandler): XmlReader 
   parser.onerror = (error) => {
     const [text = ''] = error.message.split('\n');
     const message = text.startsWith('Non-whitespace before first tag') ? 'not an XML file' : text;
-    failWithLine(isEnding ? `the file is truncated inside <${openElements.at(-1) ?? 'nothing'}>` : message);
+    failWithLine(
+      isEnding ? `the file is truncated inside <${openElements.at(-1) ?? 'nothing'}>` : message,
+    );
   };
   parser.ondoctype = () =>
     failWithLine('the file has a DOCTYPE, which SUMO files do not need; remove it');
@@ -68,7 +70,9 @@ export const createXmlReader = ({ open, content, fail }: XmlHandler): XmlReader 
     }
     for (const [key, { length }] of entries) {
       if (length > VALUE_CHARACTERS_MAX) {
-        failWithLine(`${key} of <${name}> has ${length} characters, more than ${VALUE_CHARACTERS_MAX}`);
+        failWithLine(
+          `${key} of <${name}> has ${length} characters, more than ${VALUE_CHARACTERS_MAX}`,
+        );
       }
     }
     open(name, attributes as Record<string, string>, failWithLine);

@@ -2,7 +2,7 @@
  * Reads the actuation settings of the controllers in a UTDF file: the coordinated phases, the
  * vehicle extension times and the detector positions. Pretimed programs do not need these settings.
  */
-import { type Controller, readControllers, type Phase } from './controllers.ts';
+import { type Controller, type Phase, readControllers } from './controllers.ts';
 import { unitsOf } from './streets.ts';
 import { readTables, type Tables } from './tables.ts';
 
@@ -90,5 +90,7 @@ const readDetectorDistanceM = (
       return tables.number(tables.lanes.get(node)?.get('firstdetect')?.get(column)) ?? [];
     })
     .filter((distance) => distance > 0);
-  return distances.length === 0 ? DEFAULT_DETECTOR_DISTANCE_M : Math.round(100 * Math.max(...distances) * lengthM) / 100;
+  return distances.length === 0
+    ? DEFAULT_DETECTOR_DISTANCE_M
+    : Math.round(100 * Math.max(...distances) * lengthM) / 100;
 };

@@ -158,8 +158,8 @@ const readMovements = (
   const upstream = links.get(node)?.get('upid');
   const phaseNumbers = new Set(phases.map((phase) => phase.number));
   const phasesIn = (column: string, name: string) =>
-    PHASE_SLOTS.flatMap((k) => number(records?.get(`${name}${k}`)?.get(column)) ?? []).filter((phase) =>
-      phaseNumbers.has(phase),
+    PHASE_SLOTS.flatMap((k) => number(records?.get(`${name}${k}`)?.get(column)) ?? []).filter(
+      (phase) => phaseNumbers.has(phase),
     );
   const sharedTurnsOf = (column: string) =>
     SHARED[number(records?.get('shared')?.get(column)) ?? 0] ?? '';

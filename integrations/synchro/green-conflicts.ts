@@ -6,7 +6,7 @@
 
 import { COMPASS } from '../../runtime/import/group-names.ts';
 import { type Controller, HEADINGS, type Movement } from './controllers.ts';
-import { defaultExitOf, areConcurrent } from './signal-groups.ts';
+import { areConcurrent, defaultExitOf } from './signal-groups.ts';
 
 const POINTS: readonly string[] = COMPASS;
 
@@ -36,9 +36,16 @@ export const findGreenConflicts = ({ movements, phases }: Controller): GreenConf
     );
   return movements.flatMap((one, k) =>
     movements.slice(k + 1).flatMap((other): GreenConflict[] => {
-      const isConcurrent = protectedPhasesOf(one).some((a) => protectedPhasesOf(other).some((b) => areConcurrent(a, b)));
+      const isConcurrent = protectedPhasesOf(one).some((a) =>
+        protectedPhasesOf(other).some((b) => areConcurrent(a, b)),
+      );
       if (!isConcurrent || !pathsCross(one, other)) return [];
-      return [{ movements: [one, other], isResolvedByYield: hasCircularGreen(one) || hasCircularGreen(other) }];
+      return [
+        {
+          movements: [one, other],
+          isResolvedByYield: hasCircularGreen(one) || hasCircularGreen(other),
+        },
+      ];
     }),
   );
 };

@@ -11,7 +11,7 @@ import {
 import { readControllers } from './controllers.ts';
 import { importUtdf } from './import-utdf.ts';
 import { isUtdf, readTables, SynchroError } from './tables.ts';
-import { type TimingPlan, listTimingPlans } from './timing-plans.ts';
+import { listTimingPlans, type TimingPlan } from './timing-plans.ts';
 import { readUtdfText } from './utdf-text.ts';
 
 /** Options of {@link importSynchro}. */

@@ -6,18 +6,18 @@
 import { CITY_INTERSECTIONS_MAX, type Timetable } from '../../protocol/district/district.ts';
 import { checkTimetable } from '../../protocol/district/timetable.ts';
 import {
-  type ImportedDistrict,
   buildImportedDistrict,
   type DistrictNameOptions,
+  type ImportedDistrict,
   type Warning,
 } from '../../runtime/import/imported-district.ts';
-import { type Controller, readControllers, type Movement, wrapToCycle } from './controllers.ts';
+import { type Controller, type Movement, readControllers, wrapToCycle } from './controllers.ts';
 import { findGreenConflicts } from './green-conflicts.ts';
 import { buildSignalGroups, computeConflicts } from './signal-groups.ts';
 import { buildStaging } from './stages.ts';
-import { type ImportedController, findLinks, unitsOf } from './streets.ts';
+import { findLinks, type ImportedController, unitsOf } from './streets.ts';
 import { readTables, SynchroError, type Tables } from './tables.ts';
-import { buildDistrictPlans, type TimingPlan, listTimingPlans } from './timing-plans.ts';
+import { buildDistrictPlans, listTimingPlans, type TimingPlan } from './timing-plans.ts';
 
 export interface UtdfOptions extends DistrictNameOptions {
   /**
@@ -36,7 +36,10 @@ export interface UtdfOptions extends DistrictNameOptions {
  * Converts UTDF text into a district. Throws `SynchroError` if the file is incomplete or has no
  * signal controllers.
  */
-export const importUtdf = (text: string, { plan, more, ...named }: UtdfOptions): ImportedDistrict => {
+export const importUtdf = (
+  text: string,
+  { plan, more, ...named }: UtdfOptions,
+): ImportedDistrict => {
   const tables = readTables(text, plan);
   const controllers = readControllers(tables);
   if (controllers.length === 0) throw new SynchroError('the file has no signal controllers');
@@ -154,13 +157,19 @@ const buildIntersection = (controller: Controller, lamps: ImportedController['la
  * Lists the protected vehicle phases at whose start the timetable has no green for the signal
  * group.
  */
-const findSkippedPhases = ({ greens, cycleS }: Timetable, { phases }: Controller, lamps: ImportedController['lamps']) =>
+const findSkippedPhases = (
+  { greens, cycleS }: Timetable,
+  { phases }: Controller,
+  lamps: ImportedController['lamps'],
+) =>
   lamps.flatMap(({ group: { id, kind }, protectedBy }) =>
     phases
       .filter(({ number }) => kind === 'vehicle' && protectedBy.includes(number))
       .filter(
         ({ startS }) =>
-          !greens[id]?.some(({ fromS, untilS }) => wrapToCycle(startS - fromS, cycleS) < untilS - fromS),
+          !greens[id]?.some(
+            ({ fromS, untilS }) => wrapToCycle(startS - fromS, cycleS) < untilS - fromS,
+          ),
       )
       .map(({ number }) => `${id} in phase ${number}`),
   );

@@ -163,7 +163,9 @@ const computeGreens = (
   const separate = own
     .toSorted((a, b) => a.startS - b.startS)
     .map((phase) => green(phase, [0, continuesIntoNext(phase) ? phase.splitS : greenS(phase)]));
-  const protectedGreens = own.some(continuesIntoNext) ? mergeGreens(separate, group.amberS, cycleS) : separate;
+  const protectedGreens = own.some(continuesIntoNext)
+    ? mergeGreens(separate, group.amberS, cycleS)
+    : separate;
   const permittedGreens = others.flatMap((phase) =>
     // A permitted green excludes the group's protected phases, including their amber and red
     // clearance.
@@ -197,7 +199,11 @@ const mergeGreens = (greens: readonly Green[], amberS: number, cycleS: number): 
     if (redS >= RED_S_MIN) continue;
     if (one.permissive === next.permissive) {
       const untilS = Math.min(Math.max(one.untilS, next.untilS + wrapS), one.fromS + cycleS);
-      all[k] = { ...(untilS > one.untilS ? next : one), fromS: one.fromS, untilS: roundToMs(untilS) };
+      all[k] = {
+        ...(untilS > one.untilS ? next : one),
+        fromS: one.fromS,
+        untilS: roundToMs(untilS),
+      };
       all.splice(after, 1);
       return mergeGreens(all, amberS, cycleS);
     }

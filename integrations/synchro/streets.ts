@@ -29,7 +29,9 @@ export const unitsOf = ({ settings, number }: Tables): Units =>
 const headings = Object.keys(HEADINGS) as Heading[];
 
 export const findLinks = (tables: Tables, controllers: readonly ImportedController[]): Link[] => {
-  const owners = new Map(controllers.flatMap((one) => one.nodes.map((node) => [node, one] as const)));
+  const owners = new Map(
+    controllers.flatMap((one) => one.nodes.map((node) => [node, one] as const)),
+  );
   const found = new Map<string, Link>();
   for (const to of controllers) {
     for (const node of to.nodes) {

@@ -72,7 +72,9 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
   }
   const plans = [...new Set([...tables.values()].flatMap((one) => [...one.plans]))];
   const plan =
-    requestedPlan === undefined ? plans[0] : plans.find((id) => normaliseName(id) === normaliseName(requestedPlan));
+    requestedPlan === undefined
+      ? plans[0]
+      : plans.find((id) => normaliseName(id) === normaliseName(requestedPlan));
   if (requestedPlan !== undefined && plan === undefined) {
     const available =
       plans.length > 0 ? `available plans: ${plans.join(', ')}` : 'the file has no named plans';

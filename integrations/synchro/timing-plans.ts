@@ -43,7 +43,9 @@ export const buildDistrictPlans = (
   timingPlans: readonly TimingPlan[],
   intersections: readonly Intersection[],
 ): DistrictPlans => {
-  const timings = timingPlans.map(({ tables }) => new Map(tryReadControllers(tables).map((one) => [one.id, one])));
+  const timings = timingPlans.map(
+    ({ tables }) => new Map(tryReadControllers(tables).map((one) => [one.id, one])),
+  );
   const [first = new Map<string, Controller>()] = timings;
   const ids = makeIdsUnique(timingPlans.map(({ id }) => id));
   const plans: Plan[] = [];
@@ -94,7 +96,11 @@ interface BasePlan {
 }
 
 /** Builds one district plan, with a remark for each deviation from the file. */
-const buildPlan = (planId: string, controllers: Controllers, { intersections, first }: BasePlan) => {
+const buildPlan = (
+  planId: string,
+  controllers: Controllers,
+  { intersections, first }: BasePlan,
+) => {
   const omittedByReason = new Map<string, string[]>();
   const lengthened: string[] = [];
   const withLongerClearance: string[] = [];
@@ -103,7 +109,10 @@ const buildPlan = (planId: string, controllers: Controllers, { intersections, fi
     const { id } = intersection;
     const [own, base] = [controllers.get(id), first.get(id)];
     const original = buildIntersectionPlan(intersection, own, { cycleS, first: base });
-    const adjusted = typeof original === 'string' ? original : enforceMinimumSplits(original, intersection, cycleS);
+    const adjusted =
+      typeof original === 'string'
+        ? original
+        : enforceMinimumSplits(original, intersection, cycleS);
     if (typeof adjusted === 'string') {
       omittedByReason.set(adjusted, [...(omittedByReason.get(adjusted) ?? []), id]);
       return [];
@@ -118,7 +127,9 @@ const buildPlan = (planId: string, controllers: Controllers, { intersections, fi
     remarks.push(`omits ${formatIds(unknownIds)}: these controllers are not in the first plan`);
   }
   if (withLongerClearance.length > 0) {
-    remarks.push(`uses the first plan's longer amber or red clearance times at ${formatIds(withLongerClearance)}`);
+    remarks.push(
+      `uses the first plan's longer amber or red clearance times at ${formatIds(withLongerClearance)}`,
+    );
   }
   if (lengthened.length > 0) {
     remarks.push(
@@ -180,9 +191,14 @@ const buildIntersectionPlan = (
  * long enough for all its signal groups. The other stages give up time in proportion to their
  * slack. The longest stage carries the green wave, so its start time is preserved.
  */
-const enforceMinimumSplits = (part: IntersectionPlan, intersection: Intersection, cycleS: number) => {
+const enforceMinimumSplits = (
+  part: IntersectionPlan,
+  intersection: Intersection,
+  cycleS: number,
+) => {
   const original = part.splits.map(({ splitS }) => splitS);
-  if (roundToMs(sum(original) - cycleS) !== 0) return 'their splits do not add up to the cycle length';
+  if (roundToMs(sum(original) - cycleS) !== 0)
+    return 'their splits do not add up to the cycle length';
   const minimumsS = intersection.stages.map((stage) => stageSecondsMin(intersection, stage));
   const slacksS = original.map((splitS, k) => roundToMs(splitS - (minimumsS[k] ?? 0)));
   const movedS = roundToMs(-sum(slacksS.filter((seconds) => seconds < 0)));

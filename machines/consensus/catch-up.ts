@@ -4,7 +4,7 @@
  */
 import { ALL, CHUNK_CHARS_MAX, type InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { lastIndexOf, termAt } from './log.ts';
-import { followerOf, buildAppendMessage } from './replica-leader.ts';
+import { buildAppendMessage, followerOf } from './replica-leader.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
 
 /**
@@ -45,7 +45,10 @@ export const handleFollowerHeartbeat = (
   // Reuse the state object while the cluster is idle, because a new object would have to be
   // compared with the old one.
   const hasIndexChanged = index !== follower.beatIndex;
-  const followers = hasIndexChanged && { ...replica.followers, [from]: { ...follower, beatIndex: index } };
+  const followers = hasIndexChanged && {
+    ...replica.followers,
+    [from]: { ...follower, beatIndex: index },
+  };
   const next = followers ? { ...replica, followers } : replica;
   const { sent, commit } = replica;
   if (hasIndexChanged) {
@@ -72,7 +75,8 @@ export const sendChunk = (
   { index, offset }: { index: number; offset: number },
 ): Step => {
   const { serving, commit, log } = replica;
-  const isCacheUsable = serving !== null && (index === serving.index || serving.index >= log.offset);
+  const isCacheUsable =
+    serving !== null && (index === serving.index || serving.index >= log.offset);
   const snapshot =
     isCacheUsable && (index !== 0 || serving.index === commit)
       ? serving

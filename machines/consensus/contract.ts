@@ -46,7 +46,7 @@ import { type ContractState, listTimingChanges } from '../../protocol/cluster/ti
 import { digestOf } from '../../protocol/digest.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
-import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
+import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
 import { findUnreadyMembers } from '../replicated-state/contract-commands.ts';
 
 export interface ContractInput {
@@ -176,7 +176,8 @@ export const contractMachine = setup({
     emitStoredContract: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'genesis.formed');
       enqueue.assign({ group: event.group });
-      if (context.latestContract) enqueue.emit(buildChangedEvent(context.latestContract, context.filed));
+      if (context.latestContract)
+        enqueue.emit(buildChangedEvent(context.latestContract, context.filed));
     }),
     applyEntry: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);

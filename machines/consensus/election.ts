@@ -22,10 +22,19 @@
  *   would pick a voter that lacks the last entries and cannot win.
  */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
-import { ALL, type Emitted, type FactOf, type InboundMessageOf } from '../../protocol/cluster/event.ts';
+import {
+  ALL,
+  type Emitted,
+  type FactOf,
+  type InboundMessageOf,
+} from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import {
+  buildVoteResponse,
+  buildVoteWrite,
+  candidateRank,
+  chooseSuccessor,
   type FollowerReport,
   isMajority,
   isUpToDate,
@@ -33,11 +42,7 @@ import {
   type LogEnd,
   logEndOf,
   ownVote,
-  candidateRank,
   recentReport,
-  buildVoteResponse,
-  chooseSuccessor,
-  buildVoteWrite,
 } from './quorum.ts';
 
 /** Number of failed election attempts after which the backoff stops growing. */
@@ -123,7 +128,8 @@ export const electionMachine = setup({
      * A node whose log contains its own uncommitted removal may still campaign, because it may be
      * the only node that can win (Raft dissertation, section 4.2.2).
      */
-    canCampaign: ({ context }) => isVoter(context) || isVoter({ ...context, voters: context.formerVoters }),
+    canCampaign: ({ context }) =>
+      isVoter(context) || isVoter({ ...context, voters: context.formerVoters }),
     hasMajority: ({ context }) => isMajority(context.granted.length, context),
     isFromLeader: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
@@ -301,7 +307,9 @@ export const electionMachine = setup({
       if (event.from === context.id) return;
       const granted = event.term > context.term && isUpToDate(event, context);
       const { term } = granted ? event : context;
-      enqueue.emit(buildVoteResponse(context, { type: 'election.lean', to: event.from, term, granted }));
+      enqueue.emit(
+        buildVoteResponse(context, { type: 'election.lean', to: event.from, term, granted }),
+      );
     }),
     /** Grants the pre-vote that was rejected while the leader appeared to be alive. */
     grantRejectedPreVote: enqueueActions(({ context, enqueue }) => {
@@ -421,7 +429,11 @@ export const electionMachine = setup({
     // entries are persisted but the leader's term is not. Raft (section 5.1) requires the current
     // term to be at least the term of the last entry.
     'replica.appended': [
-      { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: ['advanceTerm', 'recordLogEnd'] },
+      {
+        guard: 'hasHigherTerm',
+        target: '.follower.leaderless',
+        actions: ['advanceTerm', 'recordLogEnd'],
+      },
       { actions: 'recordLogEnd' },
     ],
     'replica.configured': { actions: 'recordVoters' },
@@ -439,8 +451,16 @@ export const electionMachine = setup({
       },
       { actions: 'replyToVoteRequest' },
     ],
-    'election.lean': { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: 'advanceTerm' },
-    'election.vote': { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: 'advanceTerm' },
+    'election.lean': {
+      guard: 'hasHigherTerm',
+      target: '.follower.leaderless',
+      actions: 'advanceTerm',
+    },
+    'election.vote': {
+      guard: 'hasHigherTerm',
+      target: '.follower.leaderless',
+      actions: 'advanceTerm',
+    },
     'detector.beat': {
       guard: 'isFromLeader',
       target: '.follower.following',
@@ -565,7 +585,11 @@ export const electionMachine = setup({
           on: {
             'election.vote': [
               { guard: 'isGrant', actions: 'recordGrant' },
-              { guard: 'hasHigherTerm', target: '#election.follower.leaderless', actions: 'advanceTerm' },
+              {
+                guard: 'hasHigherTerm',
+                target: '#election.follower.leaderless',
+                actions: 'advanceTerm',
+              },
             ],
           },
         },
@@ -576,7 +600,11 @@ export const electionMachine = setup({
       entry: ['becomeLeader', 'scheduleQuorumCheck'],
       on: {
         'detector.beat': [
-          { guard: 'hasHigherTerm', target: 'follower.leaderless', actions: ['stepDown', 'advanceTerm'] },
+          {
+            guard: 'hasHigherTerm',
+            target: 'follower.leaderless',
+            actions: ['stepDown', 'advanceTerm'],
+          },
           { actions: 'recordFollowerHeartbeat' },
         ],
         'replica.prepare': {

@@ -17,7 +17,7 @@ import {
 } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
-import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
+import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
 
 /** A dead voter is not removed if fewer than this many live voters would remain. */
 const LIVE_VOTERS_MIN = 3;
@@ -76,7 +76,10 @@ export const decideNextChange = (context: Context, now: number): Command | undef
     (member) => isLive(member) && (isVoter(member) || isStable(member)),
   );
   const liveVoters = voters.filter(isLive);
-  const target = Math.min(VOTERS_MAX, eligible.length % 2 === 0 ? eligible.length - 1 : eligible.length);
+  const target = Math.min(
+    VOTERS_MAX,
+    eligible.length % 2 === 0 ? eligible.length - 1 : eligible.length,
+  );
   const learner = eligible.find((member) => !isVoter(member));
   if (liveVoters.length < target && learner && voters.length <= VOTERS_MAX) {
     const { node, store: storeId } = learner;
@@ -91,7 +94,8 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   // Remove voters that have left first, because a dead voter may have to be retained.
   const dead = deadVoters.find(hasLeft) ?? deadVoters[0];
   // A replacement learner is promoted before a dead voter is removed.
-  const hasEnoughVoters = liveVoters.length >= Math.max(target, LIVE_VOTERS_MIN) || voters.length > VOTERS_MAX;
+  const hasEnoughVoters =
+    liveVoters.length >= Math.max(target, LIVE_VOTERS_MIN) || voters.length > VOTERS_MAX;
   if (dead && (hasLeft(dead) || hasEnoughVoters) && liveVoters.length * 2 > voters.length - 1) {
     return { kind: 'voters.change', voters: voters.filter((voter) => voter !== dead) };
   }

@@ -44,10 +44,10 @@
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
 import {
   ALL,
-  type LeaseReadRequest,
   type Emitted,
   type FactOf,
   type InboundMessageOf,
+  type LeaseReadRequest,
   type Stamped,
 } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
@@ -221,7 +221,11 @@ export const leaseMachine = setup({
       const longest = updateLongestLease(context.longestLease, event);
       const extensionMs = formerLeaseMs(longest) - formerLeaseMs(context.longestLease);
       const blockedUntilMs = context.blockedUntilMs + extensionMs;
-      return { commit: { index: event.index, term: event.term }, longestLease: longest, blockedUntilMs };
+      return {
+        commit: { index: event.index, term: event.term },
+        longestLease: longest,
+        blockedUntilMs,
+      };
     }),
     recordVoters: assign(({ event }) => {
       assertEvent(event, 'replica.configured');
@@ -242,7 +246,9 @@ export const leaseMachine = setup({
     rejectAsFollower: enqueueActions(({ context: { leader, id }, event, enqueue }) => {
       assertEvent(event, 'lease.ask');
       const isLeaderKnown = leader !== null && leader !== id;
-      enqueue.emit(buildReadRejection(event, isLeaderKnown ? `the leader is ${leader}` : 'no leader is known'));
+      enqueue.emit(
+        buildReadRejection(event, isLeaderKnown ? `the leader is ${leader}` : 'no leader is known'),
+      );
     }),
     rejectBlocked: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lease.ask');
@@ -350,7 +356,10 @@ export const leaseMachine = setup({
           entry: 'beginRound',
           always: { guard: 'hasTimelyMajority', target: 'quiet', actions: 'acquireLease' },
           on: {
-            'lease.ask': [{ guard: 'isQueueFull', actions: 'rejectQueueFull' }, { actions: 'queueRead' }],
+            'lease.ask': [
+              { guard: 'isQueueFull', actions: 'rejectQueueFull' },
+              { actions: 'queueRead' },
+            ],
             'lease.grant': { guard: 'isGrant', actions: 'recordGrant' },
             'clock.due': [
               { guard: and(['isRoundTimeout', 'canRetry']), target: 'renewing', reenter: true },

@@ -16,8 +16,8 @@
  *   the model checker.
  */
 import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
-import { isFromOtherLeader } from './replica-follower.ts';
 import { termAt } from './log.ts';
+import { isFromOtherLeader } from './replica-follower.ts';
 import type { Replica, Step } from './replica-state.ts';
 
 /**
@@ -31,13 +31,21 @@ export const detectLostEntries = (
 ): Step => {
   const { id, commit, lossIn } = replica;
   const { from, term } = event;
-  if (lossIn === term || isFromOtherLeader(replica, event) || !conflictsWithCommitted(replica, event)) {
+  if (
+    lossIn === term ||
+    isFromOtherLeader(replica, event) ||
+    !conflictsWithCommitted(replica, event)
+  ) {
     return step;
   }
   const message = { type: 'replica.nack' as const, term, index: commit, lost: commit };
   return {
     next: { ...step.next, lossIn: term },
-    emits: [buildLossReport(commit, id, from), { type: 'wire.send', to: from, message }, ...step.emits],
+    emits: [
+      buildLossReport(commit, id, from),
+      { type: 'wire.send', to: from, message },
+      ...step.emits,
+    ],
   };
 };
 

@@ -60,7 +60,9 @@ interface RankContext extends VoterContext {
 export const candidateRank = ({ attempt, lostLeader, ...self }: RankContext): number => {
   const { voters, id } = self;
   // A node that is listed with two stores, one of them lost, still gets only one rank.
-  const candidates = [...new Set(voters.map(({ node }) => node))].filter((node) => node !== lostLeader).sort();
+  const candidates = [...new Set(voters.map(({ node }) => node))]
+    .filter((node) => node !== lostLeader)
+    .sort();
   const position = candidates.indexOf(id);
   // A node that is not a candidate waits until every voter has had its turn, and then checks again.
   if (position < 0 || !isVoter(self)) return candidates.length + 1;

@@ -48,7 +48,10 @@ export const isFromOtherLeader = (
  * Handles Raft's AppendEntries: appends the entries if the preceding entry matches, and otherwise
  * requests the missing entries.
  */
-export const appendEntries = (replica: Replica, event: InboundMessageOf<'replica.prepare'>): Step => {
+export const appendEntries = (
+  replica: Replica,
+  event: InboundMessageOf<'replica.prepare'>,
+): Step => {
   if (isFromOtherLeader(replica, event)) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
   const { log, base, commit } = following;
@@ -123,7 +126,10 @@ const requestMissing = (replica: Replica, index: number, now: number): Step => {
  * Handles the leader's heartbeat, which carries its last index and commit index: commits the
  * matching entries and requests the missing ones.
  */
-export const handleLeaderHeartbeat = (replica: Replica, event: InboundMessageOf<'detector.beat'>): Step => {
+export const handleLeaderHeartbeat = (
+  replica: Replica,
+  event: InboundMessageOf<'detector.beat'>,
+): Step => {
   if (isFromOtherLeader(replica, event) || event.leader !== event.from) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
   const committed = commitMatched(following, event.commit, []);
@@ -155,7 +161,8 @@ export const receiveChunk = (
 ): Step & { isComplete: boolean } => {
   // The leader's snapshot is older than the local commit index. Abort the transfer, because a retry
   // would get the same response.
-  if (index < replica.commit) return { ...unchanged(dropPartialSnapshot(replica)), isComplete: false };
+  if (index < replica.commit)
+    return { ...unchanged(dropPartialSnapshot(replica)), isComplete: false };
   const receivedText = index === replica.fetched.index ? replica.fetched.text : '';
   if (offset !== receivedText.length) return { ...unchanged(replica), isComplete: false };
   const text = receivedText + data;

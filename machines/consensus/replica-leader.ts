@@ -209,9 +209,13 @@ export const handleWriteCompleted = (replica: Replica): Step => {
   return { next: advanced.next, emits: [...flushed.emits, ...advanced.emits] };
 };
 
-export const handleAck = (replica: Replica, { from, index, store }: InboundMessageOf<'replica.ack'>): Step => {
+export const handleAck = (
+  replica: Replica,
+  { from, index, store }: InboundMessageOf<'replica.ack'>,
+): Step => {
   const follower = followerOf(replica, from, store);
-  if (index <= follower.match || index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
+  if (index <= follower.match || index > lastIndexOf(replica.log))
+    return { next: replica, emits: [] };
   const followers = withKey(replica.followers, from, { ...follower, match: index });
   return advanceCommit({ ...replica, followers });
 };

@@ -12,9 +12,9 @@ import {
   entriesAfter,
   LOG_END,
   type Log,
-  lastVoterChangeOf,
   lastIndexOf,
   lastTermOf,
+  lastVoterChangeOf,
   logKey,
   replaceAfter,
   termAt,
@@ -164,7 +164,8 @@ export const withEntry = (replica: Replica, command: Command): Replica => {
   const last = lastIndexOf(replica.log);
   const log = replaceAfter(replica.log, last, [{ term, command }]);
   const cached = tentativeStateCache.get(replica.log);
-  if (cached?.base === base) tentativeStateCache.set(log, { base, state: apply(cached.state, command) });
+  if (cached?.base === base)
+    tentativeStateCache.set(log, { base, state: apply(cached.state, command) });
   return { ...replica, log, matched: last + 1 };
 };
 

@@ -22,9 +22,18 @@
  *   machine's handover timeout.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { AppendRequest, Emitted, FactOf, InboundMessageOf, Stamped } from '../../protocol/cluster/event.ts';
+import type {
+  AppendRequest,
+  Emitted,
+  FactOf,
+  InboundMessageOf,
+  Stamped,
+} from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { initialState } from '../replicated-state/apply-command.ts';
+import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
+import { lastIndexOf } from './log.ts';
+import { buildLossReport, detectLostEntries } from './lost-entries.ts';
 import {
   acknowledge,
   appendEntries,
@@ -34,18 +43,15 @@ import {
   handleLeaderHeartbeat,
   receiveChunk,
 } from './replica-follower.ts';
-import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
-import { lastIndexOf } from './log.ts';
-import { buildLossReport, detectLostEntries } from './lost-entries.ts';
 import {
-  flush,
   findCaughtUpVoters,
-  isDrained,
+  flush,
   handleAck,
   handleWriteCompleted,
+  isDrained,
   openTerm,
-  propose,
   type ProposalResult,
+  propose,
   writeUnsent,
 } from './replica-leader.ts';
 import {
@@ -67,7 +73,9 @@ export interface ReplicaInput {
 }
 
 export type Events =
-  | InboundMessageOf<'replica.prepare' | 'replica.ack' | 'replica.nack' | 'replica.fetch' | 'replica.chunk'>
+  | InboundMessageOf<
+      'replica.prepare' | 'replica.ack' | 'replica.nack' | 'replica.fetch' | 'replica.chunk'
+    >
   | InboundMessageOf<'replica.propose' | 'replica.answer' | 'detector.beat'>
   | FactOf<'genesis.formed' | 'election.advanced' | 'election.elected' | 'election.lost'>
   | FactOf<'storage.written' | 'node.stopping' | 'contract.changed'>
@@ -151,7 +159,10 @@ const buildResponse = (
 };
 
 /** Forwards a local request to the leader. The response is matched to the request by ticket. */
-const forwardRequest = (replica: Replica, { owner, ticket, command }: Stamped<AppendRequest>): Step => {
+const forwardRequest = (
+  replica: Replica,
+  { owner, ticket, command }: Stamped<AppendRequest>,
+): Step => {
   const { leader, id } = replica;
   if (leader === null || leader === id) {
     const noLeader = { problems: ['no leader is known'], transient: true };
@@ -408,7 +419,10 @@ export const replicaMachine = setup({
         ],
         'election.lost': 'backup',
         'election.advanced': { target: 'backup', actions: 'advanceTerm' },
-        'storage.written': { guard: 'isOwnWrite', actions: ['recordDurableIndex', 'handleWriteCompleted'] },
+        'storage.written': {
+          guard: 'isOwnWrite',
+          actions: ['recordDurableIndex', 'handleWriteCompleted'],
+        },
         'replica.propose': { actions: 'propose' },
         'replica.request': { actions: 'propose' },
         'replica.ack': { guard: 'isCurrentTerm', actions: 'handleAck' },
@@ -433,7 +447,10 @@ export const replicaMachine = setup({
         ],
         'election.lost': 'backup',
         'election.advanced': { target: 'backup', actions: 'advanceTerm' },
-        'storage.written': { guard: 'isOwnWrite', actions: ['recordDurableIndex', 'handleWriteCompleted'] },
+        'storage.written': {
+          guard: 'isOwnWrite',
+          actions: ['recordDurableIndex', 'handleWriteCompleted'],
+        },
         'replica.request': { actions: 'rejectAsFollower' },
         'replica.ack': { guard: 'isCurrentTerm', actions: 'handleAck' },
         'replica.nack': { guard: 'isCurrentTerm', actions: 'handleNack' },

@@ -93,14 +93,20 @@ const computeSample = ({ sentMs, groupMs, at }: TimeResponse): Sample => {
  * True if a new sample and the current estimate differ by more than their combined error bounds,
  * which means that a clock has jumped.
  */
-const contradictsEstimate = ({ estimates, term, timing }: Context, response: TimeResponse): boolean => {
+const contradictsEstimate = (
+  { estimates, term, timing }: Context,
+  response: TimeResponse,
+): boolean => {
   const existing = estimates.find((estimate) => estimate.term === term);
   if (!existing) return false;
   const { offsetMs, boundMs } = computeSample(response);
   return Math.abs(offsetMs - existing.offsetMs) > boundMs + boundAt(existing, response.at, timing);
 };
 
-const addSample = ({ term, timing, ...context }: Context, response: TimeResponse): Partial<Context> => {
+const addSample = (
+  { term, timing, ...context }: Context,
+  response: TimeResponse,
+): Partial<Context> => {
   const samples = [...context.samples.slice(1 - SAMPLES_MAX), computeSample(response)];
   const existing = context.estimates.filter((estimate) => estimate.term === term);
   const bound = (sample: Sample) => boundAt(sample, response.at, timing);
@@ -159,7 +165,13 @@ export const timekeeperMachine = setup({
   actions: {
     recordLeader: assign(({ event }) => {
       assertEvent(event, 'election.elected');
-      return { leader: event.leader, term: event.term, pendingRequests: [], samples: [], lastLeaderTimeMs: null };
+      return {
+        leader: event.leader,
+        term: event.term,
+        pendingRequests: [],
+        samples: [],
+        lastLeaderTimeMs: null,
+      };
     }),
     /**
      * Starts a new timescale based on the local clock. It continues from the offset of the last
@@ -183,8 +195,11 @@ export const timekeeperMachine = setup({
     requestTime: enqueueActions(({ context, event, enqueue }) => {
       const { leader, term, settled, lastLeaderTimeMs } = context;
       if (leader === null) return;
-      enqueue.assign({ pendingRequests: [...context.pendingRequests.slice(1 - PENDING_REQUESTS_MAX), event.at] });
-      const echo = settled && lastLeaderTimeMs !== null ? { heard: { term, groupMs: lastLeaderTimeMs } } : {};
+      enqueue.assign({
+        pendingRequests: [...context.pendingRequests.slice(1 - PENDING_REQUESTS_MAX), event.at],
+      });
+      const echo =
+        settled && lastLeaderTimeMs !== null ? { heard: { term, groupMs: lastLeaderTimeMs } } : {};
       const message = { type: 'timekeeper.ask' as const, sentMs: event.at, ...echo };
       enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
@@ -215,7 +230,8 @@ export const timekeeperMachine = setup({
       assertEvent(event, 'timekeeper.tell');
       const next = addSample(context, event);
       enqueue.assign(next);
-      for (const emitted of buildSyncedEvents({ ...context, ...next }, event.at)) enqueue.emit(emitted);
+      for (const emitted of buildSyncedEvents({ ...context, ...next }, event.at))
+        enqueue.emit(emitted);
     }),
     discardEstimates: enqueueActions(({ event, enqueue }) => {
       const reason =

@@ -88,7 +88,8 @@ const midpointOf = ({ fromS, lengthS }: GreenWindow) => fromS + lengthS / 2;
 
 /** Returns the offset that centres the outbound band in the outbound green. */
 const idealOutboundOffset = ({ out, outS }: BandStop) => outS - midpointOf(out);
-const idealInboundOffset = ({ back, backS }: TwoWayStop, passS: number) => passS - backS - midpointOf(back);
+const idealInboundOffset = ({ back, backS }: TwoWayStop, passS: number) =>
+  passS - backS - midpointOf(back);
 
 /** Returns the shortest signed distance from `a` to `b`, modulo the cycle length. */
 const cyclicDistance = (a: number, b: number, cycleS: number): number => {
@@ -103,7 +104,9 @@ const cyclicDistance = (a: number, b: number, cycleS: number): number => {
 const findBestInboundTime = (stops: readonly TwoWayStop[], cycleS: number) => {
   // An intersection that is permanently green in either direction does not constrain the sum.
   const constraints = stops
-    .filter(({ out, back }) => Math.max(out.lengthS, back.lengthS) < cycleS - ALWAYS_GREEN_TOLERANCE_S)
+    .filter(
+      ({ out, back }) => Math.max(out.lengthS, back.lengthS) < cycleS - ALWAYS_GREEN_TOLERANCE_S,
+    )
     .map((stop) => ({
       lengthS: stop.out.lengthS + stop.back.lengthS,
       mismatchS: cyclicDistance(idealOutboundOffset(stop), idealInboundOffset(stop, 0), cycleS),
@@ -113,7 +116,10 @@ const findBestInboundTime = (stops: readonly TwoWayStop[], cycleS: number) => {
     let sumS = Number.POSITIVE_INFINITY;
     for (const { lengthS, mismatchS } of constraints) {
       const wrappedS = (mismatchS + passS + cycleS / 2) % cycleS;
-      sumS = Math.min(sumS, lengthS - 2 * Math.abs((wrappedS < 0 ? wrappedS + cycleS : wrappedS) - cycleS / 2));
+      sumS = Math.min(
+        sumS,
+        lengthS - 2 * Math.abs((wrappedS < 0 ? wrappedS + cycleS : wrappedS) - cycleS / 2),
+      );
     }
     if (sumS > best.sumS + 1e-9) best = { sumS, passS };
   }
@@ -151,10 +157,14 @@ const computeOffsets = (
 ): Band => {
   const isOut = out > 0 || !isTwoWay(stops);
   const offsetsS = stops.map((stop) => {
-    if (passS === null) return isOut ? idealOutboundOffset(stop) : idealInboundOffset(stop as TwoWayStop, 0);
+    if (passS === null)
+      return isOut ? idealOutboundOffset(stop) : idealInboundOffset(stop as TwoWayStop, 0);
     const outSlackS = computeSlack(stop.out, out, cycleS);
     const backSlackS = computeSlack((stop as TwoWayStop).back, back, cycleS);
-    const [outIdealS, backIdealS] = [idealOutboundOffset(stop), idealInboundOffset(stop as TwoWayStop, passS)];
+    const [outIdealS, backIdealS] = [
+      idealOutboundOffset(stop),
+      idealInboundOffset(stop as TwoWayStop, passS),
+    ];
     if (backSlackS === Number.POSITIVE_INFINITY) return outIdealS;
     if (outSlackS === Number.POSITIVE_INFINITY) return backIdealS;
     const share = outSlackS > 0 ? outSlackS / (outSlackS + backSlackS) : 0;

@@ -27,8 +27,7 @@ import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/e
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withPair } from '../collections/immutable-map.ts';
-import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
-import { applyTimetable } from './timetable-hours.ts';
+import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
 import {
   coversDistrict,
   findBetterPlan,
@@ -36,12 +35,13 @@ import {
   isPlanReleased,
   isSamePlan,
   isTimedChangeDue,
-  selectNextPlan,
   type PlanningState,
-  servesIntersection,
   selectDesiredPlan,
+  selectNextPlan,
+  servesIntersection,
 } from './plan-selection.ts';
-import { updateAbsences, reviewAbsences } from './short-absence.ts';
+import { reviewAbsences, updateAbsences } from './short-absence.ts';
+import { applyTimetable } from './timetable-hours.ts';
 
 export interface CoordinationInput {
   readonly id: string;
@@ -160,7 +160,9 @@ export const coordinationMachine = setup({
       const hasTimetableChanged = state.timetable !== context.state.timetable;
       return {
         state,
-        ...(hasTimetableChanged && { filed: applyTimetable(context.configuredPlans, state.timetable) }),
+        ...(hasTimetableChanged && {
+          filed: applyTimetable(context.configuredPlans, state.timetable),
+        }),
         absences: updateAbsences(context.absences, context.state, event),
         ...(state.plan?.id !== context.state.plan?.id && { reviews: 0 }),
       };
@@ -205,7 +207,11 @@ export const coordinationMachine = setup({
       const hasAbsenceExpired = absences.length < context.absences.length;
       const isDue = context.reviews >= REVIEWS_BEFORE_CHANGE_MIN && absences.length === 0;
       const isExpired = reviews === CORRIDOR_EXPIRY_REVIEWS && hasCorridorPlan(context.state);
-      const selectPlan = isExpired ? selectNextPlan : hasAbsenceExpired ? selectDesiredPlan : isDue && findBetterPlan;
+      const selectPlan = isExpired
+        ? selectNextPlan
+        : hasAbsenceExpired
+          ? selectDesiredPlan
+          : isDue && findBetterPlan;
       const request = createAdoptRequest(selectPlan ? selectPlan(planning) : null, planning);
       if (!request) return;
       enqueue.assign({ count: planning.count });

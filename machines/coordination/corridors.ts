@@ -30,7 +30,9 @@ export const findCorridors = (
   links: readonly Link[],
 ): Corridor[] => {
   const positions = new Map(intersections.map(({ id, position }) => [id, position]));
-  const validLinks = deduplicateLinks(links.filter(({ from, to }) => positions.has(from) && positions.has(to)));
+  const validLinks = deduplicateLinks(
+    links.filter(({ from, to }) => positions.has(from) && positions.has(to)),
+  );
   const next = matchSuccessors(validLinks, positions);
   const successors = new Set(next.values());
   const usedLinks = new Set<Link>();
@@ -127,7 +129,10 @@ const followChain = (start: Link, next: ReadonlyMap<Link, Link>, usedLinks: Set<
  * Splits a chain of links where it changes between one-way and two-way, and where it exceeds
  * `STOPS_MAX` intersections.
  */
-const splitChain = (chain: readonly Link[], reverseOf: (link: Link) => Link | undefined): Link[][] => {
+const splitChain = (
+  chain: readonly Link[],
+  reverseOf: (link: Link) => Link | undefined,
+): Link[][] => {
   const pieces: Link[][] = [];
   for (const [k, link] of chain.entries()) {
     const before = chain[k - 1];

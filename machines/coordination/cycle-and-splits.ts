@@ -14,9 +14,9 @@
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import {
+  computeLaneGroups,
   type Flows,
   type LaneGroup,
-  computeLaneGroups,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
 import { changeMs } from '../intersection-model/stage-sequence.ts';
@@ -103,10 +103,16 @@ const balanceGreens = (
   let [low, high] = [DEGREE_MIN, DEGREE_MAX];
   for (let k = 0; k < BISECTION_STEPS; k += 1) {
     const degree = (low + high) / 2;
-    const greens = allocateGreens(minGreens, laneGroups, { wholeS: cycleS / degree, startS: START_UP_LOSS_S });
+    const greens = allocateGreens(minGreens, laneGroups, {
+      wholeS: cycleS / degree,
+      startS: START_UP_LOSS_S,
+    });
     [low, high] = sumOf(greens) <= totalGreenS ? [low, degree] : [degree, high];
   }
-  const greens = allocateGreens(minGreens, laneGroups, { wholeS: cycleS / high, startS: START_UP_LOSS_S });
+  const greens = allocateGreens(minGreens, laneGroups, {
+    wholeS: cycleS / high,
+    startS: START_UP_LOSS_S,
+  });
   return { greens, degree: high };
 };
 
@@ -134,8 +140,10 @@ export const computeSaturation = (
   stages: readonly Stage[],
   flows: Flows,
 ): number =>
-  balanceGreens(intersection, computeStageTimes(intersection, stages), { flows, cycleS: REFERENCE_CYCLE_S })
-    .degree;
+  balanceGreens(intersection, computeStageTimes(intersection, stages), {
+    flows,
+    cycleS: REFERENCE_CYCLE_S,
+  }).degree;
 
 /**
  * Allocates greens so that each lane group receives `ratio * wholeS + startS` seconds and no green
@@ -163,8 +171,12 @@ const allocateGreens = (
     if (deficitS === 0) continue;
     const fullyServingStages = need.worth.flatMap((value, k) => (value === 1 ? [k] : []));
     const computeGain = (k: number) =>
-      fullyServingStages.length === 1 ? 0 : sumOf(needs.map((other) => (other.worth[k] ?? 0) * computeDeficit(other)));
-    const best = fullyServingStages.reduce((a, b) => (computeGain(b) > computeGain(a) + 1e-9 ? b : a));
+      fullyServingStages.length === 1
+        ? 0
+        : sumOf(needs.map((other) => (other.worth[k] ?? 0) * computeDeficit(other)));
+    const best = fullyServingStages.reduce((a, b) =>
+      computeGain(b) > computeGain(a) + 1e-9 ? b : a,
+    );
     greens[best] = (greens[best] ?? 0) + deficitS;
   }
   return greens;

@@ -11,15 +11,15 @@ import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import {
+  computeLaneGroups,
   type Flows,
   type LaneGroup,
-  computeLaneGroups,
   SATURATION_VPH,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import type { GreenWindow } from './bandwidth.ts';
-import { computeGreenWindows, type StageWindow, computeStageWindows } from './green-windows.ts';
+import { computeGreenWindows, computeStageWindows, type StageWindow } from './green-windows.ts';
 
 /** Measured flows, keyed by intersection and then by signal group. */
 export type MeasuredFlows = ReadonlyMap<string, Flows>;
@@ -69,9 +69,18 @@ export const estimateDelayS = (
     const stages = windows.map(({ stage }) => stage);
     for (const laneGroup of computeLaneGroups(intersection, stages, flows)) {
       if (laneGroup.perHour <= 0) continue;
-      const feeders = (incomingLinks.get(intersection.id) ?? []).filter((link) => feeds(link, laneGroup));
-      const onGreen = estimateArrivalsOnGreen(laneGroup, { target, feeders, planned, cycleS: plan.cycleS });
-      totalDelayS += laneGroup.perHour * estimateLaneGroupDelayS(laneGroup, { windows, cycleS: plan.cycleS, onGreen });
+      const feeders = (incomingLinks.get(intersection.id) ?? []).filter((link) =>
+        feeds(link, laneGroup),
+      );
+      const onGreen = estimateArrivalsOnGreen(laneGroup, {
+        target,
+        feeders,
+        planned,
+        cycleS: plan.cycleS,
+      });
+      totalDelayS +=
+        laneGroup.perHour *
+        estimateLaneGroupDelayS(laneGroup, { windows, cycleS: plan.cycleS, onGreen });
       vehicles += laneGroup.perHour;
     }
   }
@@ -100,7 +109,8 @@ const estimateLaneGroupDelayS = (
   const uniformDelayS = (0.5 * cycleS * (1 - share) ** 2) / (1 - Math.min(1, degree) * share);
   const capacityVph = (perHour / ratio || SATURATION_VPH) * share;
   const excess = degree - 1;
-  const incrementalDelayS = 900 * PERIOD_H * (excess + Math.sqrt(excess ** 2 + (4 * degree) / (capacityVph * PERIOD_H)));
+  const incrementalDelayS =
+    900 * PERIOD_H * (excess + Math.sqrt(excess ** 2 + (4 * degree) / (capacityVph * PERIOD_H)));
   return uniformDelayS * progression + incrementalDelayS;
 };
 
@@ -131,7 +141,10 @@ const estimateArrivalsOnGreen = (
       if (!source || weight <= 0) continue;
       for (const green of findLongestGreens(source, [group], cycleS)) {
         const platoon = { ...green, fromS: green.fromS + lengthM / speedMps };
-        const onGreenS = targetGreens.reduce((sum, one) => sum + computeOverlapS(platoon, one, cycleS), 0);
+        const onGreenS = targetGreens.reduce(
+          (sum, one) => sum + computeOverlapS(platoon, one, cycleS),
+          0,
+        );
         onGreen += weight * Math.min(1, onGreenS / Math.max(green.lengthS, 1e-3));
         totalWeight += weight;
       }

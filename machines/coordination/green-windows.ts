@@ -48,7 +48,8 @@ export const computeGreenWindows = (
   group: string,
   cycleS: number,
 ): GreenWindow[] => {
-  const windowAt = (index: number) => windows[(index + windows.length) % windows.length] as StageWindow;
+  const windowAt = (index: number) =>
+    windows[(index + windows.length) % windows.length] as StageWindow;
   const staysGreen = (index: number) => windowAt(index).continuingGroups.has(group);
   if (windows.length > 0 && windows.every((_, index) => staysGreen(index))) {
     return [{ fromS: 0, lengthS: cycleS }];

@@ -10,7 +10,7 @@ import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
-import { type GreenWindow, type BandStop, maximiseBandwidth } from './bandwidth.ts';
+import { type BandStop, type GreenWindow, maximiseBandwidth } from './bandwidth.ts';
 import type { Corridor } from './corridors.ts';
 import { computeGreenWindows, type StageWindow } from './green-windows.ts';
 
@@ -55,7 +55,10 @@ export const computePlanOffsets = (
     const first = others.reduce((a, b) => (b < a ? b : a));
     for (const id of others) {
       const fromS = (offsets.get(id) ?? 0) - (offsets.get(first) ?? 0);
-      normalisedOffsets.set(id, (Math.round((((fromS % cycleS) + cycleS) % cycleS) * 10) / 10) % cycleS);
+      normalisedOffsets.set(
+        id,
+        (Math.round((((fromS % cycleS) + cycleS) % cycleS) * 10) / 10) % cycleS,
+      );
     }
   }
   return normalisedOffsets;
@@ -63,8 +66,12 @@ export const computePlanOffsets = (
 
 type IntersectionsById = ReadonlyMap<string, SplitIntersection>;
 
-const sortByFlow = (corridors: readonly Corridor[], intersections: IntersectionsById): Corridor[] => {
-  const flow = ({ out, back }: Corridor) => sumFlows(out, intersections) + sumFlows(back, intersections);
+const sortByFlow = (
+  corridors: readonly Corridor[],
+  intersections: IntersectionsById,
+): Corridor[] => {
+  const flow = ({ out, back }: Corridor) =>
+    sumFlows(out, intersections) + sumFlows(back, intersections);
   const flows = new Map(corridors.map((corridor) => [corridor, flow(corridor)]));
   return [...corridors].sort((a, b) => (flows.get(b) ?? 0) - (flows.get(a) ?? 0));
 };
@@ -74,7 +81,10 @@ const sumFlows = (links: readonly Link[], intersections: IntersectionsById): num
   links.reduce(
     (sum, { to, toGroups = [] }) =>
       sum +
-      toGroups.reduce((all, group) => all + (intersections.get(to)?.flows?.get(group)?.perHour ?? 0), 0),
+      toGroups.reduce(
+        (all, group) => all + (intersections.get(to)?.flows?.get(group)?.perHour ?? 0),
+        0,
+      ),
     0,
   );
 
@@ -89,7 +99,8 @@ const splitAtCoordinated = (
   const starts: number[] = [0];
   stops.forEach((stop, k) => {
     const segmentStops = stops.slice(starts.at(-1) ?? 0, k);
-    if (segmentStops.some((other) => coordinatedSets.get(other) === coordinatedSets.get(stop))) starts.push(k);
+    if (segmentStops.some((other) => coordinatedSets.get(other) === coordinatedSets.get(stop)))
+      starts.push(k);
   });
   return starts
     .map((from, k) => ({ from, until: starts[k + 1] ?? stops.length }))
@@ -107,7 +118,11 @@ const splitAtCoordinated = (
  */
 const buildBandStops = (
   { stops: ids, out, back }: Corridor,
-  network: { intersections: IntersectionsById; offsets: ReadonlyMap<string, number>; cycleS: number },
+  network: {
+    intersections: IntersectionsById;
+    offsets: ReadonlyMap<string, number>;
+    cycleS: number;
+  },
 ): { stops: BandStop[]; ratio: number } => {
   const isTwoWay = back.length > 0;
   let [outS, backS] = [0, 0];
@@ -120,7 +135,10 @@ const buildBandStops = (
     const outbound = { out: green(before, out[k]), outS };
     return isTwoWay ? { ...outbound, back: green(back[k], inbound), backS } : outbound;
   });
-  const [outFlow, backFlow] = [sumFlows(out, network.intersections), sumFlows(back, network.intersections)];
+  const [outFlow, backFlow] = [
+    sumFlows(out, network.intersections),
+    sumFlows(back, network.intersections),
+  ];
   return { stops, ratio: outFlow > 0 && backFlow > 0 ? backFlow / outFlow : 1 };
 };
 

@@ -17,9 +17,9 @@ import {
   CYCLE_MAX_S,
   CYCLE_MIN_S,
   computeSaturation,
-  type TargetSplit,
   computeWebsterCycle,
   computeWebsterSplits,
+  type TargetSplit,
 } from './cycle-and-splits.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { computeStageWindows } from './green-windows.ts';
@@ -68,7 +68,8 @@ export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NO
   const plan = planWith(bestS);
   let best = { plan, delayS: estimateDelayS(state, plan, measured) };
   const floorS = Math.max(CYCLE_MIN_S, computeMinCycle(tasks));
-  const shouldTryAlternatives = best.delayS !== null && intersections.length <= CYCLE_SEARCH_INTERSECTIONS_MAX;
+  const shouldTryAlternatives =
+    best.delayS !== null && intersections.length <= CYCLE_SEARCH_INTERSECTIONS_MAX;
   for (const factor of shouldTryAlternatives ? ALTERNATIVE_CYCLE_FACTORS : []) {
     const cycleS = Math.round(bestS * factor);
     if (cycleS === bestS || cycleS < floorS || cycleS > CYCLE_MAX_S) continue;
@@ -111,7 +112,9 @@ const planIntersections = (
 const computeCommonCycle = (tasks: readonly PlanningTask[]): number => {
   const targetCycles = tasks.map((task) => {
     const { intersection, stages, flows } = task;
-    return flows ? computeWebsterCycle(intersection, stages, flows) : sumSplits(computeDefaultSplits(task));
+    return flows
+      ? computeWebsterCycle(intersection, stages, flows)
+      : sumSplits(computeDefaultSplits(task));
   });
   return Math.max(
     Math.min(PROGRAM_CYCLE_MAX_S, Math.ceil(Math.max(5, ...targetCycles))),
@@ -121,7 +124,9 @@ const computeCommonCycle = (tasks: readonly PlanningTask[]): number => {
 
 /** Computes the shortest cycle that gives every stage of every intersection its minimum split. */
 const computeMinCycle = (tasks: readonly PlanningTask[]): number => {
-  const minCycles = tasks.map((task) => computeDefaultSplits(task).reduce((sum, { minS }) => sum + minS, 0));
+  const minCycles = tasks.map((task) =>
+    computeDefaultSplits(task).reduce((sum, { minS }) => sum + minS, 0),
+  );
   return Math.ceil(Math.max(5, ...minCycles));
 };
 
@@ -151,7 +156,10 @@ const litGroupsOf = (intersection: Intersection, stage: Stage) => {
 };
 
 const computeChangeS = (intersection: Intersection, stage: Stage) =>
-  Math.max(0, ...litGroupsOf(intersection, stage).map((group) => group.amberS + group.redClearanceS));
+  Math.max(
+    0,
+    ...litGroupsOf(intersection, stage).map((group) => group.amberS + group.redClearanceS),
+  );
 
 const computeDefaultGreenS = (intersection: Intersection, stage: Stage) =>
   Math.min(GREEN_DEFAULT_S, ...litGroupsOf(intersection, stage).map(({ maxGreenS }) => maxGreenS));

@@ -71,7 +71,10 @@ const applySplitChanges = (
   const currentS = others.reduce((sum, { splitS }) => sum + splitS, 0);
   const remainingS = cycleS - requestedS;
   if (others.length === 0 || Math.abs(currentS - remainingS) < 1e-6) {
-    return splits.map(({ stage, splitS }) => ({ stage, splitS: requestedSplitOf(stage) ?? splitS }));
+    return splits.map(({ stage, splitS }) => ({
+      stage,
+      splitS: requestedSplitOf(stage) ?? splitS,
+    }));
   }
   const targets = others.map(({ stage, splitS }) => {
     const found = description?.stages.find((one) => one.id === stage);

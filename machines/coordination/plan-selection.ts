@@ -12,7 +12,7 @@
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import { type Days, computePrecedence } from '../../protocol/district/calendar.ts';
+import { computePrecedence, type Days } from '../../protocol/district/calendar.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Pairs } from '../collections/immutable-map.ts';
@@ -20,7 +20,7 @@ import type { Flow } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf, validateCommand } from '../replicated-state/apply-command.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { buildPlan } from './plan-builder.ts';
-import { type Absence, restoreReturnedIntersections, hasAbsentMember } from './short-absence.ts';
+import { type Absence, hasAbsentMember, restoreReturnedIntersections } from './short-absence.ts';
 
 /** The flows that an intersection reported, and the time of the report. */
 export interface TrafficReport {
@@ -94,7 +94,10 @@ const RELEASED_SUFFIX = 't0.0';
  * it. A dedicated command would be equivalent, but nodes running earlier versions would not
  * recognise it.
  */
-export const markPlanReleased = (plan: Plan): Plan => ({ ...plan, id: appendSuffix(plan.id, RELEASED_SUFFIX) });
+export const markPlanReleased = (plan: Plan): Plan => ({
+  ...plan,
+  id: appendSuffix(plan.id, RELEASED_SUFFIX),
+});
 
 /** True if an operator has released the plan and no leader has selected another since. */
 export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED_SUFFIX;
@@ -124,7 +127,10 @@ const isMeasured = ({ id }: Plan): boolean => id.startsWith(`${MEASURED_PREFIX}.
  * Restricts a configured plan to the district's current intersections, which may be fewer than the
  * file describes. Returns undefined if the result is incomplete or invalid.
  */
-const fitPlanToDistrict = ({ hours: _, ...plan }: ConfiguredPlan, state: State): Plan | undefined => {
+const fitPlanToDistrict = (
+  { hours: _, ...plan }: ConfiguredPlan,
+  state: State,
+): Plan | undefined => {
   const served = new Set(intersectionsOf(state).map(({ id }) => id));
   const intersections = plan.intersections.filter(({ id }) => served.has(id));
   const fitting = { ...plan, intersections };
@@ -176,7 +182,10 @@ const haveHoursEnded = (plan: Plan, planning: PlanningState): boolean => {
   const suffix = suffixOf(plan);
   if (planning.minute === null || suffix === undefined) return false;
   return planning.filed.some(
-    (one) => one.hours && precedenceOf(one, planning) === undefined && plan.id === appendSuffix(one.id, suffix),
+    (one) =>
+      one.hours &&
+      precedenceOf(one, planning) === undefined &&
+      plan.id === appendSuffix(one.id, suffix),
   );
 };
 
@@ -225,14 +234,22 @@ export const selectDesiredPlan = (planning: PlanningState): Plan => {
  * Computes a plan from measured flows. Returns it if it is expected to cause clearly less delay
  * than `plan`, which defaults to the active plan. Returns null otherwise.
  */
-export const findBetterPlan = (planning: PlanningState, plan = planning.state.plan): Plan | null => {
+export const findBetterPlan = (
+  planning: PlanningState,
+  plan = planning.state.plan,
+): Plan | null => {
   const { state, term, count } = planning;
   const measured = collectMeasuredFlows(planning);
-  if (!plan || measured.size === 0 || isOperatorPlan(plan, state) || findDuePlan(planning)) return null;
+  if (!plan || measured.size === 0 || isOperatorPlan(plan, state) || findDuePlan(planning))
+    return null;
   const candidate = buildPlan(state, `${MEASURED_PREFIX}.t${term}.${count}`, measured);
   const currentDelayS = estimateDelayS(state, plan, measured);
   const candidateDelayS = estimateDelayS(state, candidate, measured);
-  return currentDelayS !== null && candidateDelayS !== null && candidateDelayS <= (1 - DELAY_SAVING_MIN) * currentDelayS ? candidate : null;
+  return currentDelayS !== null &&
+    candidateDelayS !== null &&
+    candidateDelayS <= (1 - DELAY_SAVING_MIN) * currentDelayS
+    ? candidate
+    : null;
 };
 
 const collectMeasuredFlows = ({ reports, state }: PlanningState): MeasuredFlows => {

@@ -17,7 +17,7 @@ import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
-import { intersectionsOf, applyEventToState } from '../replicated-state/apply-command.ts';
+import { applyEventToState, intersectionsOf } from '../replicated-state/apply-command.ts';
 
 /**
  * A member that has left. It may have rejoined since, but has not been restored to the plan yet.
@@ -81,7 +81,10 @@ export const hasAbsentMember = (absences: readonly Absence[], { members }: State
  * Returns the active plan with the previous parts restored for intersections that have returned
  * unchanged. Returns undefined if the result still does not cover the district.
  */
-export const restoreReturnedIntersections = (state: State, absences: readonly Absence[]): Plan | undefined => {
+export const restoreReturnedIntersections = (
+  state: State,
+  absences: readonly Absence[],
+): Plan | undefined => {
   const { plan } = state;
   const served = intersectionsOf(state);
   const unplanned = served.filter(({ id }) => !intersectionPlanOf(state, id));

@@ -35,7 +35,11 @@ const expandTimetable = ({ week, tables }: Timetable): { plan: string; hours: Ho
         const planSwitch = switches.findLast((one) => one.minute === minute);
         if (planSwitch) activePlan = planSwitch.plan;
         if (activePlan === undefined) return [];
-        const hours = { from: formatTime(minute), to: formatTime(sorted[k + 1] ?? MINUTES_PER_DAY), days };
+        const hours = {
+          from: formatTime(minute),
+          to: formatTime(sorted[k + 1] ?? MINUTES_PER_DAY),
+          days,
+        };
         return [{ plan: activePlan, hours }];
       });
   });

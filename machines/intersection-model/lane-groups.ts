@@ -97,7 +97,10 @@ const capacitiesOf = (
   return cached;
 };
 
-const computeCapacities = (intersection: Intersection, stages: readonly Stage[]): GroupCapacity[] => {
+const computeCapacities = (
+  intersection: Intersection,
+  stages: readonly Stage[],
+): GroupCapacity[] => {
   const bundles = findBundles(intersection, stages);
   const bundlesPerLane = new Map<string, number>();
   for (const { lanes } of bundles) {
@@ -106,10 +109,15 @@ const computeCapacities = (intersection: Intersection, stages: readonly Stage[])
   const saturation = new Map(intersection.lanes?.map((one) => [one.id, one.saturationVph]));
   return bundles.map(({ groups, lanes }) => {
     const saturationFlowVph = lanes.reduce(
-      (sum, lane) => sum + (saturation.get(lane) ?? SATURATION_VPH) / (bundlesPerLane.get(lane) ?? 1),
+      (sum, lane) =>
+        sum + (saturation.get(lane) ?? SATURATION_VPH) / (bundlesPerLane.get(lane) ?? 1),
       0,
     );
-    return { groups, saturationFlowVph: saturationFlowVph || SATURATION_VPH, greenWeights: computeGreenWeights(groups, stages) };
+    return {
+      groups,
+      saturationFlowVph: saturationFlowVph || SATURATION_VPH,
+      greenWeights: computeGreenWeights(groups, stages),
+    };
   });
 };
 
@@ -122,7 +130,9 @@ interface Bundle {
 const findBundles = ({ groups }: Intersection, stages: readonly Stage[]): Bundle[] => {
   const bundles: (Bundle & { readonly stageKey: string })[] = [];
   for (const group of groups) {
-    const stageKey = stages.map((stage) => (greenGroupsOf(stage).includes(group.id) ? stage.id : '')).join(' ');
+    const stageKey = stages
+      .map((stage) => (greenGroupsOf(stage).includes(group.id) ? stage.id : ''))
+      .join(' ');
     if (group.kind === 'pedestrian' || stageKey.trim() === '') continue;
     const lanes = lanesOf(group);
     const overlapping = bundles.filter(
@@ -148,9 +158,14 @@ export const computeGreenWeights = (
   stages: readonly Stage[],
 ): Map<string, number> => {
   const isProtected = ({ green }: Stage) => groups.some((group) => green.includes(group));
-  const servingStages = stages.filter((stage) => groups.some((group) => greenGroupsOf(stage).includes(group)));
+  const servingStages = stages.filter((stage) =>
+    groups.some((group) => greenGroupsOf(stage).includes(group)),
+  );
   const hasProtected = servingStages.some(isProtected);
   return new Map(
-    servingStages.map((stage) => [stage.id, !hasProtected || isProtected(stage) ? 1 : PERMISSIVE_FACTOR]),
+    servingStages.map((stage) => [
+      stage.id,
+      !hasProtected || isProtected(stage) ? 1 : PERMISSIVE_FACTOR,
+    ]),
   );
 };

@@ -10,7 +10,7 @@
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
-import { greenGroupsOf, findGroupsLosingProtection } from '../../protocol/district/queries.ts';
+import { findGroupsLosingProtection, greenGroupsOf } from '../../protocol/district/queries.ts';
 
 /**
  * Duration of the red after the last stage of a sequence. If no new sequence has arrived by its
@@ -149,7 +149,8 @@ export interface Green {
 }
 
 /** Returns the end time of a green that no other stage follows. */
-const finalEndMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number => untilMs + minGreenDeficitMs;
+const finalEndMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number =>
+  untilMs + minGreenDeficitMs;
 
 /**
  * Builds a sequence that runs `current` (if any) to its end, then runs `next`, and ends with all
@@ -164,7 +165,12 @@ export const buildSequence = (
   const change = current && { from: current.stage, to: next.stage, ended: current.ended ?? [] };
   const continuing = change ? findContinuingGroups(intersection, change) : new Set<string>();
   for (const group of intersection.groups) {
-    timelines[group.id] = buildTimeline(group, { current, next, endMs, isContinuing: continuing.has(group.id) });
+    timelines[group.id] = buildTimeline(group, {
+      current,
+      next,
+      endMs,
+      isContinuing: continuing.has(group.id),
+    });
   }
   return { timelines, notAfterMs: current ? current.untilMs : next.fromMs };
 };
@@ -200,7 +206,9 @@ const buildTimeline = (
   if (current && next.change) {
     const change = next.change[id] ?? [];
     steps.push({ lamp: first ?? 'red', untilMs: current.untilMs });
-    steps.push(...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: current.untilMs + untilMs })));
+    steps.push(
+      ...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: current.untilMs + untilMs })),
+    );
   } else if (current && first) {
     // A protected green that becomes permissive must yield as soon as the stage ends.
     const keepsState = isContinuing && (second === 'green' || first !== 'green');

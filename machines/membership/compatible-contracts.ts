@@ -43,7 +43,12 @@ export const computeDigests = (
   { timing, filed, former, next }: ContractHistory,
 ): Digests => {
   const digest = (candidate: Timing) => contractDigest({ timing: candidate, discovery });
-  return { contract: digest(timing), filed, former: former.map(digest), next: next && digest(next) };
+  return {
+    contract: digest(timing),
+    filed,
+    former: former.map(digest),
+    next: next && digest(next),
+  };
 };
 
 /** Returns the digests of all configurations that the node accepts within its own cluster. */

@@ -53,26 +53,31 @@ import { lookUp, sortedKeys, withKey, withoutKey } from '../collections/immutabl
 import { isVoter } from '../consensus/quorum.ts';
 import {
   buildFailureEvents,
+  buildProbe,
+  CHECK_TIMER_ID,
   chooseProbeRelays,
+  createPeerRecord,
   isConnected,
   type MonitoringState,
-  createPeerRecord,
-  scheduleNextCheck,
-  buildProbe,
   reassignMonitoredPeers,
-  CHECK_TIMER_ID,
+  scheduleNextCheck,
 } from './monitor-assignment.ts';
 import {
   computeChecksum,
-  findEntry,
   entryOf,
+  findEntry,
   isSmall,
   monitorsOf,
   withEntry,
   withoutEntry,
 } from './monitor-ring.ts';
 import { phiAfter } from './phi-accrual.ts';
-import { intervalStatsOf, escalateSuspicion, type MonitoredPeer, nextDeadline } from './suspicion.ts';
+import {
+  escalateSuspicion,
+  intervalStatsOf,
+  type MonitoredPeer,
+  nextDeadline,
+} from './suspicion.ts';
 
 /** Number of heartbeat intervals retained per peer. */
 const INTERVAL_WINDOW_SIZE = 32;
@@ -147,7 +152,15 @@ const markAlive = (
   const { incarnation, expectedIntervalMs, intervalsMs: previousMs, purpose } = record;
   const intervalsMs = isRegular ? withInterval(previousMs, intervalMs) : previousMs;
   const status = 'trusted';
-  return { incarnation, expectedIntervalMs, purpose, lastAt: now, intervalsMs, status, probe: 'none' };
+  return {
+    incarnation,
+    expectedIntervalMs,
+    purpose,
+    lastAt: now,
+    intervalsMs,
+    status,
+    probe: 'none',
+  };
 };
 
 /**
@@ -183,7 +196,9 @@ const checkTimeouts = (
     peers = withoutKey(peers, peer);
     const shouldNotifyPeers = record.purpose === 'duty' && isConnected(context, peer, now);
     const localFailure: Emitted = { type: 'detector.failed', peer, reason: result.failed };
-    outputs.push(...(shouldNotifyPeers ? buildFailureEvents(context, peer, result.failed) : [localFailure]));
+    outputs.push(
+      ...(shouldNotifyPeers ? buildFailureEvents(context, peer, result.failed) : [localFailure]),
+    );
   }
   return { peers, outputs };
 };

@@ -33,6 +33,7 @@
  * - A separate service that issues cluster ids.
  */
 import { and, assertEvent, assign, enqueueActions, not, setup } from 'xstate';
+import { createClusterName } from '../../protocol/cluster/cluster-name.ts';
 import {
   ALL,
   type Ballot,
@@ -42,21 +43,20 @@ import {
   type Message,
   type Proposal,
 } from '../../protocol/cluster/event.ts';
-import { createClusterName } from '../../protocol/cluster/cluster-name.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
 import {
-  compareBallots,
+  addAcceptance,
   chooseInitialVoters,
-  withNode,
+  compareBallots,
   isChosen,
   isSameBallot,
   isVoid,
   quorumOf,
   type StoredBallot,
   type Tally,
-  addAcceptance,
+  withNode,
 } from './genesis-ballot.ts';
 
 export interface GenesisInput {
@@ -127,7 +127,8 @@ const listCandidates = (context: Context): Voter[] => {
 };
 
 /** Returns the cluster size as known to this node, which is N in the safety argument. */
-const clusterSizeOf = (context: Context) => Math.max(context.expect, listCandidates(context).length);
+const clusterSizeOf = (context: Context) =>
+  Math.max(context.expect, listCandidates(context).length);
 
 const isOwnBallot = ({ id, store }: Context, ballot: Ballot | null) =>
   ballot?.node === id && ballot.store === store;
@@ -141,7 +142,8 @@ const multicast = (message: Message) => ({ type: 'wire.send' as const, to: ALL, 
 const buildProposal = (context: Context, ballot: Ballot): Proposal => {
   const { highestAccepted, promises } = context;
   const quorum = quorumOf(clusterSizeOf(context));
-  if (highestAccepted && !isVoid(highestAccepted, promises)) return { ...highestAccepted, ballot, quorum };
+  if (highestAccepted && !isVoid(highestAccepted, promises))
+    return { ...highestAccepted, ballot, quorum };
   const founders = promises.length;
   const genesis = createClusterName({ generation: 1, founders, ...ballot });
   return { ballot, genesis, voters: chooseInitialVoters(promises), quorum };
@@ -222,7 +224,11 @@ export const genesisMachine = setup({
       const previous = valueAt(groupless, peer);
       // Skip the update if the peer is already recorded unchanged in this discovery round.
       const isSettled = phase === 'member';
-      if (previous?.store === store && previous.round === round && previous.isSettled === isSettled) {
+      if (
+        previous?.store === store &&
+        previous.round === round &&
+        previous.isSettled === isSettled
+      ) {
         return {};
       }
       return { groupless: withPair(groupless, peer, { store, round, isSettled }) };
@@ -254,7 +260,12 @@ export const genesisMachine = setup({
     /** Starts a new ballot whose round is higher than any round promised or received. */
     startBallot: assign(({ context }) => {
       const round = Math.max(context.highestRound, context.promised?.round ?? 0) + 1;
-      return { promised: { round, ...selfAsVoter(context) }, highestRound: round, promises: [], retries: 0 };
+      return {
+        promised: { round, ...selfAsVoter(context) },
+        highestRound: round,
+        promises: [],
+        retries: 0,
+      };
     }),
     promise: assign(({ event }) => {
       assertEvent(event, 'genesis.prepare');
@@ -328,13 +339,16 @@ export const genesisMachine = setup({
       });
     }),
     sendPrepare: enqueueActions(({ context: { district, promised }, enqueue }) => {
-      if (promised) enqueue.emit(multicast({ type: 'genesis.prepare', district, ballot: promised }));
+      if (promised)
+        enqueue.emit(multicast({ type: 'genesis.prepare', district, ballot: promised }));
     }),
     sendPromise: enqueueActions(({ context, enqueue }) => {
       const { district, store, promised, accepted } = context;
       if (!promised) return;
       const last = accepted && { accepted };
-      enqueue.emit(multicast({ type: 'genesis.promise', district, store, ballot: promised, ...last }));
+      enqueue.emit(
+        multicast({ type: 'genesis.promise', district, store, ballot: promised, ...last }),
+      );
     }),
     sendPropose: enqueueActions(({ context: { district, accepted }, enqueue }) => {
       if (accepted) enqueue.emit(multicast({ type: 'genesis.propose', district, ...accepted }));
@@ -384,7 +398,13 @@ export const genesisMachine = setup({
     },
     /** An observer does not take part in ballots. */
     watching: {
-      on: { 'membership.sighted': { guard: 'isPeerInCluster', target: 'joining', actions: 'joinCluster' } },
+      on: {
+        'membership.sighted': {
+          guard: 'isPeerInCluster',
+          target: 'joining',
+          actions: 'joinCluster',
+        },
+      },
     },
     groupless: {
       initial: 'seeking',
@@ -456,7 +476,11 @@ export const genesisMachine = setup({
           after: {
             retry: [
               { guard: 'hasQuorum', target: 'accepting', actions: 'chooseProposal' },
-              { guard: 'isOutOfRetries', target: 'seeking', actions: ['removeAbsentNodes', 'yieldTurn'] },
+              {
+                guard: 'isOutOfRetries',
+                target: 'seeking',
+                actions: ['removeAbsentNodes', 'yieldTurn'],
+              },
               { target: 'preparing', reenter: true, actions: 'incrementRetries' },
             ],
           },
@@ -483,7 +507,11 @@ export const genesisMachine = setup({
           },
           after: {
             retry: [
-              { guard: 'isOutOfRetries', target: 'seeking', actions: ['removeAbsentNodes', 'yieldTurn'] },
+              {
+                guard: 'isOutOfRetries',
+                target: 'seeking',
+                actions: ['removeAbsentNodes', 'yieldTurn'],
+              },
               { target: 'proposing', reenter: true, actions: 'incrementRetries' },
             ],
           },

@@ -74,8 +74,13 @@ import {
   withoutPair,
   withPair,
 } from '../collections/immutable-map.ts';
-import { acceptedDigestsOf, type Digests, computeDigests, isCompatible } from './compatible-contracts.ts';
-import { ALL_TO_ALL_MAX, entryOf, computePartChecksums, partOf, jitterOf } from './monitor-ring.ts';
+import {
+  acceptedDigestsOf,
+  computeDigests,
+  type Digests,
+  isCompatible,
+} from './compatible-contracts.ts';
+import { ALL_TO_ALL_MAX, computePartChecksums, entryOf, jitterOf, partOf } from './monitor-ring.ts';
 
 /** Total number of announcements that all established members send per `announceMs`. */
 const ANNOUNCEMENTS_PER_PERIOD = 4;
@@ -301,7 +306,8 @@ export const membershipMachine = setup({
       assertEvent(event, 'membership.challenge');
       return (
         isDuplicate(context, event) &&
-        (event.presentMs ?? 0) - computePresenceMs(context, event.at) > context.timing.heartbeatTimeoutMs
+        (event.presentMs ?? 0) - computePresenceMs(context, event.at) >
+          context.timing.heartbeatTimeoutMs
       );
     },
     /**
@@ -312,7 +318,8 @@ export const membershipMachine = setup({
       assertEvent(event, 'membership.challenge');
       return store < event.store || (store === event.store && incarnation < event.incarnation);
     },
-    isSuperseded: ({ context: { reportedIncarnation, incarnation } }) => reportedIncarnation >= incarnation,
+    isSuperseded: ({ context: { reportedIncarnation, incarnation } }) =>
+      reportedIncarnation >= incarnation,
     canRestart: ({ context }) => context.outbids < INCARNATION_BUMPS_MAX,
     shouldRespond: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
@@ -438,12 +445,27 @@ export const membershipMachine = setup({
         const known = Math.max(departedIncarnation, viewIncarnation);
         if (known <= incarnation || !(isSmall(context) || context.leader === context.id)) return;
         enqueue.emit(
-          buildStaleIncarnationMessage(context, { peer, announced: incarnation, known, host, port }),
+          buildStaleIncarnationMessage(context, {
+            peer,
+            announced: incarnation,
+            known,
+            host,
+            port,
+          }),
         );
         return;
       }
       const leaderField = leader !== undefined && { leader };
-      enqueue.emit({ type: 'membership.sighted', peer, store, group, phase, ...leaderField, host, port });
+      enqueue.emit({
+        type: 'membership.sighted',
+        peer,
+        store,
+        group,
+        phase,
+        ...leaderField,
+        host,
+        port,
+      });
       // Observers are not cluster members, so they are not added to the view or monitored.
       const isPeer = context.group !== '' && group === context.group && phase === 'member';
       if (!isPeer) {
@@ -452,7 +474,11 @@ export const membershipMachine = setup({
       }
       const { changed, outputs } = addToView(context, peer, { incarnation, store, host, port });
       const isFirst = context.view.length === 0;
-      enqueue.assign({ announcementsReceived, ...changed, ...(isFirst && { peersSinceAt: event.at }) });
+      enqueue.assign({
+        announcementsReceived,
+        ...changed,
+        ...(isFirst && { peersSinceAt: event.at }),
+      });
       for (const output of outputs) enqueue.emit(output);
     }),
     /**
@@ -468,7 +494,8 @@ export const membershipMachine = setup({
         enqueue.assign({ mismatchSinceAt: null });
         return;
       }
-      const isOverdue = mismatchSinceAt !== null && event.at - mismatchSinceAt >= mismatchToleranceMs(context);
+      const isOverdue =
+        mismatchSinceAt !== null && event.at - mismatchSinceAt >= mismatchToleranceMs(context);
       if (mismatchSinceAt === null || isOverdue) enqueue.assign({ mismatchSinceAt: event.at });
       if (!isOverdue) return;
       const message = {
@@ -550,7 +577,13 @@ export const membershipMachine = setup({
       assertEvent(event, ['membership.life', 'lamps.outlived', 'holder.outlived']);
       const { id, incarnation, reportedIncarnation, ignoredIncarnation, isObserver } = context;
       const report = extractIncarnationReport(context, event);
-      if (!report || isObserver || report.number < incarnation || report.number <= reportedIncarnation) return;
+      if (
+        !report ||
+        isObserver ||
+        report.number < incarnation ||
+        report.number <= reportedIncarnation
+      )
+        return;
       if (report.number - incarnation <= INCARNATION_STEP_MAX) {
         enqueue.assign({ reportedIncarnation: report.number });
         return;
@@ -605,7 +638,10 @@ export const membershipMachine = setup({
     }),
     recordHeartbeat: assign(({ context, event }) => {
       assertEvent(event, 'detector.beat');
-      return { lastHeartbeatAt: event.at, ...(isContactLost(context, event.at) && { peersSinceAt: event.at }) };
+      return {
+        lastHeartbeatAt: event.at,
+        ...(isContactLost(context, event.at) && { peersSinceAt: event.at }),
+      };
     }),
     applyContract: assign(({ context, event }) => {
       assertEvent(event, 'contract.changed');
@@ -899,7 +935,10 @@ const checkDeparture = (
   peer: string,
   { incarnation, at: nowMs }: { readonly incarnation: number; readonly at: number },
 ) => {
-  const { incarnation: departedIncarnation, atMs } = lookUp(departed, peer) ?? { incarnation: -1, atMs: 0 };
+  const { incarnation: departedIncarnation, atMs } = lookUp(departed, peer) ?? {
+    incarnation: -1,
+    atMs: 0,
+  };
   const isLate = departedIncarnation === incarnation && nowMs - atMs <= timing.heartbeatTimeoutMs;
   return { departedIncarnation, hasDeparted: departedIncarnation > incarnation || isLate };
 };

@@ -27,8 +27,13 @@
  * - Keeping the store id, because a voter of the old cluster would then return with an empty store.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import { ALL, type Emitted, type FactOf, type InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { ranksAbove } from '../../protocol/cluster/cluster-name.ts';
+import {
+  ALL,
+  type Emitted,
+  type FactOf,
+  type InboundMessageOf,
+} from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 
 export interface MergeInput {
@@ -59,9 +64,15 @@ export type Events =
 const RESET_TICKET = 1;
 
 /** True if this node may move to the cluster `other`, which is known to have a leader. */
-const canMergeInto = ({ group, leader, leaderlessSinceAt, timing }: Context, other: string, now: number) => {
+const canMergeInto = (
+  { group, leader, leaderlessSinceAt, timing }: Context,
+  other: string,
+  now: number,
+) => {
   const leaderlessTimeoutMs = timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
-  return ranksAbove(other, group) || (leader === null && now - leaderlessSinceAt >= leaderlessTimeoutMs);
+  return (
+    ranksAbove(other, group) || (leader === null && now - leaderlessSinceAt >= leaderlessTimeoutMs)
+  );
 };
 
 /**
@@ -108,7 +119,12 @@ export const mergeMachine = setup({
       assertEvent(event, 'membership.sighted');
       if (!address) return;
       const targetCluster = event.group;
-      const message = { type: 'merge.ask' as const, district, wanted: targetCluster, reply: address };
+      const message = {
+        type: 'merge.ask' as const,
+        district,
+        wanted: targetCluster,
+        reply: address,
+      };
       enqueue.assign({ targetCluster });
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),

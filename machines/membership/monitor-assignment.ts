@@ -5,7 +5,14 @@
 import { ALL, type Emitted, type Only, type Send } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys } from '../collections/immutable-map.ts';
-import { findEntry, isSmall, MONITORS, monitoredBy, monitorsOf, type Ring } from './monitor-ring.ts';
+import {
+  findEntry,
+  isSmall,
+  MONITORS,
+  monitoredBy,
+  monitorsOf,
+  type Ring,
+} from './monitor-ring.ts';
 import { type MonitoredPeer, nextDeadline } from './suspicion.ts';
 
 /** Maximum number of peers that are asked to probe an unresponsive peer (k in SWIM). */
@@ -81,17 +88,22 @@ export const reassignMonitoredPeers = (
       // Probe the new peer to open a connection. A reset of that connection will signal the peer's
       // crash.
       outputs.push(buildProbe(peer));
-    } else if (existing.expectedIntervalMs === expectedIntervalMs && existing.purpose === 'duty') addRecord(peer, existing);
+    } else if (existing.expectedIntervalMs === expectedIntervalMs && existing.purpose === 'duty')
+      addRecord(peer, existing);
     else addRecord(peer, { ...existing, expectedIntervalMs, intervalsMs: [], purpose: 'duty' });
   }
   for (const peer of sortedKeys(context.peers)) {
     const existing = context.peers[peer] as MonitoredPeer;
     const isInView = findEntry(context.ring, peer)?.incarnation === existing.incarnation;
-    if (existing.purpose === 'doubt' && isInView && !assignments.has(peer)) addRecord(peer, existing);
+    if (existing.purpose === 'doubt' && isInView && !assignments.has(peer))
+      addRecord(peer, existing);
   }
   const peers = Object.fromEntries(records);
   const { timing } = context;
-  return { peers, outputs: isChanged ? [...outputs, ...scheduleNextCheck({ timing, peers })] : outputs };
+  return {
+    peers,
+    outputs: isChanged ? [...outputs, ...scheduleNextCheck({ timing, peers })] : outputs,
+  };
 };
 
 export const createPeerRecord = (

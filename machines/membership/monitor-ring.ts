@@ -56,7 +56,12 @@ export const entryOf = (id: string, incarnation: number): RingEntry => {
   const cached = entryCache.get(id);
   if (cached?.incarnation === incarnation) return cached;
   const checksum = hashString(`${id} ${incarnation}`);
-  const entry = Object.freeze({ id, incarnation, position: cached?.position ?? hashString(id), checksum });
+  const entry = Object.freeze({
+    id,
+    incarnation,
+    position: cached?.position ?? hashString(id),
+    checksum,
+  });
   if (entryCache.size >= ENTRY_CACHE_MAX) entryCache.clear();
   entryCache.set(id, entry);
   return entry;
@@ -122,7 +127,10 @@ const PREDECESSOR_DISTANCES = SUCCESSOR_DISTANCES.map((distance) => -distance);
  * Caches the last `monitorsOf` result for each ring, because a node looks up its own monitors on
  * every heartbeat.
  */
-const monitorCache = new WeakMap<Ring, { readonly id: string; readonly names: readonly string[] }>();
+const monitorCache = new WeakMap<
+  Ring,
+  { readonly id: string; readonly names: readonly string[] }
+>();
 
 /** Returns the nodes that monitor `id` in a large view. */
 export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
@@ -134,7 +142,8 @@ export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
 };
 
 /** Returns the nodes that `id` monitors in a large view. */
-export const monitoredBy = (ring: Ring, id: string): string[] => neighboursAt(ring, id, PREDECESSOR_DISTANCES);
+export const monitoredBy = (ring: Ring, id: string): string[] =>
+  neighboursAt(ring, id, PREDECESSOR_DISTANCES);
 
 /**
  * Computes an order-independent checksum of a set of ring entries. Different sets almost always

@@ -4,7 +4,7 @@
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
-import { type IntervalStats, computeIntervalStats, phiAfter, timeToPhiMs } from './phi-accrual.ts';
+import { computeIntervalStats, type IntervalStats, phiAfter, timeToPhiMs } from './phi-accrual.ts';
 
 /**
  * A peer is declared failed this long before the heartbeat timeout (T_hb), so that the bound holds
@@ -31,7 +31,10 @@ export interface MonitoredPeer {
   readonly purpose: 'duty' | 'doubt';
 }
 
-export const intervalStatsOf = (timing: Timing, { intervalsMs, expectedIntervalMs }: MonitoredPeer): IntervalStats => {
+export const intervalStatsOf = (
+  timing: Timing,
+  { intervalsMs, expectedIntervalMs }: MonitoredPeer,
+): IntervalStats => {
   const limits = { expectedMs: expectedIntervalMs, floorMs: timing.deviationFloorMs };
   const { meanMs, deviationMs } = computeIntervalStats(intervalsMs, limits);
   return { meanMs: meanMs + timing.acceptablePauseMs, deviationMs };

@@ -106,7 +106,8 @@ export const ordersMachine = setup({
         return;
       }
       const nowMs = wallMs ?? 0;
-      const forcedUntilMs = nowMs + (context.forcedMsMax ?? Number.POSITIVE_INFINITY) + CLOCK_SKEW_MS;
+      const forcedUntilMs =
+        nowMs + (context.forcedMsMax ?? Number.POSITIVE_INFINITY) + CLOCK_SKEW_MS;
       const isExpired = ({ order, untilMs }: Order) =>
         untilMs !== undefined &&
         (untilMs <= nowMs || (isForcingOrder({ order }) && untilMs > forcedUntilMs));
@@ -117,9 +118,14 @@ export const ordersMachine = setup({
         const command = { kind: 'order.end' as const, intersection: intersection.id, ...fields };
         enqueue.emit({ type: 'replica.request', owner: 'orders', ticket: 1, command });
       }
-      const expiryTimes = remaining.flatMap(({ untilMs }) => (untilMs === undefined ? [] : [untilMs]));
+      const expiryTimes = remaining.flatMap(({ untilMs }) =>
+        untilMs === undefined ? [] : [untilMs],
+      );
       if (orders.some(hasExpiry)) {
-        const nextMs = Math.min(CLOCK_POLL_INTERVAL_MS, ...expiryTimes.map((untilMs) => untilMs - nowMs));
+        const nextMs = Math.min(
+          CLOCK_POLL_INTERVAL_MS,
+          ...expiryTimes.map((untilMs) => untilMs - nowMs),
+        );
         enqueue.emit({ type: 'clock.wake', id: POLL_TIMER_ID, atMs: event.at + nextMs });
       }
       if (areOrdersEqual(remaining, activeOrders)) return;
@@ -149,7 +155,10 @@ export const ordersMachine = setup({
     },
     following: {
       on: {
-        'replica.committed': { guard: 'affectsOrders', actions: ['updateFromLog', 'publishOrders'] },
+        'replica.committed': {
+          guard: 'affectsOrders',
+          actions: ['updateFromLog', 'publishOrders'],
+        },
         'replica.restored': { actions: ['updateFromLog', 'publishOrders'] },
         'clock.due': { guard: 'isPollTimer', actions: 'publishOrders' },
         'clock.told': { actions: 'publishOrders' },

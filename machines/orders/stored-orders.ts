@@ -24,7 +24,10 @@ export const recoverOrders = (
   const skipped = Math.max(0, (base?.index ?? 0) + 1 - first);
   const state = entries
     .slice(skipped)
-    .reduce((accumulated, { command }) => apply(accumulated, command), base?.state ?? initialState([]));
+    .reduce(
+      (accumulated, { command }) => apply(accumulated, command),
+      base?.state ?? initialState([]),
+    );
   return {
     orders: (state.orders ?? []).filter((order) => order.intersection === intersection?.id),
     index: Math.max(base?.index ?? 0, first + entries.length - 1),

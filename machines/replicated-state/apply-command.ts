@@ -21,18 +21,23 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import { contractDifferences } from '../../protocol/district/timing.ts';
 import { createLruCache } from '../collections/lru-cache.ts';
 import { applyContractCommand, validateContractCommand } from './contract-commands.ts';
-import { endOrders, validateOrderEnd, applyOrder, validateOrder } from './orders.ts';
-import { applyFlashInterval, applyOrderReady, validateOrderReady, validateFlashInterval } from './flash-intervals.ts';
 import {
-  removeRegistration,
-  registerNode,
-  validateRegistration,
-  validateGrantCommand,
+  applyFlashInterval,
+  applyOrderReady,
+  validateFlashInterval,
+  validateOrderReady,
+} from './flash-intervals.ts';
+import { applyOrder, endOrders, validateOrder, validateOrderEnd } from './orders.ts';
+import {
   grantRights,
-  validateTimescaleOpening,
   openTimescale,
-  validateRelease,
+  registerNode,
   releaseRight,
+  removeRegistration,
+  validateGrantCommand,
+  validateRegistration,
+  validateRelease,
+  validateTimescaleOpening,
 } from './right-of-way.ts';
 
 /** Maximum number of cached initial states, which the nodes of one process share. */
@@ -237,7 +242,9 @@ const findProblems = (state: State, command: Command): string[] => {
         : [`no active preemption with id ${command.id}`];
     case 'order.give': {
       const found = findIntersection(state, command);
-      return found ? validateOrder(state, command, found) : describeUnknownIntersection(state, command);
+      return found
+        ? validateOrder(state, command, found)
+        : describeUnknownIntersection(state, command);
     }
     case 'order.end':
       return validateOrderEnd(state, command);
@@ -268,7 +275,10 @@ const validateCallTarget = (
     : [`no group ${group} at ${intersection}; it has ${groups.join(', ')}`];
 };
 
-const describeUnknownIntersection = (state: State, { intersection }: { readonly intersection: string }) => {
+const describeUnknownIntersection = (
+  state: State,
+  { intersection }: { readonly intersection: string },
+) => {
   const ids = intersectionsOf(state).map(({ id }) => id);
   return [`no intersection ${intersection} in this district; it has ${ids.sort().join(', ')}`];
 };

@@ -8,8 +8,8 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import {
   type ContractState,
   checkTimingChange,
-  listTimingChanges,
   FORMER_CONTRACTS_MAX,
+  listTimingChanges,
   maxLeaseBound,
 } from '../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../protocol/digest.ts';

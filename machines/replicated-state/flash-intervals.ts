@@ -22,7 +22,13 @@ import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
-import { computeClearTimeMs, isEmptyInterval, newestTimescaleOf, rightOf, withRight } from './right-of-way.ts';
+import {
+  computeClearTimeMs,
+  isEmptyInterval,
+  newestTimescaleOf,
+  rightOf,
+  withRight,
+} from './right-of-way.ts';
 
 type FlashIntervalCommand = Extract<Command, { kind: 'right.rest' }>;
 type OrderReadyCommand = Extract<Command, { kind: 'order.ready' }>;
@@ -54,7 +60,10 @@ export const validateOrderReady = (
     : [`this incarnation of ${node} is not registered`];
 };
 
-export const applyOrderReady = (state: State, { intersection, node, incarnation }: OrderReadyCommand): State => {
+export const applyOrderReady = (
+  state: State,
+  { intersection, node, incarnation }: OrderReadyCommand,
+): State => {
   const order = findFlashOrder(state, intersection);
   const others = order?.ready?.filter((one) => one.node !== node) ?? [];
   const ready = [...others, { node, incarnation }].sort((a, b) => (a.node < b.node ? -1 : 1));
@@ -74,7 +83,8 @@ export const findOpenFlashInterval = (
   nowMs: number,
 ): Interval | undefined =>
   rightOf(state, intersection)?.intervals.findLast(
-    ({ byOrder, term, untilMs }) => byOrder && term === newestTimescaleOf(state)?.term && untilMs > nowMs,
+    ({ byOrder, term, untilMs }) =>
+      byOrder && term === newestTimescaleOf(state)?.term && untilMs > nowMs,
   );
 
 /**
@@ -96,7 +106,8 @@ export const validateFlashInterval = (
 ): string[] => {
   const { term, nowMs, fromMs, untilMs, present } = command;
   const newest = newestTimescaleOf(state);
-  if (!intersection || !isShared(intersection)) return [`no shared intersection ${command.intersection}`];
+  if (!intersection || !isShared(intersection))
+    return [`no shared intersection ${command.intersection}`];
   if (term !== newest?.term) return [`timescale ${term} is not the newest`];
   if (nowMs < newest.startMs)
     return [`the grant time ${nowMs} ms is before the start of its timescale`];
@@ -133,7 +144,8 @@ export const applyFlashInterval = (
   const right = rightOf(state, id);
   const retained = (right?.intervals ?? []).filter(
     (one) =>
-      computeClearTimeMs(state, one) > nowMs && !(one.byOrder && one.term === term && one.fromMs === fromMs),
+      computeClearTimeMs(state, one) > nowMs &&
+      !(one.byOrder && one.term === term && one.fromMs === fromMs),
   );
   const added = groups.map(
     ({ id: group }): Interval => ({

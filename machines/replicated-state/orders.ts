@@ -22,7 +22,8 @@ export const isLampOrder = ({ order }: Pick<Order, 'order'>): boolean =>
   LAMP_ORDERS.includes(order);
 
 /** True if the operator order forces the value of a sensor, an input or an output. */
-export const isForcingOrder = ({ order }: Pick<Order, 'order'>): boolean => FORCING_ORDERS.includes(order);
+export const isForcingOrder = ({ order }: Pick<Order, 'order'>): boolean =>
+  FORCING_ORDERS.includes(order);
 
 /** True if a new operator order replaces an active one. */
 const replaces = (next: Order, former: Order): boolean => {

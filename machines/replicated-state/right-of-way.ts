@@ -46,9 +46,9 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 
 import type {
-  NodeRegistration,
   Grant,
   Interval,
+  NodeRegistration,
   RightOfWay,
   Timescale,
 } from '../../protocol/cluster/right-of-way.ts';
@@ -67,7 +67,8 @@ export const maxDriftMs = (ms: number, driftPpm: number): number =>
   (Math.abs(ms) * 2 * driftPpm) / 1e6;
 
 /** Returns the most recently opened timescale, which is the one on which rights are granted. */
-export const newestTimescaleOf = ({ timescales = [] }: State): Timescale | undefined => timescales.at(-1);
+export const newestTimescaleOf = ({ timescales = [] }: State): Timescale | undefined =>
+  timescales.at(-1);
 
 /** Returns the node that controls a signal group. */
 const holderOf = (intersection: Intersection | undefined, group: string): string =>
@@ -83,7 +84,10 @@ export const rightOf = ({ rights = [] }: State, id: string): RightOfWay | undefi
  * Returns the earliest time on the newest timescale at which a conflicting right may start after
  * `interval`, allowing for clock bounds and drift.
  */
-export const computeClearTimeMs = (state: State, interval: Pick<Interval, 'term' | 'untilMs'>): number => {
+export const computeClearTimeMs = (
+  state: State,
+  interval: Pick<Interval, 'term' | 'untilMs'>,
+): number => {
   const newest = newestTimescaleOf(state);
   const timescale = state.timescales?.find(({ term }) => term === interval.term);
   if (!newest || !timescale) return Number.POSITIVE_INFINITY;
@@ -113,8 +117,10 @@ export const computeSettlingTimeMs = (
 ): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax);
 
 /** True if a right has zero length, because it was released before it started. */
-export const isEmptyInterval = ({ fromMs, untilMs }: Pick<Interval, 'fromMs' | 'untilMs'>): boolean =>
-  untilMs <= fromMs;
+export const isEmptyInterval = ({
+  fromMs,
+  untilMs,
+}: Pick<Interval, 'fromMs' | 'untilMs'>): boolean => untilMs <= fromMs;
 
 /**
  * Returns a predicate that checks whether two rights may overlap. They may overlap if their signal
@@ -161,8 +167,13 @@ export const validateTimescaleOpening = (state: State, opening: OpenTimescaleCom
   return problems;
 };
 
-export const openTimescale = (state: State, { kind: _, to, ...opened }: OpenTimescaleCommand): State => {
-  const referencedTerms = new Set(state.rights?.flatMap(({ intervals }) => intervals.map((i) => i.term)));
+export const openTimescale = (
+  state: State,
+  { kind: _, to, ...opened }: OpenTimescaleCommand,
+): State => {
+  const referencedTerms = new Set(
+    state.rights?.flatMap(({ intervals }) => intervals.map((i) => i.term)),
+  );
   const older = (state.timescales ?? []).filter((timescale) => referencedTerms.has(timescale.term));
   const base = state.timescales?.find(({ term }) => term === to?.term);
   const related = older.flatMap(({ term }) => {
@@ -177,7 +188,10 @@ export const openTimescale = (state: State, { kind: _, to, ...opened }: OpenTime
   return { ...state, timescales: [...older, { ...opened, related }] };
 };
 
-export const validateRegistration = (state: State, { node, incarnation }: RegisterCommand): string[] => {
+export const validateRegistration = (
+  state: State,
+  { node, incarnation }: RegisterCommand,
+): string[] => {
   const intersection = state.members.find((member) => member.node === node)?.intersection;
   const registration = state.entered?.find((entered) => entered.node === node);
   if (!intersection || !isShared(intersection))
@@ -235,7 +249,11 @@ export const validateGrantCommand = (state: State, command: GrantCommand): strin
  * Returns the latest time at which a majority of the intersection's nodes is known to have been in
  * this cluster.
  */
-const computeMajorityPresenceMs = (state: State, { present, nowMs }: GrantCommand, nodes: string[]): number => {
+const computeMajorityPresenceMs = (
+  state: State,
+  { present, nowMs }: GrantCommand,
+  nodes: string[],
+): number => {
   const presenceTimes = nodes.map((node) => {
     const isRegisteredMember =
       state.entered?.some((entered) => entered.node === node) &&
@@ -243,7 +261,9 @@ const computeMajorityPresenceMs = (state: State, { present, nowMs }: GrantComman
     const at = present.find((presence) => presence.node === node)?.sinceMs;
     return isRegisteredMember && at !== undefined ? Math.min(at, nowMs) : Number.NEGATIVE_INFINITY;
   });
-  return presenceTimes.sort((a, b) => b - a)[Math.floor(nodes.length / 2)] ?? Number.NEGATIVE_INFINITY;
+  return (
+    presenceTimes.sort((a, b) => b - a)[Math.floor(nodes.length / 2)] ?? Number.NEGATIVE_INFINITY
+  );
 };
 
 type Span = Pick<Grant, 'fromMs' | 'untilMs'>;
@@ -304,7 +324,9 @@ export const grantRights = (state: State, command: GrantCommand): State => {
   const retained = (rightOf(state, intersection)?.intervals ?? []).filter(
     (interval) =>
       computeClearTimeMs(state, interval) > nowMs &&
-      (interval.byOrder || interval.term !== term || !grantKeys.has(`${interval.group} ${interval.fromMs}`)),
+      (interval.byOrder ||
+        interval.term !== term ||
+        !grantKeys.has(`${interval.group} ${interval.fromMs}`)),
   );
   const served = intersectionOf(state, intersection);
   const added = grants.map((one) => {
@@ -326,8 +348,11 @@ export const withRight = (state: State, right: RightOfWay): State => {
 
 export const validateRelease = (state: State, command: ReleaseCommand): string[] => {
   const { node, incarnation, group } = command;
-  const registeredIncarnation = state.entered?.find((entered) => entered.node === node)?.incarnation;
-  if (registeredIncarnation !== incarnation) return [`this incarnation of ${node} is not registered`];
+  const registeredIncarnation = state.entered?.find(
+    (entered) => entered.node === node,
+  )?.incarnation;
+  if (registeredIncarnation !== incarnation)
+    return [`this incarnation of ${node} is not registered`];
   const intervals = rightOf(state, command.intersection)?.intervals;
   const target = intervals?.find((interval) => matchesRelease(interval, command));
   const holder = target?.node ?? holderOf(intersectionOf(state, command.intersection), group);
@@ -356,7 +381,12 @@ const clampToInterval = ({ fromMs, untilMs }: Interval, atMs: number): number =>
  * holds rights. Otherwise, an earlier incarnation could register again and release a right that the
  * newer incarnation is using.
  */
-export const removeRegistration = ({ entered, rights }: State, dismissedNode: string): NodeRegistration[] | undefined => {
-  const isHolder = rights?.some(({ intervals }) => intervals.some(({ node }) => node === dismissedNode));
+export const removeRegistration = (
+  { entered, rights }: State,
+  dismissedNode: string,
+): NodeRegistration[] | undefined => {
+  const isHolder = rights?.some(({ intervals }) =>
+    intervals.some(({ node }) => node === dismissedNode),
+  );
   return isHolder ? entered : entered?.filter(({ node }) => node !== dismissedNode);
 };

@@ -43,7 +43,10 @@ const isOwnGroup = ({ id, intersection }: CabinetContext, group: string): boolea
  * Returns the id of a signal group's local preemption. The id is the same regardless of which node
  * proposes the preemption.
  */
-export const localPreemptionId = ({ intersection }: Pick<CabinetContext, 'intersection'>, group: string): string => {
+export const localPreemptionId = (
+  { intersection }: Pick<CabinetContext, 'intersection'>,
+  group: string,
+): string => {
   const id = `local:${intersection?.id}/${group}`;
   return id.length <= 64 ? id : digestOf([id]);
 };
@@ -56,7 +59,10 @@ const proposalDelayMs = (context: CabinetContext, group: string): number =>
   isOwnGroup(context, group) ? 0 : 2 * context.timing.retryMs;
 
 /** Returns the context update for a change of a cabinet input. */
-export const applyCabinetInput = (context: CabinetContext, event: FactOf<'lamps.input'>): Partial<CabinetInputs> => {
+export const applyCabinetInput = (
+  context: CabinetContext,
+  event: FactOf<'lamps.input'>,
+): Partial<CabinetInputs> => {
   const { input, group, active, at } = event;
   const { intersection, calls, inputs, endedInputs, shown } = context;
   const signalGroup = intersection?.groups.find(({ id }) => id === group);
@@ -66,23 +72,36 @@ export const applyCabinetInput = (context: CabinetContext, event: FactOf<'lamps.
     return isIgnored || calls.includes(group) ? {} : { calls: [...calls, group].sort() };
   }
   if (active === Object.hasOwn(inputs, group)) return {};
-  if (!active) return { inputs: withoutKey(inputs, group), endedInputs: [...endedInputs, group].sort() };
+  if (!active)
+    return { inputs: withoutKey(inputs, group), endedInputs: [...endedInputs, group].sort() };
   const dueMs = at + proposalDelayMs(context, group);
-  return { inputs: { ...inputs, [group]: dueMs }, endedInputs: endedInputs.filter((one) => one !== group) };
+  return {
+    inputs: { ...inputs, [group]: dueMs },
+    endedInputs: endedInputs.filter((one) => one !== group),
+  };
 };
 
 /** Returns the context update for a committed command. */
-export const applyCommandToInputs = (context: CabinetContext, event: FactOf<'replica.committed'>): Partial<CabinetInputs> => {
+export const applyCommandToInputs = (
+  context: CabinetContext,
+  event: FactOf<'replica.committed'>,
+): Partial<CabinetInputs> => {
   const { command, at } = event;
   const { inputs, endedInputs, calls } = context;
   switch (command.kind) {
     case 'preempt.call': {
       const { id, group } = command;
       if (id !== localPreemptionId(context, group) || !Object.hasOwn(inputs, group)) return {};
-      return { inputs: { ...inputs, [group]: at + RENEWAL_INTERVAL_MS + proposalDelayMs(context, group) } };
+      return {
+        inputs: { ...inputs, [group]: at + RENEWAL_INTERVAL_MS + proposalDelayMs(context, group) },
+      };
     }
     case 'preempt.clear':
-      return { endedInputs: endedInputs.filter((group) => localPreemptionId(context, group) !== command.id) };
+      return {
+        endedInputs: endedInputs.filter(
+          (group) => localPreemptionId(context, group) !== command.id,
+        ),
+      };
     case 'right.grant': {
       if (command.intersection !== context.intersection?.id) return {};
       // This node may be unable to observe other nodes' lamps, so a call for their signal group

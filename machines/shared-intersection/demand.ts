@@ -29,7 +29,12 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { sortedKeys } from '../collections/immutable-map.ts';
-import { localPreemptionId, type CabinetInputs, applyCommandToInputs, applyCabinetInput } from './cabinet-inputs.ts';
+import {
+  applyCabinetInput,
+  applyCommandToInputs,
+  type CabinetInputs,
+  localPreemptionId,
+} from './cabinet-inputs.ts';
 
 /** Time after which the preemption for a preempt input expires unless it is renewed. */
 const PREEMPTION_DURATION_S = 60;
@@ -84,7 +89,8 @@ export const demandMachine = setup({
   guards: {
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     hasCalls: ({ context }) => context.calls.length > 0,
-    hasInputs: ({ context: { inputs, endedInputs } }) => sortedKeys(inputs).length > 0 || endedInputs.length > 0,
+    hasInputs: ({ context: { inputs, endedInputs } }) =>
+      sortedKeys(inputs).length > 0 || endedInputs.length > 0,
   },
   actions: {
     recordLeader: assign(({ event }) => {
@@ -138,8 +144,17 @@ export const demandMachine = setup({
       const request = { type: 'replica.request' as const, owner: 'demand' };
       for (const group of sortedKeys(inputs)) {
         if ((inputs[group] ?? 0) > event.at) continue;
-        const call = { id: localPreemptionId(context, group), intersection: intersection?.id ?? '', group };
-        const command = { kind: 'preempt.call' as const, ...call, forS: PREEMPTION_DURATION_S, isLocal: true };
+        const call = {
+          id: localPreemptionId(context, group),
+          intersection: intersection?.id ?? '',
+          group,
+        };
+        const command = {
+          kind: 'preempt.call' as const,
+          ...call,
+          forS: PREEMPTION_DURATION_S,
+          isLocal: true,
+        };
         enqueue.emit({ ...request, ticket: CALL_TICKET, command });
       }
       for (const group of endedInputs) {

@@ -53,4 +53,6 @@ export const computeFlashOverride = (view: HolderView, nowMs: number): FlashOver
 const RESEND_TOLERANCE_MS = 1_000;
 
 export const isSameFlash = (a: Flash | null, b: Flash): boolean =>
-  a !== null && a.lamps === b.lamps && (a.lamps === 'red' || b.untilMs - a.untilMs <= RESEND_TOLERANCE_MS);
+  a !== null &&
+  a.lamps === b.lamps &&
+  (a.lamps === 'red' || b.untilMs - a.untilMs <= RESEND_TOLERANCE_MS);

@@ -18,21 +18,25 @@
 import type { Grant, Interval, RightOfWay } from '../../protocol/cluster/right-of-way.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
-import { computeClearTimeMs, isEmptyInterval, newestTimescaleOf } from '../replicated-state/right-of-way.ts';
+import {
+  computeClearTimeMs,
+  isEmptyInterval,
+  newestTimescaleOf,
+} from '../replicated-state/right-of-way.ts';
 import { type ControllerState, cycleSlack, findPlan, splitsOf } from '../signal-control/splits.ts';
-import { TRANSIT_EXTENSION_MS, greenEndMs, halfSlackMs } from '../signal-control/stage-choice.ts';
+import { greenEndMs, halfSlackMs, TRANSIT_EXTENSION_MS } from '../signal-control/stage-choice.ts';
 import {
   COMMIT_ALLOWANCE_MS,
-  computeConflictClearMs,
-  type GrantInput,
-  type GrantCommand,
-  createGrantCommand,
-  LATE_MS,
-  greenKindOf,
-  computeNextGreenStartMs,
-  tailMs,
   chooseUniqueStartMs,
+  computeConflictClearMs,
+  computeNextGreenStartMs,
+  createGrantCommand,
   findUsableGroups,
+  type GrantCommand,
+  type GrantInput,
+  greenKindOf,
+  LATE_MS,
+  tailMs,
 } from './grant.ts';
 
 /** A priority call from an approaching transit vehicle. */
@@ -72,7 +76,9 @@ export const adjustEndForPriority = (
     return Math.min(untilMs, fromMs + halfSlackMs(intersection, { stage, fromMs, untilMs }));
   }
   const isPlanned = findPlan(controller) !== undefined;
-  const spareMs = isPlanned ? cycleSlack(intersection, splitsOf(controller)).spareMs : TRANSIT_EXTENSION_MS;
+  const spareMs = isPlanned
+    ? cycleSlack(intersection, splitsOf(controller)).spareMs
+    : TRANSIT_EXTENSION_MS;
   const extendedEndMs = untilMs + Math.min(TRANSIT_EXTENSION_MS, spareMs);
   return Math.max(untilMs, Math.min(extendedEndMs, fromMs + maxGreenMs(intersection, stage)));
 };
@@ -87,7 +93,11 @@ export const adjustLastStageForPriority = (
   if (!transit || !stage || last.call !== undefined) return last;
   const { fromMs, greenUntilMs, plannedMs } = last;
   if (greenGroupsOf(stage).includes(transit.group)) {
-    const untilMs = adjustEndForPriority(controller, { stage, fromMs, untilMs: plannedMs }, transit);
+    const untilMs = adjustEndForPriority(
+      controller,
+      { stage, fromMs, untilMs: plannedMs },
+      transit,
+    );
     return { ...last, plannedMs: untilMs, call: transit.id };
   }
   // Shorten from the plan's full length, not from the current end, because this code runs
@@ -110,7 +120,11 @@ export const admitPedestrians = (
   const grants = findUsableGroups(input, stage).flatMap((group): Grant[] => {
     const green = greenKindOf(stage, group);
     const earliestMs = Math.max(input.view.nowMs + COMMIT_ALLOWANCE_MS, last.fromMs);
-    const clearTimeMs = Math.max(earliestMs, computeConflictClearMs(input, green), computeNextGreenStartMs(input, green));
+    const clearTimeMs = Math.max(
+      earliestMs,
+      computeConflictClearMs(input, green),
+      computeNextGreenStartMs(input, green),
+    );
     const fromMs = chooseUniqueStartMs(input, [{ group }], clearTimeMs);
     const untilMs = last.greenUntilMs + tailMs(group);
     const minDurationMs = ((group.redAmberS ?? 0) + group.minGreenS) * 1000 + LATE_MS;

@@ -15,7 +15,11 @@ import type { Group, Intersection, Stage } from '../../protocol/district/distric
 import { greenGroupsOf, nodesOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { clearanceMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
-import { computeClearTimeMs, createOverlapCheck, isEmptyInterval } from '../replicated-state/right-of-way.ts';
+import {
+  computeClearTimeMs,
+  createOverlapCheck,
+  isEmptyInterval,
+} from '../replicated-state/right-of-way.ts';
 
 export type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 
@@ -105,7 +109,9 @@ export const findExtendableInterval = (
       group === green.group && term === timescale.term && !released && !byOrder,
   );
   const isStillGreen =
-    own && own.permissive === green.permissive && own.untilMs - tailMs(group) > nowMs + MIN_LEAD_TIME_MS;
+    own &&
+    own.permissive === green.permissive &&
+    own.untilMs - tailMs(group) > nowMs + MIN_LEAD_TIME_MS;
   return isStillGreen && own.untilMs >= (right?.last.greenUntilMs ?? 0) ? own : undefined;
 };
 
@@ -133,15 +139,23 @@ export const computeConflictClearMs = (input: GrantInput, green: GreenKind): num
   const others = (right?.intervals ?? []).filter(
     (interval) => !isEmptyInterval(interval) && !mayOverlap(green, interval),
   );
-  return Math.max(view.nowMs, ...others.map((interval) => computeClearTimeMs(view.state, interval)));
+  return Math.max(
+    view.nowMs,
+    ...others.map((interval) => computeClearTimeMs(view.state, interval)),
+  );
 };
 
 /**
  * Returns the earliest time at which a signal group can start a new green. A gap is required,
  * because adjacent rights are merged into one green.
  */
-export const computeNextGreenStartMs = ({ view, right, timescale }: GrantInput, { group }: GreenKind): number => {
-  const own = (right?.intervals ?? []).filter((one) => one.group === group && !isEmptyInterval(one));
+export const computeNextGreenStartMs = (
+  { view, right, timescale }: GrantInput,
+  { group }: GreenKind,
+): number => {
+  const own = (right?.intervals ?? []).filter(
+    (one) => one.group === group && !isEmptyInterval(one),
+  );
   // Times on different timescales cannot be compared directly.
   const isOnNewestTimescale = ({ term }: Interval) => term === timescale.term;
   const greenEndMs = (one: Interval) =>
@@ -155,7 +169,10 @@ export type GreenKind = Pick<Grant, 'group' | 'permissive'>;
  * Returns a stage that gives signal group `group` a protected green. If the intersection defines no
  * such stage, creates one for that group alone.
  */
-export const findProtectedStage = ({ stages, groups }: Intersection, group: string): Stage | undefined =>
+export const findProtectedStage = (
+  { stages, groups }: Intersection,
+  group: string,
+): Stage | undefined =>
   stages.find(({ green }) => green.includes(group)) ??
   (groups.some(({ id }) => id === group) ? { id: group, green: [group] } : undefined);
 
@@ -216,7 +233,15 @@ export const grantStage = (
       call === undefined
         ? findExtendableInterval(input, green, group)
         : findLitInterval(input, green, group);
-    return { group, light: green, own, clearMs: Math.max(computeConflictClearMs(input, green), computeNextGreenStartMs(input, green)) };
+    return {
+      group,
+      light: green,
+      own,
+      clearMs: Math.max(
+        computeConflictClearMs(input, green),
+        computeNextGreenStartMs(input, green),
+      ),
+    };
   });
   const starting = lights.filter(({ own }) => !own);
   const earliestMs = Math.max(

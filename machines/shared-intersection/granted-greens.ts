@@ -15,11 +15,11 @@ import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { boundAt, type Estimate } from '../consensus/clock-estimate.ts';
-import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
 import type { TimedCall } from '../intersection-model/active-calls.ts';
-import { maxDriftMs, createOverlapCheck, rightOf } from '../replicated-state/right-of-way.ts';
-import { MIN_LEAD_TIME_MS, LATE_MS, tailMs } from './grant.ts';
-import { type LitSpan, buildGroupTimeline } from './lamp-timeline.ts';
+import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
+import { createOverlapCheck, maxDriftMs, rightOf } from '../replicated-state/right-of-way.ts';
+import { LATE_MS, MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
+import { buildGroupTimeline, type LitSpan } from './lamp-timeline.ts';
 
 /** A lamp sequence is resent if any of its times has shifted by more than this tolerance. */
 export const RESEND_TOLERANCE_MS = 20;
@@ -53,7 +53,10 @@ export interface HolderView {
 }
 
 /** Returns the signal groups that this node controls. */
-export const ownGroupsOf = ({ id, intersection }: Pick<HolderView, 'id' | 'intersection'>): Group[] =>
+export const ownGroupsOf = ({
+  id,
+  intersection,
+}: Pick<HolderView, 'id' | 'intersection'>): Group[] =>
   intersection.groups.filter((group) => intersection.nodes?.[group.id] === id);
 
 /**
@@ -98,7 +101,9 @@ export const filterUncommittedReleases = (
 ): readonly Release[] => {
   if (pendingReleases.length === 0) return pendingReleases;
   const intervals = rightOf(state, intersection)?.intervals ?? [];
-  return pendingReleases.filter((release) => intervals.some((one) => !one.released && matchesInterval(release, one)));
+  return pendingReleases.filter((release) =>
+    intervals.some((one) => !one.released && matchesInterval(release, one)),
+  );
 };
 
 const effectiveEndMs = ({ pendingReleases }: HolderView, interval: Interval): number =>
@@ -159,7 +164,8 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
   // Truncate the right instead of discarding it, so that an extension cannot make its earlier part
   // unusable.
   let usableUntilMs = untilMs;
-  while (usableUntilMs > fromMs && !isWithinBound(usableUntilMs)) usableUntilMs -= TRUNCATION_STEP_MS;
+  while (usableUntilMs > fromMs && !isWithinBound(usableUntilMs))
+    usableUntilMs -= TRUNCATION_STEP_MS;
   return usableUntilMs > fromMs ? { permissive, fromMs, untilMs: usableUntilMs } : null;
 };
 
@@ -231,7 +237,12 @@ export const buildGrantedSequence = (
     const own = intervals.filter((interval) => interval.group === group.id && !interval.byOrder);
     const spans = mergeSpans(own.flatMap((interval) => toLocalSpan(view, interval) ?? []));
     const upcoming = spans.filter(({ untilMs }) => untilMs > nowMs);
-    const steps = buildGroupTimeline({ group, spans: upcoming, previousSteps: accepted?.[group.id], nowMs });
+    const steps = buildGroupTimeline({
+      group,
+      spans: upcoming,
+      previousSteps: accepted?.[group.id],
+      nowMs,
+    });
     const endMs = Math.max(lastMs, steps.at(-1)?.untilMs ?? 0) + TAIL_RED_MS;
     timelines[group.id] = [...steps, { lamp: 'red', untilMs: endMs }];
   }

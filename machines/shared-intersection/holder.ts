@@ -37,20 +37,20 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Estimate, withEstimate } from '../consensus/clock-estimate.ts';
 import { firstActiveCall, nextBoundaryMs } from '../intersection-model/active-calls.ts';
-import { initialState, applyEventToState } from '../replicated-state/apply-command.ts';
+import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
 import { isReadyToFlash } from '../replicated-state/flash-intervals.ts';
 import { computeSettlingTimeMs } from '../replicated-state/right-of-way.ts';
+import { computeFlashOverride, isSameFlash } from './flash-override.ts';
 import {
   buildGrantedSequence,
+  computeActualReleases,
+  computeLitUntilMs,
+  computePreemptionReleases,
+  filterUncommittedReleases,
   type HolderView,
   isSameSequence,
-  computeLitUntilMs,
   type Release,
-  computePreemptionReleases,
-  computeActualReleases,
-  filterUncommittedReleases,
 } from './granted-greens.ts';
-import { isSameFlash, computeFlashOverride } from './flash-override.ts';
 import { listPreemptionCalls, type ReceivedTimes, updateReceivedTimes } from './preemptions.ts';
 
 export interface HolderInput {
@@ -156,12 +156,20 @@ export const holderMachine = setup({
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = applyEventToState(context.state, event);
       if (state === context.state) return;
-      const pendingReleases = filterUncommittedReleases(context.pendingReleases, state, context.intersection?.id ?? '');
+      const pendingReleases = filterUncommittedReleases(
+        context.pendingReleases,
+        state,
+        context.intersection?.id ?? '',
+      );
       const command = event.type === 'replica.committed' ? { command: event.command } : {};
-      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, { now: event.at, ...command });
+      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, {
+        now: event.at,
+        ...command,
+      });
       enqueue.assign({ state, pendingReleases, preemptionsReceivedAt });
       const by = registeredIncarnationOf(state, context.id);
-      if (by <= context.incarnation || by === registeredIncarnationOf(context.state, context.id)) return;
+      if (by <= context.incarnation || by === registeredIncarnationOf(context.state, context.id))
+        return;
       enqueue.emit({ type: 'holder.outlived', by });
     }),
     recordClockEstimate: assign(({ context, event }) => {
@@ -182,7 +190,11 @@ export const holderMachine = setup({
       const calls = listPreemptionCalls(context.state, context.preemptionsReceivedAt, query);
       const activeCall = firstActiveCall(calls, event.at);
       const releases = activeCall ? computePreemptionReleases(view, activeCall, event.at) : [];
-      if (releases.length > 0) enqueue.assign({ pendingReleases: [...context.pendingReleases, ...releases], sentTimelines: null });
+      if (releases.length > 0)
+        enqueue.assign({
+          pendingReleases: [...context.pendingReleases, ...releases],
+          sentTimelines: null,
+        });
       const atMs = nextBoundaryMs(calls, event.at);
       if (atMs !== undefined) enqueue.emit({ type: 'clock.wake', id: PREEMPTION_TIMER, atMs });
     }),
@@ -256,7 +268,9 @@ export const holderMachine = setup({
     clearSentSequence: assign({ sentTimelines: null, flash: null }),
     recordAcceptedSequence: assign(({ context, event }) => {
       assertEvent(event, 'lamps.accepted');
-      return event.ticket === context.ticket && context.sentTimelines ? { acceptedTimelines: context.sentTimelines } : {};
+      return event.ticket === context.ticket && context.sentTimelines
+        ? { acceptedTimelines: context.sentTimelines }
+        : {};
     }),
     /**
      * Assumes that the lamp driver follows the last sequence sent, and forces the next sequence to
@@ -270,7 +284,9 @@ export const holderMachine = setup({
     startSettlingTimer: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
       id: SETTLING_TIMER,
-      atMs: event.at + Math.max(computeSettlingTimeMs(context.timing), computeSettlingTimeMs(context.filed)),
+      atMs:
+        event.at +
+        Math.max(computeSettlingTimeMs(context.timing), computeSettlingTimeMs(context.filed)),
     })),
     startRetryTimer: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
@@ -399,10 +415,15 @@ export const holderMachine = setup({
                 'timekeeper.synced': { actions: 'sendLampSequence' },
                 'timekeeper.voided': { actions: 'sendLampSequence' },
                 'lamps.ready': { actions: 'sendLampSequence' },
-                'lamps.accepted': { actions: ['recordAcceptedSequence', 'requestReleases', 'reportReady'] },
+                'lamps.accepted': {
+                  actions: ['recordAcceptedSequence', 'requestReleases', 'reportReady'],
+                },
                 'clock.due': [
                   { guard: 'isRetryTimer', actions: ['clearSentSequence', 'sendLampSequence'] },
-                  { guard: 'isPreemptionTimer', actions: ['releaseForPreemption', 'sendLampSequence'] },
+                  {
+                    guard: 'isPreemptionTimer',
+                    actions: ['releaseForPreemption', 'sendLampSequence'],
+                  },
                 ],
               },
             },

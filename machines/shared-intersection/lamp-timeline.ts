@@ -59,7 +59,10 @@ const continueFrom = ({ group, spans, previousSteps = [], nowMs }: TimelineInput
   const [first] = spans;
   const isStillGreen = first && first.untilMs - tailMs(group) > nowMs;
   if (isStillGreen && first.fromMs <= nowMs + START_TOLERANCE_MS) {
-    const continued = { ...first, fromMs: Math.min(first.fromMs, previousSteps[index - 1]?.untilMs ?? nowMs) };
+    const continued = {
+      ...first,
+      fromMs: Math.min(first.fromMs, previousSteps[index - 1]?.untilMs ?? nowMs),
+    };
     return { ending: [], spans: [continued, ...spans.slice(1)], earliestStartMs: 0 };
   }
   const ending = buildEarliestEnding(group, previousSteps.slice(Math.max(0, index - 1)), nowMs);
@@ -70,8 +73,14 @@ const continueFrom = ({ group, spans, previousSteps = [], nowMs }: TimelineInput
  * Returns the steps that end a green as early as possible. The green is either active or already
  * announced by red-amber.
  */
-const buildEarliestEnding = ({ minGreenS, amberS }: Group, previousSteps: readonly Step[], nowMs: number): Step[] => {
-  const index = previousSteps.findIndex(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
+const buildEarliestEnding = (
+  { minGreenS, amberS }: Group,
+  previousSteps: readonly Step[],
+  nowMs: number,
+): Step[] => {
+  const index = previousSteps.findIndex(
+    ({ lamp }) => lamp === 'green' || lamp === 'greenPermissive',
+  );
   const green = previousSteps[index];
   if (!green) return [];
   const before = previousSteps.slice(0, index).filter(({ untilMs }) => untilMs > nowMs);

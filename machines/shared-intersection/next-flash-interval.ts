@@ -7,7 +7,11 @@
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import { computeGreensClearTimeMs, isReadyToFlash, findOpenFlashInterval } from '../replicated-state/flash-intervals.ts';
+import {
+  computeGreensClearTimeMs,
+  findOpenFlashInterval,
+  isReadyToFlash,
+} from '../replicated-state/flash-intervals.ts';
 import { newestTimescaleOf } from '../replicated-state/right-of-way.ts';
 import { COMMIT_ALLOWANCE_MS, minLookaheadMs, type ScheduleView, tailMs } from './grant.ts';
 
@@ -36,8 +40,12 @@ export const computeNextFlashInterval = (
   const clearMs = computeGreensClearTimeMs(state, intersection.id);
   const isExtended = openInterval !== undefined && openInterval.fromMs >= clearMs;
   const fromMs = isExtended ? openInterval.fromMs : Math.max(nowMs + COMMIT_ALLOWANCE_MS, clearMs);
-  const untilMs = Math.min(Math.max(minEndMs, fromMs + maxTailMs) + GRANT_INCREMENT_MS, sinceMs + timescale.horizonMs);
-  if (untilMs <= Math.max(fromMs + maxTailMs, isExtended ? openInterval.untilMs : 0)) return undefined;
+  const untilMs = Math.min(
+    Math.max(minEndMs, fromMs + maxTailMs) + GRANT_INCREMENT_MS,
+    sinceMs + timescale.horizonMs,
+  );
+  if (untilMs <= Math.max(fromMs + maxTailMs, isExtended ? openInterval.untilMs : 0))
+    return undefined;
   return {
     kind: 'right.rest',
     intersection: intersection.id,

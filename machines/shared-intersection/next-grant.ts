@@ -22,34 +22,39 @@ import type { RightOfWay } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { clearanceMs, TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
-import { computeClearTimeMs, createOverlapCheck, newestTimescaleOf, rightOf } from '../replicated-state/right-of-way.ts';
+import {
+  computeClearTimeMs,
+  createOverlapCheck,
+  newestTimescaleOf,
+  rightOf,
+} from '../replicated-state/right-of-way.ts';
 import { type ControllerState, findPlan } from '../signal-control/splits.ts';
 import { greenEndMs, stageOrderOf, withoutUncalled } from '../signal-control/stage-choice.ts';
 import {
-  MIN_LEAD_TIME_MS,
   COMMIT_ALLOWANCE_MS,
   computeConflictClearMs,
   computeGreenEndMs,
-  findExtendableInterval,
-  type GrantInput,
-  type GrantCommand,
   createGrantCommand,
-  grantStage,
-  isRelatedTimescale,
+  findExtendableInterval,
+  findProtectedStage,
+  findUsableGroups,
+  type GrantCommand,
+  type GrantInput,
   type GreenKind,
+  grantStage,
   greenKindOf,
+  isRelatedTimescale,
+  MIN_LEAD_TIME_MS,
   minLookaheadMs,
   type ScheduleView,
-  findProtectedStage,
   tailMs,
-  findUsableGroups,
 } from './grant.ts';
 import {
-  admitPedestrians,
   adjustEndForPriority,
   adjustLastStageForPriority,
-  type TransitCall,
+  admitPedestrians,
   findUnservedCalls,
+  type TransitCall,
 } from './grant-priority.ts';
 
 /** A green can be extended only until this long before its end. */
@@ -93,7 +98,8 @@ export const computeNextGrant = (
   const limitMs = computeLatestEndMs(view, intersection);
   const input: GrantInput = { view, intersection, timescale, right, limitMs };
   const preemptionGrant = preemption && grantPreemption(input, preemption);
-  if (preemptionGrant !== 'unserved' && preemptionGrant !== undefined) return preemptionGrant ?? undefined;
+  if (preemptionGrant !== 'unserved' && preemptionGrant !== undefined)
+    return preemptionGrant ?? undefined;
   const demand: StageDemand = {
     controller: buildControllerState(input, findUnservedCalls(input, walks)),
     transit,
@@ -116,20 +122,30 @@ export const computeNextGrant = (
  * Returns the latest time at which a right may end: one horizon after a majority of the
  * intersection's nodes was last known to be in this cluster.
  */
-const computeLatestEndMs = ({ state, present }: ScheduleView, intersection: Intersection): number => {
+const computeLatestEndMs = (
+  { state, present }: ScheduleView,
+  intersection: Intersection,
+): number => {
   const presenceTimes = nodesOf(intersection).map((node) => {
     const isRegistered = state.entered?.some((entered) => entered.node === node);
     return isRegistered ? (present[node] ?? Number.NEGATIVE_INFINITY) : Number.NEGATIVE_INFINITY;
   });
-  const majorityPresenceMs = presenceTimes.sort((a, b) => b - a)[Math.floor(presenceTimes.length / 2)];
-  return (majorityPresenceMs ?? Number.NEGATIVE_INFINITY) + (newestTimescaleOf(state)?.horizonMs ?? 0);
+  const majorityPresenceMs = presenceTimes.sort((a, b) => b - a)[
+    Math.floor(presenceTimes.length / 2)
+  ];
+  return (
+    (majorityPresenceMs ?? Number.NEGATIVE_INFINITY) + (newestTimescaleOf(state)?.horizonMs ?? 0)
+  );
 };
 
 /**
  * True if the last granted stage has not ended and at least one of its rights has not been
  * released.
  */
-const isStageRunning = ({ view, timescale }: GrantInput, { last, intervals }: RightOfWay): boolean =>
+const isStageRunning = (
+  { view, timescale }: GrantInput,
+  { last, intervals }: RightOfWay,
+): boolean =>
   isRelatedTimescale(timescale, last.term) &&
   last.greenUntilMs > view.nowMs + EXTENSION_DEADLINE_MS &&
   intervals.some(({ released, untilMs }) => !released && untilMs >= last.greenUntilMs);
@@ -139,13 +155,17 @@ const isStageRunning = ({ view, timescale }: GrantInput, { last, intervals }: Ri
  * releases are outstanding or enough is already granted. Unresponsive nodes keep their rights, and
  * the grant starts after those rights end.
  */
-const grantPreemption = (input: GrantInput, preemption: PreemptionRequest): GrantCommand | null | 'unserved' => {
+const grantPreemption = (
+  input: GrantInput,
+  preemption: PreemptionRequest,
+): GrantCommand | null | 'unserved' => {
   const { view, intersection, right } = input;
   const stage =
     intersection.stages.find(({ id }) => id === preemption.stage) ??
     findProtectedStage(intersection, preemption.group);
   const groups = stage ? findUsableGroups(input, stage) : [];
-  const isServed = preemption.stage !== undefined || groups.some(({ id }) => id === preemption.group);
+  const isServed =
+    preemption.stage !== undefined || groups.some(({ id }) => id === preemption.group);
   if (!stage || groups.length === 0 || !isServed) return 'unserved';
   if (right && right.last.call === preemption.id && isStageRunning(input, right)) {
     const { last } = right;
@@ -158,7 +178,14 @@ const grantPreemption = (input: GrantInput, preemption: PreemptionRequest): Gran
   const fromMs = view.nowMs;
   const endMs = (startMs: number) => startMs + PREEMPTION_HOLD_MS;
   return (
-    grantStage(input, { stage, endMs, groups, fromMs, soonMs: MIN_LEAD_TIME_MS, call: preemption.id }) ?? null
+    grantStage(input, {
+      stage,
+      endMs,
+      groups,
+      fromMs,
+      soonMs: MIN_LEAD_TIME_MS,
+      call: preemption.id,
+    }) ?? null
   );
 };
 
@@ -172,7 +199,8 @@ interface ContinuingGroup {
 const findContinuingGroups = (input: GrantInput, last: RightOfWay['last']): ContinuingGroup[] => {
   const { stages } = input.intersection;
   const stage =
-    stages.find(({ id }) => id === last.stage) ?? findProtectedStage(input.intersection, last.stage);
+    stages.find(({ id }) => id === last.stage) ??
+    findProtectedStage(input.intersection, last.stage);
   if (!stage) return [];
   return findUsableGroups(input, stage).flatMap((group) => {
     const light = greenKindOf(stage, group);
@@ -200,7 +228,10 @@ const extendGrant = (
   continuing: readonly ContinuingGroup[],
 ): GrantCommand | undefined => {
   const groups = continuing.map(({ group }) => group);
-  const greenUntilMs = computeGreenEndMs(input, groups, { least: last.greenUntilMs, planned: last.plannedMs });
+  const greenUntilMs = computeGreenEndMs(input, groups, {
+    least: last.greenUntilMs,
+    planned: last.plannedMs,
+  });
   if (greenUntilMs <= last.greenUntilMs) return undefined;
   const { call } = last;
   const grants = continuing.map(({ group, light, fromMs }) => ({
@@ -213,7 +244,11 @@ const extendGrant = (
 };
 
 /** True if an available node can show green for signal group `group`. */
-export const canServeGroup = (view: ScheduleView, intersection: Intersection, group: string): boolean => {
+export const canServeGroup = (
+  view: ScheduleView,
+  intersection: Intersection,
+  group: string,
+): boolean => {
   const stage = findProtectedStage(intersection, group);
   return !!stage && findUsableGroups({ view, intersection }, stage).some(({ id }) => id === group);
 };
@@ -240,7 +275,10 @@ const isAwaitingRelease = (
  */
 const grantFirstStage = (input: GrantInput, demand: StageDemand): GrantCommand | undefined => {
   const { nowMs } = input.view;
-  return grantNextStage(input, nowMs + computeStartUpMs(input), demand) ?? grantNextStage(input, nowMs, demand);
+  return (
+    grantNextStage(input, nowMs + computeStartUpMs(input), demand) ??
+    grantNextStage(input, nowMs, demand)
+  );
 };
 
 /**
@@ -274,7 +312,9 @@ const buildControllerState = (
   // If every stage is served on call and there are no calls, run all stages in turn instead of
   // resting in all red.
   const hasServableStage = intersection.stages.some((stage) => withoutUncalled(controller, stage));
-  return hasServableStage ? controller : { ...controller, walks: intersection.groups.map(({ id }) => id) };
+  return hasServableStage
+    ? controller
+    : { ...controller, walks: intersection.groups.map(({ id }) => id) };
 };
 
 interface StageDemand {

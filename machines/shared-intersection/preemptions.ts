@@ -10,8 +10,16 @@
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lookUp } from '../collections/immutable-map.ts';
-import { sortByServiceOrder, type TimedCall, preemptionPeriod } from '../intersection-model/active-calls.ts';
-import { computeClearTimeMs, createOverlapCheck, rightOf } from '../replicated-state/right-of-way.ts';
+import {
+  preemptionPeriod,
+  sortByServiceOrder,
+  type TimedCall,
+} from '../intersection-model/active-calls.ts';
+import {
+  computeClearTimeMs,
+  createOverlapCheck,
+  rightOf,
+} from '../replicated-state/right-of-way.ts';
 
 /**
  * Maps each preemption id to the time at which this node received the preemption, on the node's own

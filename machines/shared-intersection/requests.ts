@@ -13,11 +13,11 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../collections/immutable-map.ts';
-import { firstActiveCall, findExpiredCalls } from '../intersection-model/active-calls.ts';
+import { findExpiredCalls, firstActiveCall } from '../intersection-model/active-calls.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import type { TransitCall } from './grant-priority.ts';
-import { type PreemptionRequest, canServeGroup } from './next-grant.ts';
+import { canServeGroup, type PreemptionRequest } from './next-grant.ts';
 import { listPreemptionCalls, type ReceivedTimes } from './preemptions.ts';
 
 /** Time allowed for nodes to release their greens for a preemption. */
@@ -71,8 +71,11 @@ export const updateCabinetReports = (
 };
 
 /** True if a node has recently reported that its lamps are unavailable. */
-export const hasUnavailableLamps = (context: RequestContext, node: string, nowMs: number): boolean =>
-  lookUp(filterRecentReports(context, nowMs), node)?.isDark === true;
+export const hasUnavailableLamps = (
+  context: RequestContext,
+  node: string,
+  nowMs: number,
+): boolean => lookUp(filterRecentReports(context, nowMs), node)?.isDark === true;
 
 /** Returns the signal groups with a pedestrian call at any cabinet of the intersection. */
 export const listPedestrianCalls = (
@@ -88,8 +91,11 @@ export const listPedestrianCalls = (
   return [...new Set(calls)].sort();
 };
 
-export const findTransitCall = ({ transits }: RequestContext, { id }: Intersection, nowMs: number) =>
-  transits.find(({ intersection, untilMs }) => intersection === id && nowMs < untilMs);
+export const findTransitCall = (
+  { transits }: RequestContext,
+  { id }: Intersection,
+  nowMs: number,
+) => transits.find(({ intersection, untilMs }) => intersection === id && nowMs < untilMs);
 
 /**
  * Updates the transit vehicles for a committed command. A priority call adds a vehicle. A vehicle
@@ -117,9 +123,16 @@ export const findPreemptionRequest = (
   { id }: Intersection,
   now: number,
 ): PreemptionRequest | undefined => {
-  const activeCall = firstActiveCall(listPreemptionCalls(state, preemptionsReceivedAt, { intersection: id, now }), now);
+  const activeCall = firstActiveCall(
+    listPreemptionCalls(state, preemptionsReceivedAt, { intersection: id, now }),
+    now,
+  );
   if (!activeCall) return undefined;
-  return { id: activeCall.id, group: activeCall.group, isReleaseOverdue: now - activeCall.fromMs > RELEASE_TIMEOUT_MS };
+  return {
+    id: activeCall.id,
+    group: activeCall.group,
+    isReleaseOverdue: now - activeCall.fromMs > RELEASE_TIMEOUT_MS,
+  };
 };
 
 /**
@@ -152,9 +165,13 @@ export const createClearCommands = (
   { state, preemptionsReceivedAt }: RequestContext,
   { intersection, view, preemption, nowMs }: ClearCallsInput,
 ): [string, Command][] => {
-  const calls = listPreemptionCalls(state, preemptionsReceivedAt, { intersection: intersection.id, now: nowMs });
+  const calls = listPreemptionCalls(state, preemptionsReceivedAt, {
+    intersection: intersection.id,
+    now: nowMs,
+  });
   const expired = findExpiredCalls(calls, nowMs).map(({ id }) => id);
-  const isUnservable = preemption?.isReleaseOverdue && !canServeGroup(view, intersection, preemption.group);
+  const isUnservable =
+    preemption?.isReleaseOverdue && !canServeGroup(view, intersection, preemption.group);
   return [...expired, ...(preemption && isUnservable ? [preemption.id] : [])].map((id) => [
     `call ${id}`,
     { kind: 'preempt.clear', id },

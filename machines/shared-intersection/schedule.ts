@@ -25,23 +25,27 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../collections/immutable-map.ts';
-import { initialState, intersectionsOf, applyEventToState } from '../replicated-state/apply-command.ts';
+import {
+  applyEventToState,
+  initialState,
+  intersectionsOf,
+} from '../replicated-state/apply-command.ts';
 import { findFlashOrder } from '../replicated-state/flash-intervals.ts';
 import { maxDriftMs, newestTimescaleOf } from '../replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
-import { computeNextGrant } from './next-grant.ts';
 import { computeNextFlashInterval } from './next-flash-interval.ts';
+import { computeNextGrant } from './next-grant.ts';
 import { type ReceivedTimes, updateReceivedTimes } from './preemptions.ts';
 import {
   type CabinetReports,
-  updateCabinetReports,
-  findPreemptionRequest,
   createClearCommands,
-  hasUnavailableLamps,
+  findPreemptionRequest,
   findStageOrderRequest,
+  findTransitCall,
+  hasUnavailableLamps,
   listPedestrianCalls,
   type TransitVehicle,
-  findTransitCall,
+  updateCabinetReports,
   updateTransitVehicles,
 } from './requests.ts';
 
@@ -81,7 +85,9 @@ export interface Context extends ScheduleInput {
    * The outstanding proposals, keyed by subject, each with its ticket and the time at which it was
    * sent.
    */
-  readonly pendingProposals: Readonly<Record<string, { readonly ticket: number; readonly atMs: number }>>;
+  readonly pendingProposals: Readonly<
+    Record<string, { readonly ticket: number; readonly atMs: number }>
+  >;
 }
 
 export type Events =
@@ -100,9 +106,14 @@ const PROPOSAL_TIMER = 'schedule:look';
  */
 const OPEN_TIMESCALE_KEY = 'the timescale';
 
-const sharedIntersectionsOf = (state: State): Intersection[] => intersectionsOf(state).filter(isShared);
+const sharedIntersectionsOf = (state: State): Intersection[] =>
+  intersectionsOf(state).filter(isShared);
 
-const createOpenTimescaleCommand = ({ timing, state }: Context, timescale: LeaderTimescale, nowMs: number): Command => {
+const createOpenTimescaleCommand = (
+  { timing, state }: Context,
+  timescale: LeaderTimescale,
+  nowMs: number,
+): Command => {
   const { term, offsetMs, startedAtMs, related } = timescale;
   const to = related.find((one) => state.timescales?.some((scale) => scale.term === one.term));
   const accumulatedDriftMs = maxDriftMs(nowMs - startedAtMs, timing.clockDriftPpmMax);
@@ -122,10 +133,13 @@ const collectProposals = (context: Context, nowMs: number): [string, Command][] 
   const { state, timescale, timing, id, peers, hasSettled } = context;
   const shared = sharedIntersectionsOf(state);
   if (!timescale || shared.length === 0) return [];
-  if (newestTimescaleOf(state)?.term !== timescale.term) return [[OPEN_TIMESCALE_KEY, createOpenTimescaleCommand(context, timescale, nowMs)]];
+  if (newestTimescaleOf(state)?.term !== timescale.term)
+    return [[OPEN_TIMESCALE_KEY, createOpenTimescaleCommand(context, timescale, nowMs)]];
   const clusterTimeMs = nowMs + timescale.offsetMs;
   const present = hasSettled ? { ...context.present, [id]: clusterTimeMs } : context.present;
-  const availableNodes = [...peers, id].filter((node) => !hasUnavailableLamps(context, node, nowMs));
+  const availableNodes = [...peers, id].filter(
+    (node) => !hasUnavailableLamps(context, node, nowMs),
+  );
   const view: ScheduleView = { state, timing, nowMs: clusterTimeMs, present, availableNodes };
   return shared.flatMap((intersection): [string, Command][] => {
     if (findFlashOrder(state, intersection.id)) {
@@ -142,8 +156,13 @@ const collectProposals = (context: Context, nowMs: number): [string, Command][] 
   });
 };
 
-const isPending = ({ pendingProposals, timing }: Context, subject: string, nowMs: number): boolean =>
-  nowMs - (lookUp(pendingProposals, subject)?.atMs ?? Number.NEGATIVE_INFINITY) < 2 * timing.retryMs;
+const isPending = (
+  { pendingProposals, timing }: Context,
+  subject: string,
+  nowMs: number,
+): boolean =>
+  nowMs - (lookUp(pendingProposals, subject)?.atMs ?? Number.NEGATIVE_INFINITY) <
+  2 * timing.retryMs;
 
 /**
  * Schedules the shared intersections while this node is the leader. Opens the timescale of the
@@ -183,7 +202,12 @@ export const scheduleMachine = setup({
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = applyEventToState(context.state, event);
       if (event.type === 'replica.restored') {
-        return { state, preemptionsReceivedAt: updateReceivedTimes(state, context.preemptionsReceivedAt, { now: event.at }) };
+        return {
+          state,
+          preemptionsReceivedAt: updateReceivedTimes(state, context.preemptionsReceivedAt, {
+            now: event.at,
+          }),
+        };
       }
       const { command } = event;
       const subject =
@@ -192,9 +216,18 @@ export const scheduleMachine = setup({
           : command.kind === 'right.grant' || command.kind === 'right.rest'
             ? command.intersection
             : null;
-      const pendingProposals = subject === null ? context.pendingProposals : withoutKey(context.pendingProposals, subject);
-      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, { now: event.at, command });
-      return { state, pendingProposals, preemptionsReceivedAt, transits: updateTransitVehicles(context, event) };
+      const pendingProposals =
+        subject === null ? context.pendingProposals : withoutKey(context.pendingProposals, subject);
+      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, {
+        now: event.at,
+        command,
+      });
+      return {
+        state,
+        pendingProposals,
+        preemptionsReceivedAt,
+        transits: updateTransitVehicles(context, event),
+      };
     }),
     updatePeers: assign(({ context, event }) => {
       assertEvent(event, ['membership.joined', 'membership.left']);
@@ -207,7 +240,11 @@ export const scheduleMachine = setup({
     startTimescale: assign(({ event }) => {
       assertEvent(event, 'timekeeper.kept');
       const { term, offsetMs, related, at: startedAtMs } = event;
-      return { timescale: { term, offsetMs, startedAtMs, related }, present: {}, pendingProposals: {} };
+      return {
+        timescale: { term, offsetMs, startedAtMs, related },
+        present: {},
+        pendingProposals: {},
+      };
     }),
     recordPresence: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.present');
@@ -223,7 +260,9 @@ export const scheduleMachine = setup({
     dropRejectedProposal: assign(({ context, event }) => {
       assertEvent(event, 'replica.answered');
       const { ticket } = event;
-      const remaining = Object.entries(context.pendingProposals).filter(([, proposal]) => proposal.ticket !== ticket);
+      const remaining = Object.entries(context.pendingProposals).filter(
+        ([, proposal]) => proposal.ticket !== ticket,
+      );
       return { pendingProposals: Object.fromEntries(remaining) };
     }),
     propose: enqueueActions(({ context, event, enqueue }) => {

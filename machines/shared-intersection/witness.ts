@@ -22,10 +22,10 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import {
   acknowledgementOf,
+  createSubscriber,
   type StatusMessage,
   type Subscriber,
   statusMessages,
-  createSubscriber,
   withSubscriber,
 } from '../signal-control/status-subscribers.ts';
 
@@ -75,13 +75,20 @@ const isOwnGroup = ({ id, intersection }: Context, group: string): boolean =>
   intersection?.nodes?.[group] === id;
 
 /** Updates the granted stages for a grant that starts or extends a stage. */
-const applyGrant = (context: Context, { term, last, grants }: GrantCommand): readonly GrantedStage[] => {
+const applyGrant = (
+  context: Context,
+  { term, last, grants }: GrantCommand,
+): readonly GrantedStage[] => {
   const { stage, plan, call, fromMs } = last;
   const own = grants.map(({ group }) => group).filter((group) => isOwnGroup(context, group));
   if (own.length === 0) return context.stages;
   const isSameStage = (granted: GrantedStage) => granted.term === term && granted.fromMs === fromMs;
   const existing = context.stages.find(isSameStage);
-  const status = { stage, ...(plan !== undefined && { plan }), ...(call !== undefined && { call }) };
+  const status = {
+    stage,
+    ...(plan !== undefined && { plan }),
+    ...(call !== undefined && { call }),
+  };
   const isReported = existing?.isReported === true && existing.status.call === call;
   const groups = [...new Set([...(existing?.groups ?? []), ...own])].sort();
   const granted: GrantedStage = { term, fromMs, groups, status, isReported };
@@ -100,15 +107,23 @@ const localStartOf = ({ offsets }: Context, { term, fromMs }: GrantedStage): num
 /** Returns the granted stage that this node's lamps are currently showing, if any. */
 const findLitStage = (context: Context, at: number): GrantedStage | undefined => {
   const started = context.stages
-    .map((granted) => ({ turn: granted, startMs: localStartOf(context, granted) ?? Number.POSITIVE_INFINITY }))
+    .map((granted) => ({
+      turn: granted,
+      startMs: localStartOf(context, granted) ?? Number.POSITIVE_INFINITY,
+    }))
     .filter(({ startMs }) => startMs <= at + EARLY_TOLERANCE_MS)
     .sort((a, b) => a.startMs - b.startMs);
   const last = started.at(-1)?.turn;
   return last?.groups.some((group) => isGreen(context.shown?.[group])) ? last : undefined;
 };
 
-const markReported = (stages: readonly GrantedStage[], reported: GrantedStage | undefined): readonly GrantedStage[] =>
-  stages.map((granted): GrantedStage => (granted === reported ? { ...granted, isReported: true } : granted));
+const markReported = (
+  stages: readonly GrantedStage[],
+  reported: GrantedStage | undefined,
+): readonly GrantedStage[] =>
+  stages.map(
+    (granted): GrantedStage => (granted === reported ? { ...granted, isReported: true } : granted),
+  );
 
 const createReports = (
   context: Context,
@@ -152,7 +167,8 @@ export const witnessMachine = setup({
     haveSubscriptionsExpired: ({ context, event }) => {
       assertEvent(event, 'clock.due');
       return (
-        event.id === SUBSCRIPTION_TIMER && context.subscribers.every(({ untilMs }) => untilMs <= event.at)
+        event.id === SUBSCRIPTION_TIMER &&
+        context.subscribers.every(({ untilMs }) => untilMs <= event.at)
       );
     },
   },
@@ -186,7 +202,8 @@ export const witnessMachine = setup({
       const status = lit?.status ?? {};
       // Send the report to existing subscribers before marking the stage as reported.
       if (lit && !lit.isReported) {
-        for (const report of createReports(context, at, { moment: 'lit', ...status })) enqueue.emit(report);
+        for (const report of createReports(context, at, { moment: 'lit', ...status }))
+          enqueue.emit(report);
       }
       enqueue.assign({ subscribers, stages: markReported(context.stages, lit) });
       for (const report of createReports({ ...context, subscribers: [subscriber] }, at, {

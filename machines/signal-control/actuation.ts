@@ -28,7 +28,8 @@ export const chooseActuatedStage = (view: TrafficView, greenMs: number): Stage |
   const { intersection, stage, expected } = view;
   const lit = new Set(greenGroupsOf(stage));
   const overdueGroup = expected.overdue.find((group) => !lit.has(group));
-  const urgent = overdueGroup === undefined ? null : findNextStageServing(view, new Set([overdueGroup]));
+  const urgent =
+    overdueGroup === undefined ? null : findNextStageServing(view, new Set([overdueGroup]));
   if (urgent) return urgent;
   const next = findNextCalledStage(view);
   if (!next) return null;
@@ -38,7 +39,10 @@ export const chooseActuatedStage = (view: TrafficView, greenMs: number): Stage |
 };
 
 /** True if a vehicle arrives within the passage time and extends the current green. */
-const hasExtendingVehicle = ({ stage, expected }: Pick<TrafficView, 'stage' | 'expected'>): boolean => {
+const hasExtendingVehicle = ({
+  stage,
+  expected,
+}: Pick<TrafficView, 'stage' | 'expected'>): boolean => {
   const lit = new Set(greenGroupsOf(stage));
   const blocked = new Set([...expected.stuck, ...expected.barred]);
   return expected.lanes.some(({ vehicles }) => {
@@ -52,7 +56,10 @@ const hasExtendingVehicle = ({ stage, expected }: Pick<TrafficView, 'stage' | 'e
  * Classifies the termination of the current green as gap out or max out. Returns undefined if
  * sensor control forces the green off.
  */
-export const classifyTermination = (view: TrafficView, greenMs: number): 'gapOut' | 'maxOut' | undefined => {
+export const classifyTermination = (
+  view: TrafficView,
+  greenMs: number,
+): 'gapOut' | 'maxOut' | undefined => {
   if (!hasExtendingVehicle(view)) return 'gapOut';
   return greenMs >= maxGreenMs(view.intersection, view.stage) ? 'maxOut' : undefined;
 };
@@ -75,5 +82,7 @@ const findNextStageServing = (
 ): Stage | null => {
   const index = stages.findIndex(({ id }) => id === stage.id);
   const order = [...stages.slice(index + 1), ...stages.slice(0, Math.max(0, index))];
-  return order.find((candidate) => greenGroupsOf(candidate).some((group) => calls.has(group))) ?? null;
+  return (
+    order.find((candidate) => greenGroupsOf(candidate).some((group) => calls.has(group))) ?? null
+  );
 };

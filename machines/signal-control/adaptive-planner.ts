@@ -19,12 +19,12 @@
 import type { Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
+  buildQueueSnapshot,
   buildStageTable,
   type QueueSnapshot,
   type StageTable,
   stageTableOf,
   type TrafficView,
-  buildQueueSnapshot,
 } from './planner-input.ts';
 import { Discharge } from './queue-discharge.ts';
 
@@ -99,7 +99,11 @@ export const planAhead = (input: TrafficView): PlannedGreen[] => {
  * Returns the first stage change of the best plan, or null if holding the current green for the
  * whole horizon is best.
  */
-const findBestPlan = (table: StageTable, snapshot: QueueSnapshot, currentIndex: number): Candidate | null => {
+const findBestPlan = (
+  table: StageTable,
+  snapshot: QueueSnapshot,
+  currentIndex: number,
+): Candidate | null => {
   let bestCost = Number.POSITIVE_INFINITY;
   let best: Candidate | null = null;
   for (const endS of CANDIDATE_ENDS_S) {
@@ -129,7 +133,10 @@ const applyForecasts = (view: TrafficView): TrafficView => {
 };
 
 /** Returns the stage table and the index of the current stage in it. */
-const indexStages = ({ intersection, stage }: TrafficView): { table: StageTable; currentIndex: number } => {
+const indexStages = ({
+  intersection,
+  stage,
+}: TrafficView): { table: StageTable; currentIndex: number } => {
   const table = stageTableOf(intersection);
   const currentIndex = table.stages.indexOf(stage);
   if (currentIndex >= 0) return { table, currentIndex };
@@ -154,7 +161,11 @@ const findOverdueStage = (
   );
 };
 
-const simulateCurrentGreen = (snapshot: QueueSnapshot, currentIndex: number, untilS: number): Discharge => {
+const simulateCurrentGreen = (
+  snapshot: QueueSnapshot,
+  currentIndex: number,
+  untilS: number,
+): Discharge => {
   const rollout = new Discharge(snapshot);
   rollout.simulateGreen(currentIndex, { fromS: 0, untilS, previousStage: -1, previousEndS: 0 });
   return rollout;
@@ -185,7 +196,12 @@ const simulatePlan = (
     const fromS = endS + (changeS[from]?.[stageIndex] ?? 0);
     const { untilS } = rollout.estimateDischarge(stageIndex, fromS);
     const end = Math.max(untilS, fromS + (minGreenS[stageIndex] ?? 0));
-    rollout.simulateGreen(stageIndex, { fromS, untilS: end, previousStage: from, previousEndS: endS });
+    rollout.simulateGreen(stageIndex, {
+      fromS,
+      untilS: end,
+      previousStage: from,
+      previousEndS: endS,
+    });
     visit?.(stageIndex, fromS, end);
     if (rollout.delay > costLimit) return rollout;
     from = stageIndex;

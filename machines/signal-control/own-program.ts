@@ -14,22 +14,22 @@
  */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Program, Stage, Timetable } from '../../protocol/district/district.ts';
-import { type GreenRun, computeGreenRuns } from '../../protocol/district/timetable.ts';
+import { computeGreenRuns, type GreenRun } from '../../protocol/district/timetable.ts';
 import {
+  buildSequence,
   changeMs,
   type Green,
   minGreenMs,
-  buildSequence,
 } from '../intersection-model/stage-sequence.ts';
 import {
   type GreenBounds,
   greenBounds,
-  TIMER_MARGIN_MS,
-  synchronisedLengthMs,
   mod,
   type OwnProgram,
   type Step,
   sumSlack,
+  synchronisedLengthMs,
+  TIMER_MARGIN_MS,
 } from './splits.ts';
 
 type Change = NonNullable<Green['change']>;
@@ -56,7 +56,9 @@ export const ownProgramOf = (intersection: Intersection): OwnProgram | null => {
   const cached = programCache.get(intersection);
   if (cached !== undefined) return cached;
   const [program] = intersection.programs ?? [];
-  const compiled = program?.timetable ? compileProgram(intersection, program, program.timetable) : null;
+  const compiled = program?.timetable
+    ? compileProgram(intersection, program, program.timetable)
+    : null;
   programCache.set(intersection, compiled);
   return compiled;
 };
@@ -114,7 +116,11 @@ const compileProgram = (
  * Divides a cycle into intervals of constant signal states, in time order. The last interval may
  * wrap into the next cycle.
  */
-const buildIntervals = ({ groups }: Intersection, runs: readonly GreenRun[], cycleMs: number): Interval[] => {
+const buildIntervals = (
+  { groups }: Intersection,
+  runs: readonly GreenRun[],
+  cycleMs: number,
+): Interval[] => {
   const clearMs = new Map(groups.map(({ id, redClearanceS }) => [id, redClearanceS * 1000]));
   const changes = runs.flatMap((run) => {
     const parts = run.parts.map(({ permissive, fromS }) => ({
@@ -150,7 +156,9 @@ const buildIntervals = ({ groups }: Intersection, runs: readonly GreenRun[], cyc
   });
   // If a signal group has several changes at the same time, a green takes precedence. Otherwise the
   // last change wins.
-  const lamps: Record<string, SignalState> = Object.fromEntries(groups.map(({ id }) => [id, 'red']));
+  const lamps: Record<string, SignalState> = Object.fromEntries(
+    groups.map(({ id }) => [id, 'red']),
+  );
   const instants = [...new Set(changes.map(({ atMs }) => atMs))].sort((a, b) => a - b);
   const applyChangesAt = (atMs: number) => {
     const simultaneous = changes.filter((change) => change.atMs === atMs);
@@ -175,7 +183,8 @@ const mergeIntervals = (spans: readonly Interval[]): Interval[] => {
   const found: Interval[] = [];
   for (const span of spans) {
     const last = found.at(-1);
-    if (last && hasSameLamps(last, span)) found[found.length - 1] = { ...last, untilMs: span.untilMs };
+    if (last && hasSameLamps(last, span))
+      found[found.length - 1] = { ...last, untilMs: span.untilMs };
     else found.push(span);
   }
   const [first, last] = [found[0], found.at(-1)];
@@ -197,7 +206,11 @@ const splitLongInterval = (span: Interval): Interval[] => {
  * Returns the configured stage with the same signal states, or an ad hoc stage named after the
  * program step.
  */
-const resolveStage = ({ stages }: Intersection, { steps }: Program, { lamps, fromMs }: Interval): Stage => {
+const resolveStage = (
+  { stages }: Intersection,
+  { steps }: Program,
+  { lamps, fromMs }: Interval,
+): Stage => {
   const lit = (state: SignalState) => Object.keys(lamps).filter((group) => lamps[group] === state);
   const [green, permissive] = [lit('green'), lit('greenPermissive')];
   const shown: Stage = { id: '', green, ...(permissive.length > 0 && { permissive }) };
@@ -319,11 +332,13 @@ export interface ProgramRun {
 export const nextProgramGreen = (run: ProgramRun): Green => {
   const { program, offsetMs, current } = run;
   const { steps } = program;
-  if (offsetMs !== null && (!current || current.isUnsynchronised)) return findEarliestSynchronisedGreen(run, offsetMs);
+  if (offsetMs !== null && (!current || current.isUnsynchronised))
+    return findEarliestSynchronisedGreen(run, offsetMs);
   const last = current ? findStepIndex(program, current) : -1;
   const index = (last + 1) % steps.length;
   const step = steps[index] as Step;
-  const followsProgram = current !== null && last >= 0 && isSameStage((steps[last] as Step).stage, current.stage);
+  const followsProgram =
+    current !== null && last >= 0 && isSameStage((steps[last] as Step).stage, current.stage);
   const syncFlag = offsetMs === null && ({ isUnsynchronised: true } as const);
   if (!followsProgram) {
     const fromMs = stepStartMs(run, step);
@@ -364,7 +379,10 @@ const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green
   const greens = program.steps.map((step, index): Green => {
     const fromMs = stepStartMs(run, step);
     const minMs = minGreenMs(intersection, step.stage) + TIMER_MARGIN_MS;
-    const remainingMs = mod(program.offsetMs + step.untilMs - offsetMs - fromMs - minMs, program.cycleMs);
+    const remainingMs = mod(
+      program.offsetMs + step.untilMs - offsetMs - fromMs - minMs,
+      program.cycleMs,
+    );
     return { stage: step.stage, fromMs, untilMs: fromMs + minMs + remainingMs, step: index };
   });
   return greens.reduce((best, green) => (green.untilMs < best.untilMs ? green : best));
@@ -400,14 +418,18 @@ export const stepBounds = (
   const { stage, fromMs, untilMs } = steps[index] as Step;
   const minMs = minGreenMs(intersection, stage) + TIMER_MARGIN_MS;
   const plannedMs = untilMs - fromMs;
-  const min = startsAllGreens ? minMs : Math.min(plannedMs, minMs) - (index === 0 ? FIRST_STEP_SLACK_MS : 0);
+  const min = startsAllGreens
+    ? minMs
+    : Math.min(plannedMs, minMs) - (index === 0 ? FIRST_STEP_SLACK_MS : 0);
   return greenBounds(intersection, stage, { min, planned: Math.max(plannedMs, min) });
 };
 
 /** Returns the total time by which the steps of one cycle can be shortened and lengthened. */
 export const programSlack = (intersection: Intersection, program: OwnProgram) =>
   sumSlack(
-    program.steps.map((_, index) => stepBounds(intersection, program, { index, startsAllGreens: false })),
+    program.steps.map((_, index) =>
+      stepBounds(intersection, program, { index, startsAllGreens: false }),
+    ),
   );
 
 /**

@@ -44,16 +44,20 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { isShared, greenGroupsOf } from '../../protocol/district/queries.ts';
+import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import {
+  findExpiredCalls,
+  isCallActive,
+  nextBoundaryMs,
+} from '../intersection-model/active-calls.ts';
+import {
   amberMs,
-  clearanceMs,
   buildExtendedSequence,
-  type Green,
   buildSequence,
+  clearanceMs,
+  type Green,
 } from '../intersection-model/stage-sequence.ts';
-import { isCallActive, nextBoundaryMs, findExpiredCalls } from '../intersection-model/active-calls.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import {
   checkForecast,
@@ -63,24 +67,24 @@ import {
 } from './forecast-check.ts';
 import { ownProgramOf } from './own-program.ts';
 import {
-  type Call,
-  type CallEvent,
-  applyCallEvent,
   activePreemption,
   activePriority,
+  applyCallEvent,
+  type Call,
+  type CallEvent,
 } from './preemption-calls.ts';
 import { adaptGreen, delayForClearance, sensorControlMode } from './sensor-control.ts';
 import {
   type ControllerState,
   findPlan,
   followsPlan,
-  TIMER_MARGIN_MS,
   planFromProgram,
   plannedMinGreenMs,
+  TIMER_MARGIN_MS,
 } from './splits.ts';
 import {
-  COMMAND_LEAD_MS,
   applyPriority,
+  COMMAND_LEAD_MS,
   decideNext,
   firstGreen,
   isServedBy,
@@ -88,10 +92,10 @@ import {
 } from './stage-choice.ts';
 import {
   acknowledgementOf,
+  createSubscriber,
   type StatusMessage,
   type Subscriber,
   statusMessages,
-  createSubscriber,
   withSubscriber,
 } from './status-subscribers.ts';
 
@@ -178,7 +182,8 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   };
   const isFixed = orders.some(({ order }) => order === 'fixed');
   const isUnplanned = isFixed && !findPlan(state);
-  const runsOwnProgram = intersection.control === 'fixed' || isInFallback(forecasts, at) || isUnplanned;
+  const runsOwnProgram =
+    intersection.control === 'fixed' || isInFallback(forecasts, at) || isUnplanned;
   const program = runsOwnProgram ? ownProgramOf(intersection) : null;
   return { ...state, program, ...(isFixed && { expected: null }) };
 };
@@ -220,7 +225,11 @@ const controlMode = (context: Context, at: number): string => {
  * Builds the status messages for all subscribers. Returns none for a shared intersection, whose
  * witnesses report its status.
  */
-const buildStatusMessages = (context: Context, at: number, status: Partial<StatusMessage>): Emitted[] => {
+const buildStatusMessages = (
+  context: Context,
+  at: number,
+  status: Partial<StatusMessage>,
+): Emitted[] => {
   const { intersection, subscribers } = context;
   // Return early without subscribers: computing the control mode would dominate the cost of every
   // commit.
@@ -333,7 +342,11 @@ export const phasesMachine = setup({
       enqueue.assign({ current: null, next: null });
       const flash = { lamps, untilMs: event.at + FLASH_VALIDITY_MS };
       enqueue.emit({ type: 'lamps.show', notAfterMs: flash.untilMs, timelines: {}, flash });
-      enqueue.emit({ type: 'clock.wake', id: 'phases:flash', atMs: event.at + FLASH_RENEWAL_INTERVAL_MS });
+      enqueue.emit({
+        type: 'clock.wake',
+        id: 'phases:flash',
+        atMs: event.at + FLASH_RENEWAL_INTERVAL_MS,
+      });
     }),
     /** Updates the list of calls and schedules the timer that selects the calls to serve. */
     updateCalls: enqueueActions(({ context, event, enqueue }) => {
@@ -380,7 +393,11 @@ export const phasesMachine = setup({
         ...(context.plan && { plan: context.plan.id }),
         ...(context.current && { stage: context.current.stage.id }),
       };
-      for (const message of buildStatusMessages({ ...context, subscribers: [subscriber] }, at, fields))
+      for (const message of buildStatusMessages(
+        { ...context, subscribers: [subscriber] },
+        at,
+        fields,
+      ))
         enqueue.emit(message);
     }),
     acknowledge: enqueueActions(({ context, event, enqueue }) => {
@@ -399,8 +416,12 @@ export const phasesMachine = setup({
       assertEvent(event, 'lamps.shown');
       const { current, next } = context;
       const shown = event.lamps;
-      const isLate = current !== null && next === null && event.at > current.fromMs + TIMER_MARGIN_MS;
-      const isNew = isLate && !isConfirmedLit(context, current) && isConfirmedLit({ ...context, shown }, current);
+      const isLate =
+        current !== null && next === null && event.at > current.fromMs + TIMER_MARGIN_MS;
+      const isNew =
+        isLate &&
+        !isConfirmedLit(context, current) &&
+        isConfirmedLit({ ...context, shown }, current);
       return isNew ? { shown, current: { ...current, fromMs: event.at } } : { shown };
     }),
     scheduleStart: emit(({ context, event }) => ({
@@ -446,13 +467,18 @@ export const phasesMachine = setup({
       const { intersection, timing, preemption: call } = context;
       const current = confirmedGreen(context, event.at);
       if (!intersection || !current || !call) return;
-      const minMs = isConfirmedLit(context, current) ? 0 : plannedMinGreenMs(intersection, current.stage);
+      const minMs = isConfirmedLit(context, current)
+        ? 0
+        : plannedMinGreenMs(intersection, current.stage);
       const holdMs = isCallActive(call, event.at) ? timing.sequenceLeadMs * HOLD_LEADS : 0;
       const extensionMs = Math.max(holdMs, minMs);
       const untilMs = Math.max(current.untilMs, event.at + extensionMs);
       const held = { ...current, untilMs, call: call.id };
       enqueue.assign({ current: held, next: null });
-      enqueue.emit({ type: 'lamps.show', ...buildExtendedSequence(intersection, held, current.untilMs) });
+      enqueue.emit({
+        type: 'lamps.show',
+        ...buildExtendedSequence(intersection, held, current.untilMs),
+      });
       const atMs = untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
@@ -534,7 +560,8 @@ export const phasesMachine = setup({
           );
       enqueue.assign({ current: adjusted, calls, ...callsToServe(calls, adjusted, event.at) });
       const status = { moment: 'lit' as const, ...greenFields({ ...current, call: call.id }) };
-      if (isServed) for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
+      if (isServed)
+        for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
       enqueue.emit({
         type: 'lamps.show',
         ...buildExtendedSequence(intersection, adjusted, current.untilMs),
@@ -591,7 +618,11 @@ export const phasesMachine = setup({
       const mode = controlMode({ ...context, current: next }, event.at);
       const ended = next.endedBy !== undefined && { endedBy: next.endedBy };
       enqueue.emit({ type: 'phases.changed', mode, greenS, ...fields, ...ended });
-      for (const message of buildStatusMessages(context, event.at, { moment: 'lit', ...fields, mode })) {
+      for (const message of buildStatusMessages(context, event.at, {
+        moment: 'lit',
+        ...fields,
+        mode,
+      })) {
         enqueue.emit(message);
       }
       const atMs = next.untilMs - timing.sequenceLeadMs;
@@ -730,7 +761,12 @@ export const phasesMachine = setup({
           ],
           on: {
             'arrivals.expected': [
-              { guard: 'isSensorControlled', target: 'sensing', reenter: true, actions: 'storeEstimate' },
+              {
+                guard: 'isSensorControlled',
+                target: 'sensing',
+                reenter: true,
+                actions: 'storeEstimate',
+              },
               { target: 'undecided', actions: 'storeEstimate' },
             ],
             'arrivals.lost': { target: 'undecided', actions: 'storeEstimate' },
@@ -752,7 +788,11 @@ export const phasesMachine = setup({
           always: { guard: 'needsPreemptionStage', target: 'decided' },
           on: {
             'clock.due': [
-              { guard: and(['isDecisionTimer', 'isPreemptionServed']), target: 'held', reenter: true },
+              {
+                guard: and(['isDecisionTimer', 'isPreemptionServed']),
+                target: 'held',
+                reenter: true,
+              },
               { guard: 'isDecisionTimer', target: 'decided' },
             ],
           },

@@ -5,7 +5,7 @@
  */
 
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
-import { greenGroupsOf, findGroupsLosingProtection } from '../../protocol/district/queries.ts';
+import { findGroupsLosingProtection, greenGroupsOf } from '../../protocol/district/queries.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { changeMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
@@ -62,7 +62,8 @@ const stageTableCache = new WeakMap<Intersection, StageTable>();
 export const stageTableOf = (intersection: Intersection): StageTable => {
   const { stages, adaptiveStages = [] } = intersection;
   const found =
-    stageTableCache.get(intersection) ?? buildStageTable(intersection, [...stages, ...adaptiveStages]);
+    stageTableCache.get(intersection) ??
+    buildStageTable(intersection, [...stages, ...adaptiveStages]);
   stageTableCache.set(intersection, found);
   return found;
 };
@@ -155,7 +156,11 @@ const excludeBlockedGroups = (
  * Returns the service levels of each stage, with one column per signal group followed by one column
  * per set of alternative groups.
  */
-const buildServiceLevels = (table: StageTable, expected: TrafficEstimate, sets: readonly number[][]) => {
+const buildServiceLevels = (
+  table: StageTable,
+  expected: TrafficEstimate,
+  sets: readonly number[][],
+) => {
   const rows = excludeBlockedGroups(table, expected);
   if (sets.length === 0) return rows;
   return rows.map((row) => {

@@ -12,7 +12,11 @@
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Command, Preemption } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { firstActiveCall, type TimedCall, preemptionPeriod } from '../intersection-model/active-calls.ts';
+import {
+  firstActiveCall,
+  preemptionPeriod,
+  type TimedCall,
+} from '../intersection-model/active-calls.ts';
 
 /** Maximum number of district and transit calls. Beyond this limit, the oldest call is dropped. */
 const CALLS_MAX = 64;
@@ -73,7 +77,10 @@ const applyInput = (
 ): readonly Call[] => {
   const id = `local:${group}`;
   const isActive = calls.some((call) => call.id === id && call.kind === 'local');
-  if (isActive === active || !isAtIntersection({ intersection: intersection.id, group }, intersection)) {
+  if (
+    isActive === active ||
+    !isAtIntersection({ intersection: intersection.id, group }, intersection)
+  ) {
     return calls;
   }
   if (!active) return without(calls, (call) => call.id === id && call.kind === 'local');
@@ -88,7 +95,11 @@ const applyInput = (
   return sortAndLimit([...calls, call]);
 };
 
-const applyCommand = (calls: readonly Call[], command: Command, scope: CallScope): readonly Call[] => {
+const applyCommand = (
+  calls: readonly Call[],
+  command: Command,
+  scope: CallScope,
+): readonly Call[] => {
   switch (command.kind) {
     case 'preempt.call': {
       if (!isAtIntersection(command, scope.intersection)) return calls;
@@ -139,7 +150,13 @@ const isDistrictCall =
 
 const createDistrictCall = (preemption: Preemption, at: number): Call => {
   const { id, group } = preemption;
-  return { id, kind: 'district', group, ...preemptionPeriod(preemption, at), adjustedGreenStartMs: null };
+  return {
+    id,
+    kind: 'district',
+    group,
+    ...preemptionPeriod(preemption, at),
+    adjustedGreenStartMs: null,
+  };
 };
 
 /**

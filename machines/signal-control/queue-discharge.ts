@@ -4,7 +4,7 @@
  * helper class for `adaptive-planner.ts`.
  */
 import { START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
-import { NOT_SERVED, PROTECTED, type QueueSnapshot, PERMISSIVE } from './planner-input.ts';
+import { NOT_SERVED, PERMISSIVE, PROTECTED, type QueueSnapshot } from './planner-input.ts';
 
 /** Discharge headway during a permissive green, in seconds. */
 const PERMISSIVE_HEADWAY_S = 2.5;
@@ -45,7 +45,10 @@ export class Discharge {
    * Simulates a green of `stage` that starts at `fromS`. Signal groups that continue from
    * `previousStage` are treated as green from `previousEndS`.
    */
-  simulateGreen(stage: number, span: { fromS: number; untilS: number; previousStage: number; previousEndS: number }): void {
+  simulateGreen(
+    stage: number,
+    span: { fromS: number; untilS: number; previousStage: number; previousEndS: number },
+  ): void {
     const { fromS, untilS, previousStage, previousEndS } = span;
     const { queues, serves, cuts } = this.#snapshot;
     const { etaS, weight, group, starts, headwayS } = queues;
@@ -61,7 +64,9 @@ export class Discharge {
         const served = row[group[k] as number] as number;
         if (served === NOT_SERVED) break;
         const previousLevel = previousRow?.[group[k] as number] ?? NOT_SERVED;
-        const staysGreen = previousLevel !== NOT_SERVED && !(isInterrupted && previousLevel === PROTECTED && served === PERMISSIVE);
+        const staysGreen =
+          previousLevel !== NOT_SERVED &&
+          !(isInterrupted && previousLevel === PROTECTED && served === PERMISSIVE);
         const sinceS = staysGreen ? previousEndS : fromS;
         const eta = etaS[k] as number;
         const gap = served === PERMISSIVE ? Math.max(headway, PERMISSIVE_HEADWAY_S) : headway;

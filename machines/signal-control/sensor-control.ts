@@ -26,7 +26,7 @@ import {
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
-import { type ControllerState, findPlan, TIMER_MARGIN_MS, plannedMinGreenMs } from './splits.ts';
+import { type ControllerState, findPlan, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import { COMMAND_LEAD_MS, redAmberMs, withoutUncalled } from './stage-choice.ts';
 
 /** Length of each green extension, in multiples of `sequenceLeadMs`. */
@@ -102,8 +102,12 @@ export const adaptGreen = (
     return { current: { ...unplanned, untilMs }, next: null, beforeMs: current.untilMs };
   }
   const fromMs = endMs + changeMs(intersection, current.stage, stage);
-  const untilMs = fromMs + Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
-  const termination = classifyTermination({ intersection, stage: current.stage, expected, walks }, at - current.fromMs);
+  const untilMs =
+    fromMs + Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
+  const termination = classifyTermination(
+    { intersection, stage: current.stage, expected, walks },
+    at - current.fromMs,
+  );
   return {
     current: { ...current, untilMs: endMs },
     next: { stage, fromMs, untilMs, ...(termination !== undefined && { endedBy: termination }) },
@@ -113,7 +117,11 @@ export const adaptGreen = (
 
 const chooseStage = (
   state: ControllerState,
-  { current, expected, walks }: { current: Green; expected: TrafficEstimate; walks: readonly string[] },
+  {
+    current,
+    expected,
+    walks,
+  }: { current: Green; expected: TrafficEstimate; walks: readonly string[] },
   at: number,
 ) => {
   const view = { intersection: state.intersection, stage: current.stage, expected, walks };
@@ -141,7 +149,8 @@ export const delayForClearance = (
   const redMs = redAmberMs(intersection, next.stage);
   const stepMs = stepS * 1000 + COMMAND_LEAD_MS;
   const dueMs =
-    current.untilMs + changeDurationMs(intersection, { from: current.stage, to: next.stage, ended });
+    current.untilMs +
+    changeDurationMs(intersection, { from: current.stage, to: next.stage, ended });
   const isSoon = next.fromMs - redMs < at + stepMs;
   const isInTime = at + DELAY_NOTICE_MS <= next.fromMs - redMs;
   const fromMs = at + stepMs + redMs;

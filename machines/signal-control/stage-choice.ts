@@ -10,21 +10,21 @@
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
-  RED_REVERT_MS,
   changeDurationMs,
   changeMs,
-  type Green,
   findContinuingGroups,
+  type Green,
   maxGreenMs,
+  RED_REVERT_MS,
 } from '../intersection-model/stage-sequence.ts';
 import { extendBeforeJump, nextProgramGreen, programSlack } from './own-program.ts';
-import { type Call, activePreemption, activePriority } from './preemption-calls.ts';
+import { activePreemption, activePriority, type Call } from './preemption-calls.ts';
 import {
   type ControllerState,
+  coordinatedGreenMs,
   cycleSlack,
   findPlan,
   followsPlan,
-  coordinatedGreenMs,
   plannedMinGreenMs,
   type Split,
   splitsOf,
@@ -71,7 +71,10 @@ export const decideNext = (
   const original = state.current as Green;
   if (call && !isServedBy(original.stage, call)) return preempt(state, call, at);
   const current = extendBeforeJump(original, state.offsetMs);
-  return { current, next: withPriority(state, nextGreenInSequence({ ...state, current }, null), at) };
+  return {
+    current,
+    next: withPriority(state, nextGreenInSequence({ ...state, current }, null), at),
+  };
 };
 
 /** True if the stage is the ordered stage or gives the called signal group a protected green. */
@@ -110,7 +113,10 @@ const preempt = (
     at + COMMAND_LEAD_MS,
   );
   const { minGreenDeficitMs = 0 } = original;
-  const current = { ...original, untilMs: Math.min(original.untilMs + minGreenDeficitMs, earliestMs) };
+  const current = {
+    ...original,
+    untilMs: Math.min(original.untilMs + minGreenDeficitMs, earliestMs),
+  };
   const [stage] = sortByChangeTime(state, findServingStages(intersection, call), current.stage);
   const fromMs = current.untilMs + changeMs(intersection, current.stage, stage as Stage);
   return { current, next: createCallGreen(state, { stage: stage as Stage, fromMs, call }) };
@@ -120,7 +126,11 @@ const preempt = (
  * Sorts the configured stages by the duration of the stage change, shortest first. The ad hoc stage
  * stays last.
  */
-const sortByChangeTime = ({ intersection }: ControllerState, stages: Stage[], from: Stage): Stage[] => {
+const sortByChangeTime = (
+  { intersection }: ControllerState,
+  stages: Stage[],
+  from: Stage,
+): Stage[] => {
   const configured = stages.slice(0, -1);
   const lengths = new Map(configured.map((stage) => [stage, changeMs(intersection, from, stage)]));
   configured.sort((a, b) => (lengths.get(a) ?? 0) - (lengths.get(b) ?? 0));
@@ -234,9 +244,12 @@ const withPriority = ({ calls, intersection }: ControllerState, next: Green, at:
  */
 const nextGreenInSequence = (state: ControllerState, fromMs: number | null): Green => {
   const { intersection, current, program, offsetMs } = state;
-  if (program) return nextProgramGreen({ intersection, program, offsetMs, current, fromMs: fromMs ?? 0 });
+  if (program)
+    return nextProgramGreen({ intersection, program, offsetMs, current, fromMs: fromMs ?? 0 });
   const splits = splitsOf(state);
-  const last = current ? splits.findIndex(({ stage }) => stage.id === cyclePositionOf(current)) : -1;
+  const last = current
+    ? splits.findIndex(({ stage }) => stage.id === cyclePositionOf(current))
+    : -1;
   const index = findNextSplitIndex(state, splits, fromMs === null ? last + 1 : Math.max(0, last));
   const { stage, splitMs, greenMs: programMs = DEFAULT_GREEN_MS } = splits[index] as Split;
   const lit = splitMs === null ? (withoutUncalled(state, stage) ?? stage) : stage;
@@ -255,7 +268,11 @@ const nextGreenInSequence = (state: ControllerState, fromMs: number | null): Gre
 /**
  * Returns the index of the next split to run. Without a plan, stages without a call are skipped.
  */
-const findNextSplitIndex = (state: ControllerState, splits: readonly Split[], from: number): number => {
+const findNextSplitIndex = (
+  state: ControllerState,
+  splits: readonly Split[],
+  from: number,
+): number => {
   for (let k = 0; k < splits.length; k += 1) {
     const { stage, splitMs } = splits[(from + k) % splits.length] as Split;
     if (splitMs !== null || withoutUncalled(state, stage)) return (from + k) % splits.length;
@@ -271,7 +288,9 @@ export const withoutUncalled = (
   { intersection, walks }: ControllerState,
   stage: Stage,
 ): Stage | null => {
-  const onCall = intersection.groups.filter(({ id, onCall: isOnCall }) => isOnCall && !walks.includes(id));
+  const onCall = intersection.groups.filter(
+    ({ id, onCall: isOnCall }) => isOnCall && !walks.includes(id),
+  );
   const uncalled = new Set(onCall.map(({ id }) => id));
   if (!greenGroupsOf(stage).some((id) => uncalled.has(id))) return stage;
   const green = stage.green.filter((id) => !uncalled.has(id));

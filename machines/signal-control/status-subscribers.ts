@@ -9,7 +9,13 @@
  * network traffic of a large cluster.
  */
 
-import type { Emitted, FactOf, InboundMessageOf, Message, Only } from '../../protocol/cluster/event.ts';
+import type {
+  Emitted,
+  FactOf,
+  InboundMessageOf,
+  Message,
+  Only,
+} from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
 /**
@@ -26,7 +32,11 @@ export interface Subscriber {
 export type StatusMessage = Only<Message, 'phases.tell'>;
 
 /** Creates a subscriber from a `phases.ask` request. */
-export const createSubscriber = ({ reply, forMs, at }: InboundMessageOf<'phases.ask'>): Subscriber => ({
+export const createSubscriber = ({
+  reply,
+  forMs,
+  at,
+}: InboundMessageOf<'phases.ask'>): Subscriber => ({
   ...reply,
   untilMs: at + forMs,
 });

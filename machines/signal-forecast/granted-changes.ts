@@ -6,8 +6,8 @@
 
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { Context as Holder } from '../shared-intersection/holder.ts';
-import { type NextGreen, nextGreens, extractGreenIntervals } from './green-intervals.ts';
 import type { Change, Changes } from './forecast-types.ts';
+import { extractGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';
 
 /**
  * Tolerance in milliseconds for treating two end times as the end of the same stage. It allows for
@@ -38,7 +38,10 @@ export const forecastGrantedChanges = (
     isCalled: call !== undefined,
   };
   return new Map(
-    [...nextGreens(extractGreenIntervals(shown), at)].map(([group, green]) => [group, forecastGroup(green, last)]),
+    [...nextGreens(extractGreenIntervals(shown), at)].map(([group, green]) => [
+      group,
+      forecastGroup(green, last),
+    ]),
   );
 };
 

@@ -6,7 +6,7 @@
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { type Green, buildSequence } from '../intersection-model/stage-sequence.ts';
+import { buildSequence, type Green } from '../intersection-model/stage-sequence.ts';
 
 /** A green and its successor. `current` is null if the next green starts from all-red. */
 export interface Transition {
@@ -37,7 +37,9 @@ export const computeGreenIntervals = (
   const intervals = new Map<string, GreenInterval[]>(intersection.groups.map(({ id }) => [id, []]));
   transitions.forEach(({ current, next }, k) => {
     const last = transitions[k + 1]?.current ?? next;
-    const window = { fromMs: k === 0 ? Number.NEGATIVE_INFINITY : (current?.untilMs ?? next.fromMs) };
+    const window = {
+      fromMs: k === 0 ? Number.NEGATIVE_INFINITY : (current?.untilMs ?? next.fromMs),
+    };
     const { timelines } = buildSequence(intersection, { current, next: last });
     for (const [group, steps] of Object.entries(timelines)) {
       const found = intervals.get(group);
@@ -62,7 +64,11 @@ export const extractGreenIntervals = (timelines: ShowLampsRequest['timelines']):
     }),
   );
 
-const addGreens = (greens: GreenInterval[], steps: ShowLampsRequest['timelines'][string], window: GreenInterval): void => {
+const addGreens = (
+  greens: GreenInterval[],
+  steps: ShowLampsRequest['timelines'][string],
+  window: GreenInterval,
+): void => {
   let beginMs = Number.NEGATIVE_INFINITY;
   for (const { lamp, untilMs: endMs } of steps) {
     const fromMs = Math.max(beginMs, window.fromMs);

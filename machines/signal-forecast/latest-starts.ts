@@ -17,7 +17,11 @@ import type { ForecastInput } from './forecast-types.ts';
 /** Latest start of green, keyed by signal group. A group without an entry has no upper bound. */
 export type LatestStarts = ReadonlyMap<string, number>;
 
-export const computeLatestStarts = (input: ForecastInput, at: number, table: StageTable): LatestStarts => {
+export const computeLatestStarts = (
+  input: ForecastInput,
+  at: number,
+  table: StageTable,
+): LatestStarts => {
   const { expected } = input;
   const stepMs = (expected?.stepS ?? 1) * 1000 + COMMAND_LEAD_MS;
   const changeMs = Math.max(...table.changeS.flat()) * 1000 + GREEN_DELAY_MS_MAX + stepMs;
@@ -44,7 +48,9 @@ const computeOverdueTimes = ({ intersection, waits = [] }: ForecastInput, at: nu
         waitAtRedS > 0 && stuckS === 0 ? MAX_WAIT_AT_RED_S - waitAtRedS : Number.POSITIVE_INFINITY,
         recall && redS > 0 ? MAX_RED_S - redS : Number.POSITIVE_INFINITY,
       );
-      return Number.isFinite(remainingS) ? [{ group, fromMs: at + Math.max(0, remainingS) * 1000 }] : [];
+      return Number.isFinite(remainingS)
+        ? [{ group, fromMs: at + Math.max(0, remainingS) * 1000 }]
+        : [];
     })
     .sort((a, b) => a.fromMs - b.fromMs);
 

@@ -6,12 +6,12 @@
  * rollouts.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
-import { type Call, activePreemption } from '../signal-control/preemption-calls.ts';
+import { activePreemption, type Call } from '../signal-control/preemption-calls.ts';
 import { GREEN_DELAY_MS_MAX } from '../signal-control/sensor-control.ts';
 import { splitsOf } from '../signal-control/splits.ts';
+import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';
 import { type Assumptions, rollOutPlan } from './planned-rollout.ts';
-import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 
 /** Assumed maximum change in the estimate of cluster time, in milliseconds. */
 const CLOCK_UNCERTAINTY_MS = 50;
@@ -53,7 +53,10 @@ export const forecastPlannedChanges = (
       delayMs: 0,
     } as const;
     return nextGreens(
-      computeGreenIntervals(intersection, rollOutPlan(shifted, { ...defaults, ...assumptions }, count)),
+      computeGreenIntervals(
+        intersection,
+        rollOutPlan(shifted, { ...defaults, ...assumptions }, count),
+      ),
       at,
     );
   };

@@ -6,15 +6,11 @@
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { stepBounds } from '../signal-control/own-program.ts';
-import {
-  type Call,
-  activePreemption,
-  activePriority,
-} from '../signal-control/preemption-calls.ts';
+import { activePreemption, activePriority, type Call } from '../signal-control/preemption-calls.ts';
 import { type GreenBounds, splitBounds, splitsOf } from '../signal-control/splits.ts';
 import { applyPriority, decideNext, isServedBy } from '../signal-control/stage-choice.ts';
-import type { Transition } from './green-intervals.ts';
 import type { ForecastInput } from './forecast-types.ts';
+import type { Transition } from './green-intervals.ts';
 
 /** Assumptions that a rollout makes about unknown future values. */
 export interface Assumptions {
@@ -47,7 +43,10 @@ export const rollOutPlan = (
 };
 
 /** Returns the preemption for which the current green is held, if any. */
-const findServedCall = ({ current, next, calls }: ForecastInput, { atMs }: Assumptions): Call | undefined => {
+const findServedCall = (
+  { current, next, calls }: ForecastInput,
+  { atMs }: Assumptions,
+): Call | undefined => {
   // If a next green exists, no preemption holds the current one: the preemption would have replaced
   // the next green while that was possible.
   if (!current || next) return undefined;
@@ -67,7 +66,10 @@ const nextTransition = (
   if (next) return { current, next: applyDelay(next, assumptions) };
   if (!current) return null;
   if (served) {
-    const held = { ...current, untilMs: Math.max(current.untilMs, assumptions.heldUntilMs(served)) };
+    const held = {
+      ...current,
+      untilMs: Math.max(current.untilMs, assumptions.heldUntilMs(served)),
+    };
     const after = { ...withoutCall(state, served), current: held };
     // Another preemption may be waiting for the current one to end.
     const callEndMs = Math.max(assumptions.atMs, assumptions.heldUntilMs(served));

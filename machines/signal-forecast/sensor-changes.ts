@@ -6,15 +6,23 @@
  */
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { RED_REVERT_MS, findContinuingGroups, minGreenMs } from '../intersection-model/stage-sequence.ts';
+import {
+  findContinuingGroups,
+  minGreenMs,
+  RED_REVERT_MS,
+} from '../intersection-model/stage-sequence.ts';
 import { buildStageTable, type StageTable, stageTableOf } from '../signal-control/planner-input.ts';
 import { activePreemption } from '../signal-control/preemption-calls.ts';
-import { GREEN_DELAY_MS_MAX, TIMER_SLACK_MS, sensorControlMode } from '../signal-control/sensor-control.ts';
+import {
+  GREEN_DELAY_MS_MAX,
+  sensorControlMode,
+  TIMER_SLACK_MS,
+} from '../signal-control/sensor-control.ts';
 import { COMMAND_LEAD_MS, isServedBy } from '../signal-control/stage-choice.ts';
+import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, nextGreens } from './green-intervals.ts';
 import { computeLatestStarts } from './latest-starts.ts';
 import { rollOutSensorControl } from './sensor-rollout.ts';
-import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 
 /**
  * Probability, in percent, that a change occurs within two seconds of the planner's prediction, by
@@ -37,7 +45,10 @@ const CONFIDENCES = {
   ],
 } as const;
 
-export const forecastSensorChanges = (input: ForecastInput, at: number): ((group: Group) => Changes) => {
+export const forecastSensorChanges = (
+  input: ForecastInput,
+  at: number,
+): ((group: Group) => Changes) => {
   const { intersection, current, next } = input;
   const last = next ?? current;
   if (!last) return () => ({ start: null, end: null });
@@ -46,7 +57,10 @@ export const forecastSensorChanges = (input: ForecastInput, at: number): ((group
   const endMs = earliestEndMs(input, at);
   const lit = new Set(greenGroupsOf(last.stage));
   const sent = nextGreens(
-    computeGreenIntervals(intersection, next ? [{ current, next }] : [{ current: null, next: last }]),
+    computeGreenIntervals(
+      intersection,
+      next ? [{ current, next }] : [{ current: null, next: last }],
+    ),
     at,
   );
   // Sensor control is suspended during a preemption.
@@ -74,10 +88,13 @@ export const forecastSensorChanges = (input: ForecastInput, at: number): ((group
           ...estimate('start', likely.get(id)?.fromMs),
         };
     if (sentGreen?.untilMs !== undefined) return { start, end: sentChange(sentGreen.untilMs, 0) };
-    const conflictingStartsMs = findConflictingGroups(table, id).flatMap((conflicting) => latest.get(conflicting) ?? []);
+    const conflictingStartsMs = findConflictingGroups(table, id).flatMap(
+      (conflicting) => latest.get(conflicting) ?? [],
+    );
     const end: Change = {
       earliestMs: lit.has(id) ? endMs : start.earliestMs + minGreenS * 1000,
-      latestMs: lit.has(id) && conflictingStartsMs.length > 0 ? Math.min(...conflictingStartsMs) : null,
+      latestMs:
+        lit.has(id) && conflictingStartsMs.length > 0 ? Math.min(...conflictingStartsMs) : null,
       ...estimate('end', likely.get(id)?.untilMs),
     };
     return { start, end };
@@ -96,7 +113,10 @@ const sentChange = (atMs: number, delayMs: number): Change => ({
 });
 
 /** Returns the earliest end time of the last green that was sent to the lamp driver. */
-const earliestEndMs = ({ intersection, current, next, calls }: ForecastInput, at: number): number => {
+const earliestEndMs = (
+  { intersection, current, next, calls }: ForecastInput,
+  at: number,
+): number => {
   const last = next ?? current;
   if (!last) return at;
   const call = activePreemption(calls, at);
@@ -142,7 +162,9 @@ const minTimeToGreenMs = (
     // A signal group that is green must first turn red, either in this stage change or in a later
     // one.
     const isContinuing = isServed && findContinuingGroups(intersection, { from, to }).has(id);
-    return isServed && !isContinuing ? changesS : changesS + (minGreenS[k] ?? 0) + (isContinuing ? revertS : 0);
+    return isServed && !isContinuing
+      ? changesS
+      : changesS + (minGreenS[k] ?? 0) + (isContinuing ? revertS : 0);
   });
   return Math.min(...candidatesS) * 1000;
 };

@@ -10,8 +10,8 @@
 import { changeMs, type Green } from '../intersection-model/stage-sequence.ts';
 import { planAhead } from '../signal-control/adaptive-planner.ts';
 import { COMMAND_LEAD_MS } from '../signal-control/stage-choice.ts';
-import type { Transition } from './green-intervals.ts';
 import type { ForecastInput } from './forecast-types.ts';
+import type { Transition } from './green-intervals.ts';
 
 /**
  * Returns the transitions of the planner's best plan. `earliestEndMs` is the earliest end time of

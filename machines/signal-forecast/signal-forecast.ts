@@ -10,9 +10,9 @@
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
 import { sensorControlMode } from '../signal-control/sensor-control.ts';
+import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { forecastPlannedChanges } from './planned-changes.ts';
 import { forecastSensorChanges } from './sensor-changes.ts';
-import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 
 /** Resolution of a forecast in milliseconds. Bounds are rounded outwards to a multiple of it. */
 const RESOLUTION_MS = 100;
@@ -26,7 +26,10 @@ const SCHEDULED_PREEMPTION_CONFIDENCE = 50;
 
 export const forecastSignals = (input: ForecastInput, at: number): GroupForecast[] => {
   const { intersection, shown, calls } = input;
-  const changesOf = (sensorControlMode(input) ? forecastSensorChanges : forecastPlannedChanges)(input, at);
+  const changesOf = (sensorControlMode(input) ? forecastSensorChanges : forecastPlannedChanges)(
+    input,
+    at,
+  );
   const scheduled = calls.filter(({ kind, fromMs }) => kind !== 'transit' && fromMs > at);
   const callMs = Math.min(...scheduled.map(({ fromMs }) => fromMs));
   return intersection.groups.map((group) => {

@@ -20,16 +20,26 @@
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { ALL, type Emitted, type FactOf, type InboundMessageOf } from '../../protocol/cluster/event.ts';
+import {
+  ALL,
+  type Emitted,
+  type FactOf,
+  type InboundMessageOf,
+} from '../../protocol/cluster/event.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import {
-  findForcedCalls,
-  type ForcedSensor,
-  selectForcedSensors,
   extractForcedSensors,
+  type ForcedSensor,
+  findForcedCalls,
+  selectForcedSensors,
   withForcedPedestrians,
 } from './forced-sensors.ts';
-import { type GreenUtilisation, greenUtilisationOf, initialGreenUtilisation, updateGreenUtilisation } from './green-utilisation.ts';
+import {
+  type GreenUtilisation,
+  greenUtilisationOf,
+  initialGreenUtilisation,
+  updateGreenUtilisation,
+} from './green-utilisation.ts';
 import { findNewPedestrianCalls, pedestrianLanes } from './pedestrian-demand.ts';
 import {
   advancePlatoons,
@@ -42,8 +52,8 @@ import { recallVehicles } from './recall.ts';
 import { diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
 import {
   applyFullStreets,
-  findBlockedGroups,
   type FullStreet,
+  findBlockedGroups,
   findFullStreets,
   findInternallyBlockedGroups,
 } from './spillback.ts';

@@ -84,7 +84,9 @@ export const findForcedCalls = (
     intersection.groups.some(({ id }) => of === crossingSensor(id));
   const called = forced.flatMap((order) => {
     if (!order.on || isCrossing(order)) return [];
-    const sensorGroups = findSelectedSensors(intersection, sensors, order).flatMap(({ groups }) => groups);
+    const sensorGroups = findSelectedSensors(intersection, sensors, order).flatMap(
+      ({ groups }) => groups,
+    );
     return sensorGroups.length > 0 ? sensorGroups : groupsFrom(intersection, order.of);
   });
   return [...new Set(called)];

@@ -39,7 +39,9 @@ const STEPS_MAX = 300;
  */
 const AT_LINE_S = 2;
 
-export const initialGreenUtilisation = ({ groups }: Pick<Intersection, 'groups'>): GreenUtilisation => ({
+export const initialGreenUtilisation = ({
+  groups,
+}: Pick<Intersection, 'groups'>): GreenUtilisation => ({
   steps: 0,
   uses: groups.flatMap(({ id: group, movements = [] }) =>
     [...new Set(movements.map(({ from }) => from))].map((lane) => ({ group, lane, used: 0 })),
@@ -72,7 +74,10 @@ export const greenUtilisationOf = ({ uses }: GreenUtilisation, group: string): n
   Math.max(0, ...uses.filter((use) => use.group === group).map(({ used }) => used));
 
 /** Returns the effective green per second for each signal group that is currently green. */
-const currentGreenWeights = ({ groups, stages }: Intersection, lamps: Lamps): Record<string, number> =>
+const currentGreenWeights = (
+  { groups, stages }: Intersection,
+  lamps: Lamps,
+): Record<string, number> =>
   Object.fromEntries(
     groups.flatMap(({ id }) => {
       const lamp = lookUp(lamps, id);

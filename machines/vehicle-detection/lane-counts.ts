@@ -4,18 +4,22 @@
  * each detection zone. Counts are converted into individual vehicles, so the planner receives the
  * same input from every sensor type. Pure helper functions for `traffic-estimate.ts`.
  */
-import type { LaneReading, LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type {
+  LaneReading,
+  LoopReading,
+  SensorFrame,
+} from '../../protocol/cabinet/sensor-readings.ts';
 import {
   type AreaCounts,
-  distribute,
   advanceVehicles,
+  createTrack,
+  distribute,
   finishStep,
+  type LaneContext,
   type LaneStep,
   type LaneTrack,
   NO_DEPARTURE_S,
-  createTrack,
   QUEUE_M,
-  type LaneContext,
   shareOf,
   type TrackedVehicle,
 } from './lane-track.ts';
@@ -97,15 +101,21 @@ const trackAreaLane = (
   sharedVehicles: readonly TrackedVehicle[],
 ): LaneTrack => {
   const { previous, stepS, speedOf, lane } = step;
-  const laneReadings = areas.filter(({ lanes }) => lanes.length === 1).sort((a, b) => a.nearM - b.nearM);
+  const laneReadings = areas
+    .filter(({ lanes }) => lanes.length === 1)
+    .sort((a, b) => a.nearM - b.nearM);
   const counts = countsOf(laneReadings);
   const isLong = laneReadings.length < 2 || (laneReadings[0]?.farM ?? 0) >= LONG_ZONE_M;
-  const count = isLong ? counts.all : Math.max(counts.all, ...previous.counts.map(({ all }) => all));
+  const count = isLong
+    ? counts.all
+    : Math.max(counts.all, ...previous.counts.map(({ all }) => all));
   const advanced = advanceVehicles(previous.cars, stepS);
   const decrease = isLong ? (previous.counts[0]?.near ?? 0) - counts.near : advanced.length - count;
   const observedDepartures = Math.min(advanced.length, Math.max(0, decrease));
   const departures =
-    previous.redS >= stepS ? 0 : Math.max(observedDepartures, hasUnseenDeparture(step, advanced, laneReadings) ? 1 : 0);
+    previous.redS >= stepS
+      ? 0
+      : Math.max(observedDepartures, hasUnseenDeparture(step, advanced, laneReadings) ? 1 : 0);
   // Any other missing vehicle has changed lanes or is between two detection zones, so the first
   // vehicle is kept.
   const cars = advanced.slice(departures, departures + count);
@@ -120,7 +130,8 @@ const trackAreaLane = (
     counts: [counts, ...previous.counts].slice(0, UNSEEN_STEPS),
     isStopped: isAtRest && first !== undefined && first.queue > 0,
     departures,
-    arrived: laneReadings.length < 2 ? added : Math.max(0, counts.far - (previous.counts[0]?.far ?? 0)),
+    arrived:
+      laneReadings.length < 2 ? added : Math.max(0, counts.far - (previous.counts[0]?.far ?? 0)),
   });
 };
 

@@ -159,7 +159,8 @@ export const advanceVehicles = (cars: readonly TrackedVehicle[], stepS: number):
 /** Computes the derived fields of a lane's state at the end of a step. */
 export const finishStep = (
   step: LaneStep,
-  observation: Pick<LaneTrack, 'cars' | 'isStopped' | 'arrived'> & Partial<LaneTrack> & { departures: number },
+  observation: Pick<LaneTrack, 'cars' | 'isStopped' | 'arrived'> &
+    Partial<LaneTrack> & { departures: number },
 ): LaneTrack => {
   const { lane, groups, previous, stepS, lamps } = step;
   const { departures, cars, ...rest } = observation;

@@ -11,17 +11,17 @@
  */
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import {
+  advanceVehicles,
   CARS_MAX,
+  COUNT_DECAY_S,
   departuresOf,
   distribute,
-  advanceVehicles,
   finishStep,
   type LaneShare,
   type LaneStep,
   type LaneTrack,
   shareOf,
   type TrackedVehicle,
-  COUNT_DECAY_S,
   VEHICLE_SPACE_M,
 } from './lane-track.ts';
 
@@ -84,13 +84,23 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
     const departures = own.reduce((sum, { previous }) => sum + departuresOf(previous), 0);
     const difference = first.previous.passed - departures;
     const passed = first.previous.passed * (1 - first.stepS / COUNT_DECAY_S) + loop.passed;
-    return [{ loop, own, before: first.previous.passed, passed, surplus: difference, deficit: -difference }];
+    return [
+      {
+        loop,
+        own,
+        before: first.previous.passed,
+        passed,
+        surplus: difference,
+        deficit: -difference,
+      },
+    ];
   });
   const inDeficit = balances.filter(({ deficit }) => deficit > 0);
   const arrived = new Map<string, number>();
   let credits = new Map(lanes.map(({ lane, previous }) => [lane, previous.credit]));
   for (const { loop, own, before, surplus } of balances) {
-    const laneChangeShare = inDeficit.length > 0 && surplus > 0 ? surplus / (before + LANE_CHANGE_PRIOR) : 0;
+    const laneChangeShare =
+      inDeficit.length > 0 && surplus > 0 ? surplus / (before + LANE_CHANGE_PRIOR) : 0;
     const shares = [
       ...divideShare(1 - laneChangeShare, [{ own, deficit: 1 }]),
       ...(laneChangeShare > 0 ? divideShare(laneChangeShare, inDeficit) : []),
@@ -99,7 +109,9 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
     credits = assigned.credits;
     for (const lane of assigned.to) arrived.set(lane, (arrived.get(lane) ?? 0) + 1);
   }
-  const passed = balances.flatMap(({ own, passed }) => own.map(({ lane }) => [lane, passed] as const));
+  const passed = balances.flatMap(({ own, passed }) =>
+    own.map(({ lane }) => [lane, passed] as const),
+  );
   return { arrived, credits, passed: new Map(passed) };
 };
 
@@ -143,7 +155,9 @@ const trackApproach = (
 };
 
 /** Returns the vehicles of each lane after correcting wrong lane assignments. */
-const reconcileLanes = (balances: readonly LaneBalance[]): ReadonlyMap<string, TrackedVehicle[]> => {
+const reconcileLanes = (
+  balances: readonly LaneBalance[],
+): ReadonlyMap<string, TrackedVehicle[]> => {
   const cars = new Map(balances.map(({ track }) => [track.lane, [...track.cars]]));
   const missing = balances.reduce((sum, balance) => sum + balance.missing, 0);
   const excess = balances.reduce((sum, balance) => sum + balance.excess, 0);

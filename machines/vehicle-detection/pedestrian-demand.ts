@@ -7,7 +7,10 @@
  * SUMO's netgenerate (326 pedestrians, 651 vehicles), this reduced pedestrian delay from 48 s to 43
  * s but raised vehicle delay from 147 s to 195 s, because turning vehicles yield to pedestrians.
  */
-import { CROSSING_SENSOR_PREFIX, type SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import {
+  CROSSING_SENSOR_PREFIX,
+  type SensorFrame,
+} from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 
@@ -41,6 +44,8 @@ export const findNewPedestrianCalls = (
   const isWaiting = (states: readonly GroupState[], id: string) =>
     states.some(({ group, waitAtRedS }) => group === id && waitAtRedS > 0);
   return groups
-    .filter(({ id, onCall }) => onCall && called.has(id) && isWaiting(now, id) && !isWaiting(before, id))
+    .filter(
+      ({ id, onCall }) => onCall && called.has(id) && isWaiting(now, id) && !isWaiting(before, id),
+    )
     .map(({ id }) => id);
 };

@@ -17,7 +17,7 @@
  */
 
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import { type SensorFrame, SENSOR_RANGE_M } from '../../protocol/cabinet/sensor-readings.ts';
+import { SENSOR_RANGE_M, type SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { FORECAST_S_MAX, type Message } from '../../protocol/cluster/event.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
@@ -133,7 +133,11 @@ export const advancePlatoons = (
 export const expectedFromNeighbours = (
   platoons: readonly Platoon[],
   { intersection, links }: Neighbourhood,
-  { expected, read, at }: { expected: Pick<TrafficEstimate, 'flows'>; read: SensorFrame; at: number },
+  {
+    expected,
+    read,
+    at,
+  }: { expected: Pick<TrafficEstimate, 'flows'>; read: SensorFrame; at: number },
 ): TrafficEstimate['lanes'] => {
   const lanes = new Map<string, TrafficEstimate['lanes'][number]>();
   for (const { from, departMs, perS, steps, departed } of platoons) {
@@ -185,7 +189,8 @@ const chooseLane = (
   group: string,
   lanes: ReadonlyMap<string, TrafficEstimate['lanes'][number]>,
 ): string => {
-  const groupLanes = groups.find(({ id }) => id === group)?.movements?.map(({ from }) => from) ?? [];
+  const groupLanes =
+    groups.find(({ id }) => id === group)?.movements?.map(({ from }) => from) ?? [];
   const load = (lane: string) => lanes.get(lane)?.vehicles.length ?? 0;
   return [...new Set(groupLanes)].sort((a, b) => load(a) - load(b))[0] ?? `to ${group}`;
 };

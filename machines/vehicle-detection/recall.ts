@@ -25,7 +25,9 @@ export const recallVehicles = (
 ): TrafficEstimate['lanes'] => {
   const configured = groups.filter(({ recall }) => recall).map(({ id }) => id);
   return groupStates
-    .filter(({ group, redS }) => redS > 0 && (configured.includes(group) || undetected.includes(group)))
+    .filter(
+      ({ group, redS }) => redS > 0 && (configured.includes(group) || undetected.includes(group)),
+    )
     .map(({ group, redS }) => ({
       lane: `recall ${group}`,
       vehicles: [{ groups: [group], etaS: 0, waitedS: redS }],

@@ -23,9 +23,9 @@ import {
   type LaneReading,
   type LoopReading,
   type PedestrianReading,
-  type SensorFrame,
   type Reading,
   type SensorFault,
+  type SensorFrame,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import { COVERED_OCCUPANCY } from './loop-counts.ts';
 
@@ -138,7 +138,9 @@ export const diagnoseSensors = (
     sensors,
     read: excluded.length === 0 ? read : withoutFailed(read, excluded),
     recalled: [...new Set(failed.flatMap(({ groups }) => groups))],
-    changed: sensors.filter(({ sensor, fault }) => fault !== (previousStates.get(sensor)?.fault ?? null)),
+    changed: sensors.filter(
+      ({ sensor, fault }) => fault !== (previousStates.get(sensor)?.fault ?? null),
+    ),
   };
 };
 
@@ -157,7 +159,12 @@ const initialSensorState = {
   implausible: 0,
 };
 
-const summariseReadings = ({ sensing, stepS, readings, people = [] }: SensorFrame): SensorReport[] => {
+const summariseReadings = ({
+  sensing,
+  stepS,
+  readings,
+  people = [],
+}: SensorFrame): SensorReport[] => {
   const crossings = people.map(pedestrianReport);
   if (sensing === 'vehicles') return [...vehicleReports(readings), ...crossings];
   const lanes = readings.flatMap((one) => {
@@ -238,7 +245,9 @@ const vehicleReports = (readings: readonly Reading[]): SensorReport[] => {
  * group is new.
  */
 const mergeGroups = (known: readonly string[], reported: readonly string[]): readonly string[] =>
-  reported.every((group) => known.includes(group)) ? known : [...new Set([...known, ...reported])].sort();
+  reported.every((group) => known.includes(group))
+    ? known
+    : [...new Set([...known, ...reported])].sort();
 
 const nextSensorState = (
   previous: typeof initialSensorState | SensorState,
@@ -257,7 +266,9 @@ const nextSensorState = (
     groups,
     fault: null,
     idleS: isActive ? 0 : previous.idleS + stepS,
-    longestIdleS: isPauseOver ? Math.max(previous.longestIdleS * LONGEST_IDLE_DECAY, previous.idleS) : previous.longestIdleS,
+    longestIdleS: isPauseOver
+      ? Math.max(previous.longestIdleS * LONGEST_IDLE_DECAY, previous.idleS)
+      : previous.longestIdleS,
     pauses: Math.min(pauses, PAUSES_MIN),
     coveredS: isCovered ? previous.coveredS + stepS : 0,
     coveredLitS: isCovered ? previous.coveredLitS + (isGreen ? stepS : 0) : 0,
@@ -271,7 +282,10 @@ const nextSensorState = (
   return fault === null ? state : { ...state, fault };
 };
 
-const classifyFault = (previous: SensorFault | null, state: Omit<SensorState, 'fault'>): SensorFault | null => {
+const classifyFault = (
+  previous: SensorFault | null,
+  state: Omit<SensorState, 'fault'>,
+): SensorFault | null => {
   const { idleS, longestIdleS, pauses, coveredS, coveredLitS, clearS, implausible } = state;
   if (implausible >= IMPLAUSIBLE_MAX || (previous === 'erraticCounts' && implausible > 0))
     return 'erraticCounts';
@@ -285,7 +299,8 @@ const withoutFailed = (read: SensorFrame, excluded: readonly SensorState[]): Sen
   const excludedNames = new Set(excluded.map(({ sensor }) => sensor));
   const undetectedLanes = new Set(excluded.flatMap(({ lanes }) => lanes));
   const readings = read.readings.flatMap((one): Reading[] => {
-    if (one.kind === 'vehicle') return one.place === 'approach' && undetectedLanes.has(one.lane) ? [] : [one];
+    if (one.kind === 'vehicle')
+      return one.place === 'approach' && undetectedLanes.has(one.lane) ? [] : [one];
     if (one.kind === 'loop' && excludedNames.has(one.loop)) return [];
     const lanes = one.lanes.filter((lane) => !undetectedLanes.has(lane));
     return lanes.length > 0 ? [{ ...one, lanes }] : [];

@@ -46,7 +46,9 @@ export const findFullStreets = (
   );
   const isFull = ({ lengthM, toGroups }: Neighbourhood['links'][number]): boolean => {
     const servingGroups = groups.filter((group) => toGroups?.includes(group.id));
-    const approachLanes = new Set(servingGroups.flatMap(({ movements = [] }) => movements.map(({ from }) => from)));
+    const approachLanes = new Set(
+      servingGroups.flatMap(({ movements = [] }) => movements.map(({ from }) => from)),
+    );
     const room = (approachLanes.size * Math.max(0, lengthM - INSIDE_M)) / VEHICLE_SPACE_M;
     const occupied = [...approachLanes].reduce((sum, lane) => sum + (stopped.get(lane) ?? 0), 0);
     return room >= 1 && occupied >= FULL_SHARE * room;

@@ -10,7 +10,7 @@ import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { trackLanes } from './lane-counts.ts';
-import { type LaneTrack, mayBeInside, QUEUE_M, assignGroup, turnShare } from './lane-track.ts';
+import { assignGroup, type LaneTrack, mayBeInside, QUEUE_M, turnShare } from './lane-track.ts';
 
 /** The estimator state that carries over between steps. Lists are sorted by id. */
 export interface EstimatorState {
@@ -133,7 +133,8 @@ export const estimateTraffic = (
   { read, lamps }: { read: SensorFrame; lamps: Lamps },
 ): { estimator: EstimatorState; expected: TrafficEstimate } => {
   const speeds = new Map(intersection.lanes?.map(({ id, speedMps }) => [id, speedMps]));
-  const speedOf = (lane: string) => Math.max((speeds.get(lane) ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
+  const speedOf = (lane: string) =>
+    Math.max((speeds.get(lane) ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
   const approaches = new Map(intersection.lanes?.map(({ id, approach }) => [id, approach]));
   const approachOf = (lane: string) => approaches.get(lane);
   const identifiesVehicles = read.sensing === 'vehicles';
@@ -142,17 +143,21 @@ export const estimateTraffic = (
     : observeLanes(trackLanes(previous.lanes, read, { lamps, speedOf, approachOf }));
   const steps = Math.min(FLOW_STEPS_MAX, previous.steps + 1);
   const crossings = new Map(read.people?.map(({ group, waiting }) => [group, waiting]));
-  const missed = new Set(observation.tracks.flatMap((track) => (track.isMissing ? track.groups : [])));
+  const missed = new Set(
+    observation.tracks.flatMap((track) => (track.isMissing ? track.groups : [])),
+  );
   const groups = previous.groups.map((state) => {
     const { group } = state;
-    const first = (crossings.get(group) ?? 0) > 0 ? WAITING_PEDESTRIANS : observation.firsts.get(group);
+    const first =
+      (crossings.get(group) ?? 0) > 0 ? WAITING_PEDESTRIANS : observation.firsts.get(group);
     const after = nextGroupState(state, { first, lamp: lamps[group] ?? 'red', stepS: read.stepS });
     const arrived = (observation.arrived.get(group) ?? 0) / read.stepS;
     const hasMissingVehicle =
       after.redS > 0 && (state.hasMissingVehicle === true || missed.has(group));
     return { ...after, hasMissingVehicle, flow: state.flow + (arrived - state.flow) / steps };
   });
-  const selectGroups = (matches: (state: GroupState) => boolean) => groups.filter(matches).map(({ group }) => group);
+  const selectGroups = (matches: (state: GroupState) => boolean) =>
+    groups.filter(matches).map(({ group }) => group);
   return {
     estimator: {
       waits: observation.waits,
@@ -240,7 +245,9 @@ const observeInside = (
   vehicles: readonly VehicleReading[],
   stepS: number,
 ): Pick<StepObservation, 'waitsInside' | 'inside'> => {
-  const previousWaits = new Map(previous.waitsInside.map(({ vehicle, waitedS }) => [vehicle, waitedS]));
+  const previousWaits = new Map(
+    previous.waitsInside.map(({ vehicle, waitedS }) => [vehicle, waitedS]),
+  );
   const present = vehicles.filter(({ place }) => place === 'inside');
   const isBlocking = ({ vehicle, speedMps }: VehicleReading) => {
     const isJammed = (previousWaits.get(vehicle) ?? 0) >= JAMMED_AFTER_S;
@@ -291,7 +298,8 @@ const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: numb
   const isAtRest = speedMps < STOPPED_MPS;
   if (isAtRest) return distanceM < QUEUE_M ? 0 : distanceM / freeMps;
   const speedDeficitMps = Math.max(0, freeMps - speedMps);
-  const startS = (speedDeficitMps / ACCELERATION_MPS2) * (1 - Math.min(1, speedMps / freeMps)) * 0.5;
+  const startS =
+    (speedDeficitMps / ACCELERATION_MPS2) * (1 - Math.min(1, speedMps / freeMps)) * 0.5;
   return distanceM / freeMps + startS;
 };
 

@@ -389,7 +389,8 @@ export const parseLineFromDriver = (text: string): LineFromDriver | undefined =>
 };
 
 /** Serialises a message as one line, including the trailing newline. */
-export const serialiseLampLine = (message: LineFromNode | LineFromDriver): string => `${JSON.stringify(message)}\n`;
+export const serialiseLampLine = (message: LineFromNode | LineFromDriver): string =>
+  `${JSON.stringify(message)}\n`;
 
 const tryParseJson = (text: string): unknown => {
   try {

@@ -95,7 +95,9 @@ export const createSafetyChecker = (intersections: readonly Intersection[]): Saf
     see(observation) {
       lines += 1;
       const state = states.get(observation.intersection);
-      const messages = state ? checkObservation(state, observation) : [`unknown intersection ${observation.intersection}`];
+      const messages = state
+        ? checkObservation(state, observation)
+        : [`unknown intersection ${observation.intersection}`];
       for (const message of messages) {
         if (unsafe.length < VIOLATIONS_MAX) {
           unsafe.push({ t: observation.t, intersection: observation.intersection, message });
@@ -159,7 +161,11 @@ interface ConflictPair {
   readonly mayYield: readonly [boolean, boolean];
 }
 
-const createIntersectionState = ({ groups, conflicts, yields }: Intersection): IntersectionState => {
+const createIntersectionState = ({
+  groups,
+  conflicts,
+  yields,
+}: Intersection): IntersectionState => {
   const histories = new Map(groups.map((group) => [group.id, createGroupHistory(group)]));
   const conflictPairs = [...yields, ...conflicts].flatMap(([first, second]): ConflictPair[] => {
     const [a, b] = [histories.get(first), histories.get(second)];
@@ -192,7 +198,10 @@ const createGroupHistory = (group: Group): GroupHistory => ({
   endedPermissive: false,
 });
 
-const checkObservation = ({ histories, conflictPairs, clock }: IntersectionState, observation: LampObservation): string[] => {
+const checkObservation = (
+  { histories, conflictPairs, clock }: IntersectionState,
+  observation: LampObservation,
+): string[] => {
   const { lamps } = observation;
   const atMs = clock.at(observation);
   const unknownGroups = Object.keys(lamps).filter((id) => !histories.has(id));
@@ -208,7 +217,8 @@ const checkObservation = ({ histories, conflictPairs, clock }: IntersectionState
     const violation = checkTransition(history, lamp, atMs);
     if (violation) messages.push(`${id}: ${violation}`);
     // Amber after green creates no conflicts beyond those of the green.
-    if (admitsTraffic(lamp) && (lamp !== 'amber' || !admitsTraffic(history.lamp))) started.add(history);
+    if (admitsTraffic(lamp) && (lamp !== 'amber' || !admitsTraffic(history.lamp)))
+      started.add(history);
     recordTransition(history, lamp, atMs);
   }
   const isSteady = ({ lamp }: GroupHistory) => admitsTraffic(lamp) && lamp !== 'flashingAmber';
@@ -217,7 +227,10 @@ const checkObservation = ({ histories, conflictPairs, clock }: IntersectionState
     const { pair } = conflictPair;
     if (!pair.some((history) => started.has(history))) continue;
     const conflict = doSignsApply ? undefined : checkConflict(conflictPair);
-    const violation = conflict ?? checkProtectionLoss(conflictPair, started, atMs) ?? checkRedClearance(conflictPair, started, atMs);
+    const violation =
+      conflict ??
+      checkProtectionLoss(conflictPair, started, atMs) ??
+      checkRedClearance(conflictPair, started, atMs);
     if (violation) messages.push(violation);
   }
   return messages;
@@ -259,7 +272,10 @@ const checkTransition = (history: GroupHistory, lamp: Lamp, atMs: number): strin
     return checkMinDuration(amberMs, group.amberS, TIMESTAMP_TOLERANCE_MS, 'amber');
   }
   if (lamp === 'amber' && before !== undefined) return `changed from ${before} to amber`;
-  if (isGreenLamp(lamp) && (before === 'flashingAmber' || before === 'flashingRed' || before === 'dark')) {
+  if (
+    isGreenLamp(lamp) &&
+    (before === 'flashingAmber' || before === 'flashingRed' || before === 'dark')
+  ) {
     return `changed from ${before} to ${lamp} without steady red`;
   }
   return undefined;
@@ -276,7 +292,8 @@ const recordTransition = (history: GroupHistory, lamp: Lamp, atMs: number): void
     history.endedMs = atMs;
     history.endedPermissive = mustYield(history);
   }
-  if (isGreenLamp(lamp) && !isGreenLamp(history.lamp)) history.greenSinceMs = isFirst ? undefined : atMs;
+  if (isGreenLamp(lamp) && !isGreenLamp(history.lamp))
+    history.greenSinceMs = isFirst ? undefined : atMs;
   if (history.lamp === 'green' && lamp === 'greenPermissive') history.permissiveSinceMs = atMs;
   else if (isGreenLamp(lamp)) history.permissiveSinceMs = undefined;
   if (isGreenLamp(lamp)) history.wasPermissive = lamp === 'greenPermissive';
@@ -284,7 +301,10 @@ const recordTransition = (history: GroupHistory, lamp: Lamp, atMs: number): void
   history.lamp = lamp;
 };
 
-const checkConflict = ({ pair: [a, b], mayYield: [aMayYield, bMayYield] }: ConflictPair): string | undefined => {
+const checkConflict = ({
+  pair: [a, b],
+  mayYield: [aMayYield, bMayYield],
+}: ConflictPair): string | undefined => {
   if (!admitsTraffic(a.lamp) || !admitsTraffic(b.lamp)) return undefined;
   if ((aMayYield && mustYield(a)) || (bMayYield && mustYield(b))) return undefined;
   return `${a.group.id} shows ${a.lamp} while ${b.group.id} shows ${b.lamp}`;
@@ -295,11 +315,21 @@ const checkConflict = ({ pair: [a, b], mayYield: [aMayYield, bMayYield] }: Confl
  * permissive without amber. Drivers who entered under protection do not expect conflicting traffic,
  * so they need the full amber and red clearance time to leave.
  */
-const checkProtectionLoss = ({ pair, mayYield }: ConflictPair, started: Set<GroupHistory>, atMs: number) => {
+const checkProtectionLoss = (
+  { pair, mayYield }: ConflictPair,
+  started: Set<GroupHistory>,
+  atMs: number,
+) => {
   for (const [k, yielding] of pair.entries()) {
     const starter = pair[1 - k];
     const { group, permissiveSinceMs } = yielding;
-    if (!starter || !mayYield[k] || permissiveSinceMs === undefined || !admitsTraffic(yielding.lamp)) continue;
+    if (
+      !starter ||
+      !mayYield[k] ||
+      permissiveSinceMs === undefined ||
+      !admitsTraffic(yielding.lamp)
+    )
+      continue;
     if (!started.has(starter) || !admitsTraffic(starter.lamp)) continue;
     if (mayYield[1 - k] && mustYield(starter)) continue;
     const sinceMs = atMs - permissiveSinceMs;
@@ -314,7 +344,11 @@ const checkProtectionLoss = ({ pair, mayYield }: ConflictPair, started: Set<Grou
 /**
  * Detects a signal group that starts before the red clearance of a conflicting group has elapsed.
  */
-const checkRedClearance = ({ pair, mayYield }: ConflictPair, started: Set<GroupHistory>, atMs: number): string | undefined => {
+const checkRedClearance = (
+  { pair, mayYield }: ConflictPair,
+  started: Set<GroupHistory>,
+  atMs: number,
+): string | undefined => {
   for (const [k, starter] of pair.entries()) {
     const other = pair[1 - k];
     if (!other || !started.has(starter) || admitsTraffic(other.lamp)) continue;

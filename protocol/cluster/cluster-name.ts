@@ -28,7 +28,13 @@ export interface ClusterOrigin extends Voter {
  * Creates a cluster name. Two ballots of the same store have different rounds, and therefore
  * different names.
  */
-export const createClusterName = ({ generation, founders, node, store, round }: ClusterOrigin): string => {
+export const createClusterName = ({
+  generation,
+  founders,
+  node,
+  store,
+  round,
+}: ClusterOrigin): string => {
   const suffix = digestOf({ node, store, round }).slice(0, SUFFIX_CHARS);
   return `${generation}.${founders}.${node.slice(0, NODE_CHARS)}.${suffix}`;
 };

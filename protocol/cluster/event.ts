@@ -10,7 +10,7 @@
 
 import { ALARMS_MAX, alarmSchema } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
-import { sensorFrameFields, SENSING, SENSOR_FAULTS } from '../cabinet/sensor-readings.ts';
+import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../cabinet/sensor-readings.ts';
 import { GROUPS_MAX } from '../district/district.ts';
 import { discoverySchema, timingSchema } from '../district/timing.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
@@ -997,7 +997,12 @@ export interface Flash {
   untilMs: number;
 }
 /** Request to the replica to append `command` to the log. The response is `replica.answered`. */
-export type AppendRequest = { type: 'replica.request'; owner: string; ticket: number; command: Command };
+export type AppendRequest = {
+  type: 'replica.request';
+  owner: string;
+  ticket: number;
+  command: Command;
+};
 /**
  * Request to read the committed state without appending a log entry. The response is
  * `lease.answered`.
@@ -1005,7 +1010,16 @@ export type AppendRequest = { type: 'replica.request'; owner: string; ticket: nu
 export type LeaseReadRequest = { type: 'lease.ask'; owner: string; ticket: number };
 /** Request to the lamp driver client to disconnect gracefully. */
 export type LeaveLampsRequest = { type: 'lamps.leave' };
-export type Request = Send | Write | Reset | WakeRequest | TimeOfDayRequest | ShowLampsRequest | AppendRequest | LeaseReadRequest | LeaveLampsRequest;
+export type Request =
+  | Send
+  | Write
+  | Reset
+  | WakeRequest
+  | TimeOfDayRequest
+  | ShowLampsRequest
+  | AppendRequest
+  | LeaseReadRequest
+  | LeaveLampsRequest;
 
 const requests: Record<Request['type'], true> = {
   'wire.send': true,

@@ -56,7 +56,12 @@ export interface IncarnationInputs {
  * contribution is capped at `INCARNATION_STEP_MAX`, so that a node that loses its disk and clock
  * can still accept a report of this number.
  */
-export const nextIncarnation = ({ stored = -1, wallMs, known, draw }: IncarnationInputs): number => {
+export const nextIncarnation = ({
+  stored = -1,
+  wallMs,
+  known,
+  draw,
+}: IncarnationInputs): number => {
   const fromClock = Math.min(INCARNATION_STEP_MAX, Math.max(0, Math.floor(wallMs)));
   const aboveReported = known === undefined ? 0 : known + 1 + Math.floor(draw * INCARNATION_JITTER);
   const aboveStored = fromClock > stored ? fromClock : stored + 1 + Math.floor(draw * CLONE_JITTER);

@@ -8,9 +8,9 @@ import { timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 import { ORDERS_MAX, orderEndFields, orderFields, orderSchema } from './orders.ts';
 import {
-  registrationSchema,
   grantSchema,
   lastStageSchema,
+  registrationSchema,
   rightOfWaySchema,
   timescaleFields,
   timescaleSchema,

@@ -38,13 +38,17 @@ interface Permission {
 /**
  * Returns the reason why a key with these limits may not issue the command, or undefined if it may.
  */
-export const findLimitViolation = (limits: OperatorLimits, command: Command): string | undefined => {
+export const findLimitViolation = (
+  limits: OperatorLimits,
+  command: Command,
+): string | undefined => {
   const permission = requiredPermissionOf(command);
   if (!permission || !limits.commands.includes(permission.command)) {
     return `this key may not issue ${command.kind} (allowed: ${limits.commands.join(', ')})`;
   }
   const { intersections } = limits;
-  const forbidden = intersections && permission.intersections.find((id) => !intersections.includes(id));
+  const forbidden =
+    intersections && permission.intersections.find((id) => !intersections.includes(id));
   if (forbidden === undefined) return undefined;
   return `this key may not issue commands for ${forbidden}, only for ${intersections?.join(', ')}`;
 };

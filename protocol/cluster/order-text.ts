@@ -28,7 +28,13 @@ export const formatOverride = ({
 };
 
 /** Describes the overrides that an `order.end` command ends. */
-export const formatEndedOverride = ({ order, of }: { order?: Order['order']; of?: string }): string => {
+export const formatEndedOverride = ({
+  order,
+  of,
+}: {
+  order?: Order['order'];
+  of?: string;
+}): string => {
   if (order === undefined) return 'everything';
   if (order === 'flash' || order === 'fixed') return formatOverride({ order });
   return of === undefined ? order : `${order} ${of}`;

@@ -5,7 +5,7 @@
  */
 import type { Problem } from '../assert.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
-import { hoursConflict, HOLIDAY } from './calendar.ts';
+import { HOLIDAY, hoursConflict } from './calendar.ts';
 import { checkIntersection, checkPlan, type Path, type Report } from './check-intersection.ts';
 import { reportNumbers } from './check-numbers.ts';
 import {
@@ -16,11 +16,17 @@ import {
   type Link,
   timingFileSchema,
 } from './district.ts';
-import { DAY_PATTERN, HOLIDAY_PATTERN, TIME_OF_DAY_PATTERN, type Plan, planSchema } from './plan.ts';
+import {
+  DAY_PATTERN,
+  HOLIDAY_PATTERN,
+  type Plan,
+  planSchema,
+  TIME_OF_DAY_PATTERN,
+} from './plan.ts';
 import { nodesOf } from './queries.ts';
+import { type District, withDefaults } from './resolved-district.ts';
 import { checkTimeZone } from './time-zone.ts';
 import { checkTiming, lan, type Timing } from './timing.ts';
-import { type District, withDefaults } from './resolved-district.ts';
 
 const districtValidator = schemaCheck(districtSchema);
 
@@ -52,7 +58,10 @@ export const checkDistrict = (
 };
 
 /** Returns all problems of a file whose schema has at least the fields of a district file. */
-export const findDistrictProblems = (value: unknown, validator: SchemaCheck): readonly Problem[] => {
+export const findDistrictProblems = (
+  value: unknown,
+  validator: SchemaCheck,
+): readonly Problem[] => {
   const { problems, malformed } = validator.isValid(value)
     ? { problems: [] as Problem[], malformed: [] as string[] }
     : findSchemaProblems(value, validator);
@@ -99,7 +108,9 @@ const reportPlans = (
     if (plan.hours.days?.includes(HOLIDAY) && holidays.length === 0) {
       report(['plans', k, 'hours', 'days'], 'includes holiday, but the file lists no `holidays`');
     }
-    const other = plans.findIndex((candidate) => candidate.hours && plan.hours && hoursConflict(candidate.hours, plan.hours));
+    const other = plans.findIndex(
+      (candidate) => candidate.hours && plan.hours && hoursConflict(candidate.hours, plan.hours),
+    );
     if (other >= 0 && other < k) {
       const name = plans[other]?.id ?? '';
       report(
@@ -124,7 +135,9 @@ const planValidator = schemaCheck(planSchema);
 /**
  * Validates a plan against its schema. Returns the plan or all schema violations, and never throws.
  */
-export const validatePlanSchema = (value: unknown): { plan: Plan } | { problems: readonly Problem[] } =>
+export const validatePlanSchema = (
+  value: unknown,
+): { plan: Plan } | { problems: readonly Problem[] } =>
   planValidator.isValid(value) ? { plan: value } : findSchemaProblems(value, planValidator);
 
 const timingValidator = schemaCheck(timingFileSchema);
@@ -205,7 +218,8 @@ const reportEnds = (link: Link, groupsById: GroupsByIntersection, report: Report
     ['toGroups', link.to],
   ] as const) {
     link[field]?.forEach((group, g) => {
-      if (groupsById.get(end)?.has(group) === false) report([field, g], `${end} has no group ${group}`);
+      if (groupsById.get(end)?.has(group) === false)
+        report([field, g], `${end} has no group ${group}`);
     });
   }
 };
@@ -234,7 +248,10 @@ const ERRORS_MAX = 1000;
  * Returns the schema errors as readable problems, and the JSON pointers of all values with the
  * wrong type.
  */
-const findSchemaProblems = (value: unknown, validator: Pick<SchemaCheck, 'errors'> = districtValidator) => {
+const findSchemaProblems = (
+  value: unknown,
+  validator: Pick<SchemaCheck, 'errors'> = districtValidator,
+) => {
   const problems: Problem[] = [];
   const malformed: string[] = [];
   const seen = new Set<string>();
@@ -268,7 +285,8 @@ export const formatSchemaError = ({
   if (Array.isArray(requiredProperties)) return `lacks ${requiredProperties.join(', ')}`;
   if (Array.isArray(allowedValues)) return `must be one of ${allowedValues.join(', ')}`;
   if (pattern === TIME_OF_DAY_PATTERN) return 'must be a time of day, such as 07:30';
-  if (pattern === DAY_PATTERN) return 'must be mon to sun, holiday, or a date such as 12-24 or 2026-12-24';
+  if (pattern === DAY_PATTERN)
+    return 'must be mon to sun, holiday, or a date such as 12-24 or 2026-12-24';
   if (pattern === HOLIDAY_PATTERN) return 'must be a date such as 12-24 or 2026-12-24';
   if (pattern) return `must match ${String(pattern)}`;
   return message;

@@ -161,7 +161,8 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
     if (!groupIds.has(id)) report(['nodes', id], `no group ${id}`);
   }
   if (nodes) {
-    for (const id of groupIds) if (!Object.hasOwn(nodes, id)) report(['nodes'], `no node for ${id}`);
+    for (const id of groupIds)
+      if (!Object.hasOwn(nodes, id)) report(['nodes'], `no node for ${id}`);
   }
   findDuplicateIndexes(groups.map(({ id }) => id)).forEach((g) => {
     report(['groups', g, 'id'], `duplicate id ${groups[g]?.id}`);

@@ -101,7 +101,12 @@ const numberIntersection = (
 ): IntersectionNumbers => {
   const groupNumbers = assignNumbers(groups.map(requestByPosition));
   const deriveFromGroups = (field: 'callNumber' | 'preemptNumber') =>
-    byId(groups, assignNumbers(groups.map((group, k) => ({ explicit: group[field], preferred: groupNumbers[k] ?? 1 }))));
+    byId(
+      groups,
+      assignNumbers(
+        groups.map((group, k) => ({ explicit: group[field], preferred: groupNumbers[k] ?? 1 })),
+      ),
+    );
   // By default, the two loops of a lane get consecutive channels.
   const loops = assignNumbers(
     lanes.flatMap(({ number, advanceNumber }, k) => [
@@ -132,7 +137,10 @@ interface NumberRequest {
   readonly preferred: number;
 }
 
-const requestByPosition = ({ number }: { readonly number?: number }, index: number): NumberRequest => ({
+const requestByPosition = (
+  { number }: { readonly number?: number },
+  index: number,
+): NumberRequest => ({
   explicit: number,
   preferred: index + 1,
 });
@@ -140,7 +148,10 @@ const requestByPosition = ({ number }: { readonly number?: number }, index: numb
 /**
  * Assigns a number to each request. A result is undefined if there are more requests than numbers.
  */
-const assignNumbers = (requests: readonly NumberRequest[], maximum = NUMBER_MAX): (number | undefined)[] => {
+const assignNumbers = (
+  requests: readonly NumberRequest[],
+  maximum = NUMBER_MAX,
+): (number | undefined)[] => {
   const taken = new Set(requests.flatMap(({ explicit }) => explicit ?? []));
   const take = (number: number | undefined) => {
     if (number !== undefined) taken.add(number);
@@ -149,7 +160,9 @@ const assignNumbers = (requests: readonly NumberRequest[], maximum = NUMBER_MAX)
   const found = requests.map(
     ({ explicit, preferred }) => explicit ?? (taken.has(preferred) ? undefined : take(preferred)),
   );
-  return found.map((number, k) => number ?? take(findFreeNumber(requests[k]?.preferred ?? 1, { taken, maximum })));
+  return found.map(
+    (number, k) => number ?? take(findFreeNumber(requests[k]?.preferred ?? 1, { taken, maximum })),
+  );
 };
 
 const findFreeNumber = (

@@ -56,7 +56,8 @@ export const planSchema = Type.Object(
 /** Pattern for a time of day, such as 07:30. */
 export const TIME_OF_DAY_PATTERN = '^([01]\\d|2[0-3]):[0-5]\\d$';
 /** Pattern for a date with or without a year: 2026-12-24 or 12-24. */
-const DATE_PATTERN = '(\\d{4}-)?((0[1-9]|1[0-2])-(0[1-9]|[12]\\d)|(0[13-9]|1[0-2])-30|(0[13578]|1[02])-31)';
+const DATE_PATTERN =
+  '(\\d{4}-)?((0[1-9]|1[0-2])-(0[1-9]|[12]\\d)|(0[13-9]|1[0-2])-30|(0[13578]|1[02])-31)';
 /** Pattern for a day: a day of the week, `holiday`, or a date. */
 export const DAY_PATTERN = `^(mon|tue|wed|thu|fri|sat|sun|holiday|${DATE_PATTERN})$`;
 export const HOLIDAY_PATTERN = `^${DATE_PATTERN}$`;

@@ -30,7 +30,10 @@ export const intersectionOf = (
   intersections.find((intersection) => nodesOf(intersection).includes(node));
 
 /** Returns the signal groups that have a protected or permissive green in a stage. */
-export const greenGroupsOf = (stage: Stage): string[] => [...stage.green, ...(stage.permissive ?? [])];
+export const greenGroupsOf = (stage: Stage): string[] => [
+  ...stage.green,
+  ...(stage.permissive ?? []),
+];
 
 /**
  * Returns the signal groups whose protected green in `from` cannot continue as a permissive green
@@ -70,5 +73,8 @@ const DEFAULT_FORCED_HOURS = 24;
 /**
  * Returns the maximum time for which an operator can force a sensor or an input, in milliseconds.
  */
-export const forcedMsMax = ({ forcedHoursMax = DEFAULT_FORCED_HOURS }: { forcedHoursMax?: number }) =>
-  forcedHoursMax * 3_600_000;
+export const forcedMsMax = ({
+  forcedHoursMax = DEFAULT_FORCED_HOURS,
+}: {
+  forcedHoursMax?: number;
+}) => forcedHoursMax * 3_600_000;

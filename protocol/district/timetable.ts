@@ -105,7 +105,10 @@ export const checkTimetable = (
         one,
         other,
         cycleS: timetable.cycleS,
-        mayYield: [yieldingPairs.has(`${one.id} ${other.id}`), yieldingPairs.has(`${other.id} ${one.id}`)],
+        mayYield: [
+          yieldingPairs.has(`${one.id} ${other.id}`),
+          yieldingPairs.has(`${other.id} ${one.id}`),
+        ],
       };
       const conflict = findConflict(pair, runs.get(one.id) ?? [], runs.get(other.id) ?? []);
       if (conflict) report(one.id, conflict);
@@ -165,13 +168,16 @@ const findConflict = (
   for (const run of ownRuns) {
     const own = listOccupiedIntervals(run, one);
     for (const theirs of otherRuns.flatMap(listLitIntervals)) {
-      const found = own.find((claim) => isConflict(claim, theirs) && overlap(claim, theirs, cycleS));
+      const found = own.find(
+        (claim) => isConflict(claim, theirs) && overlap(claim, theirs, cycleS),
+      );
       if (found)
         return `is lit or has not cleared at ${mod(theirs.fromS, cycleS)} s, when the conflicting group ${other.id} is lit`;
       const permissivePart = run.parts.find(
         (part, k) => part.permissive && run.parts[k - 1]?.permissive === false,
       );
-      if (!permissivePart || !isConflict({ ...permissivePart, permissive: false }, theirs)) continue;
+      if (!permissivePart || !isConflict({ ...permissivePart, permissive: false }, theirs))
+        continue;
       const startS = mod(theirs.fromS - permissivePart.fromS + ROUNDING_S, cycleS);
       if (startS < run.untilS - permissivePart.fromS) {
         return `changes from protected to permissive without amber when ${other.id} starts`;
@@ -185,7 +191,10 @@ const findConflict = (
  * Returns the intervals in which a run occupies the intersection: its greens, with the last one
  * extended by amber and red clearance.
  */
-const listOccupiedIntervals = ({ parts, amberS, isEndless }: GreenRun, { redClearanceS }: Group): GreenPart[] =>
+const listOccupiedIntervals = (
+  { parts, amberS, isEndless }: GreenRun,
+  { redClearanceS }: Group,
+): GreenPart[] =>
   parts.map((part, k) =>
     k < parts.length - 1 || isEndless
       ? part

@@ -166,7 +166,8 @@ export const loopback = (): Timing => lan();
 export const checkTiming = (timing: Timing): Problem[] => {
   const problems: Problem[] = [];
   const ensure = (condition: boolean, key: keyof Timing, message: string) => {
-    if (!condition) problems.push({ path: ['timing', key], message: `${message} (is ${timing[key]})` });
+    if (!condition)
+      problems.push({ path: ['timing', key], message: `${message} (is ${timing[key]})` });
   };
   const { heartbeatTimeoutMs, electionTimeoutMs, probeTimeoutMs } = timing;
   ensure(
@@ -246,5 +247,7 @@ export const contractDifferences = (here: unknown, there: unknown): string[] => 
   return [...new Set([...ours.keys(), ...theirs.keys()])]
     .filter((key) => formatValue(ours.get(key)) !== formatValue(theirs.get(key)))
     .sort()
-    .map((key) => `${key}: ${formatValue(ours.get(key))} here, ${formatValue(theirs.get(key))} there`);
+    .map(
+      (key) => `${key}: ${formatValue(ours.get(key))} here, ${formatValue(theirs.get(key))} there`,
+    );
 };

@@ -7,7 +7,12 @@ import { type AlarmChange, alarmFields } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
 import { type Fact, facts } from '../cluster/event.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
-import { type RoadsRecord, roadsFields, type TrafficRecord, trafficFields } from './traffic-lines.ts';
+import {
+  type RoadsRecord,
+  roadsFields,
+  type TrafficRecord,
+  trafficFields,
+} from './traffic-lines.ts';
 
 /** Returns the id of a message, which is unique among all messages of its sender. */
 export const messageId = (incarnation: number, counter: number): string =>

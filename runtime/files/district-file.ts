@@ -11,7 +11,7 @@ import {
   parseTree,
   printParseErrorCode,
 } from 'jsonc-parser';
-import { type Problem, formatProblemPath } from '../../protocol/assert.ts';
+import { formatProblemPath, type Problem } from '../../protocol/assert.ts';
 import { checkDistrict, SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { decodeText, EncodingError } from '../../protocol/input-text.ts';
@@ -78,7 +78,8 @@ export const parseBytes = (file: string, bytes: Uint8Array, kind: string): Parse
   return {
     value: 'value' in plain ? plain.value : tree && nodeToValue(tree),
     list: (problems) => {
-      if (isLarge) return problems.map(({ path, message }) => `  ${formatProblemPath(path)}: ${message}`);
+      if (isLarge)
+        return problems.map(({ path, message }) => `  ${formatProblemPath(path)}: ${message}`);
       const root = tree ?? parseValidTree(file, text, kind);
       const lines = indexLines(text);
       return problems.map(({ path, message }) => {
@@ -92,7 +93,9 @@ export const parseBytes = (file: string, bytes: Uint8Array, kind: string): Parse
 /**
  * Parses strict JSON, without comments or trailing commas. Returns the value or an error message.
  */
-const parseStrictJson = (text: string): { readonly value: unknown } | { readonly error: string } => {
+const parseStrictJson = (
+  text: string,
+): { readonly value: unknown } | { readonly error: string } => {
   try {
     return { value: JSON.parse(text) };
   } catch (error) {
@@ -203,7 +206,9 @@ export const problemsError = (file: string, list: readonly string[], consequence
   const count = list.length === 1 ? '1 problem' : `${list.length} problems`;
   const shown = list.slice(0, PROBLEMS_SHOWN_MAX);
   const more = list.length > shown.length ? [`  and ${list.length - shown.length} more`] : [];
-  return new OperatorError(`${file} has ${count}; ${consequence}:\n${[...shown, ...more].join('\n')}`);
+  return new OperatorError(
+    `${file} has ${count}; ${consequence}:\n${[...shown, ...more].join('\n')}`,
+  );
 };
 
 /**

@@ -5,7 +5,8 @@
 const LINE_MAX = 100;
 
 /** Formats a district as JSON, with two-space indentation and a trailing newline. */
-export const formatDistrict = (district: object): string => [...formatDistrictChunks(district)].join('');
+export const formatDistrict = (district: object): string =>
+  [...formatDistrictChunks(district)].join('');
 
 /**
  * Yields the formatted district in chunks, because a city file can exceed the maximum string

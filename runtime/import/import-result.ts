@@ -46,10 +46,15 @@ export const toImportWarning = ({ place, message }: Warning): ImportWarning => (
 });
 
 /** Validates the district imported from `file`. Throws an `OperatorError` that lists all problems. */
-export const validateImport = (file: string, { district, warnings }: ImportedDistrict): ImportResult => {
+export const validateImport = (
+  file: string,
+  { district, warnings }: ImportedDistrict,
+): ImportResult => {
   const result = isCity(district) ? checkCity(district) : checkDistrict(district);
   if ('problems' in result) {
-    const list = result.problems.map(({ path, message }) => `  ${formatProblemPath(path)}: ${message}`);
+    const list = result.problems.map(
+      ({ path, message }) => `  ${formatProblemPath(path)}: ${message}`,
+    );
     throw new OperatorError(`the district imported from ${file} is invalid:\n${list.join('\n')}`);
   }
   return { district, warnings: warnings.map(toImportWarning) };

@@ -11,7 +11,8 @@ const DISK_TIMEOUT_MS = 4_000;
 /** Interval at which a watched file is checked for changes. */
 const POLL_INTERVAL_MS = 2_000;
 
-const submit = (job: DiskJob): Promise<string | undefined> => getIoProcess()?.submit(job) ?? runDiskJob(job);
+const submit = (job: DiskJob): Promise<string | undefined> =>
+  getIoProcess()?.submit(job) ?? runDiskJob(job);
 
 let latest: Promise<unknown> = Promise.resolve();
 
@@ -47,7 +48,11 @@ export const openDiskLatch = async (file: string): Promise<Latch> => {
     read: memory.read,
     write: (reason) => {
       memory.write(reason);
-      return submitWithTimeout({ kind: 'writeLatch', file, ...(reason !== undefined && { reason }) }).then(
+      return submitWithTimeout({
+        kind: 'writeLatch',
+        file,
+        ...(reason !== undefined && { reason }),
+      }).then(
         () => undefined,
         ({ message }: Error) => message,
       );
@@ -85,8 +90,9 @@ export const watchFile = (
   let isStopped = false;
   const poll = async () => {
     const result =
-      (await submit({ kind: 'find', file, bytesMax }).catch(({ code }) => JSON.stringify({ code }))) ??
-      '';
+      (await submit({ kind: 'find', file, bytesMax }).catch(({ code }) =>
+        JSON.stringify({ code }),
+      )) ?? '';
     if (isStopped) return;
     if (result !== previous) onChange(JSON.parse(result));
     previous = result;

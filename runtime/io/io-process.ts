@@ -174,7 +174,9 @@ const ioProcesses: IoProcess[] = [];
  */
 export const openIo = (output: OutputMode): IoProcess | undefined => {
   if (!existsSync(PROGRAM)) return undefined;
-  const existing = ioProcesses.find((candidate) => output === 'ignore' || candidate.output === output);
+  const existing = ioProcesses.find(
+    (candidate) => output === 'ignore' || candidate.output === output,
+  );
   if (existing) return existing;
   const io = new IoProcess(output);
   ioProcesses.push(io);

@@ -20,7 +20,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { promisify } from 'node:util';
-import { flushDiskJobs, type DiskJob, runDiskJob } from './disk-job.ts';
+import { type DiskJob, flushDiskJobs, runDiskJob } from './disk-job.ts';
 import type { JobResponse } from './io-process.ts';
 
 /** Delay before a failed write is retried. */

@@ -76,7 +76,8 @@ export const createLivePrinter = (
     if (sink.exitCount > exitCount) {
       sink.write(`${formatNotice('some lines', 'the I/O process exited')}\n`);
     }
-    if (droppedCount > 0) sink.write(`${formatNotice(`${droppedCount} lines`, 'the reader was too slow')}\n`);
+    if (droppedCount > 0)
+      sink.write(`${formatNotice(`${droppedCount} lines`, 'the reader was too slow')}\n`);
     droppedCount = 0;
     exitCount = sink.exitCount;
     sink.write(`${line}\n`);

@@ -45,7 +45,8 @@ export const onStopSignal = (stop: () => void): void => {
  * Resolves on the first stop signal. Call it before printing anything that may prompt a user to
  * send a signal, because a signal without a handler kills the process.
  */
-export const waitForStopSignal = (): Promise<void> => new Promise((resolve) => onStopSignal(resolve));
+export const waitForStopSignal = (): Promise<void> =>
+  new Promise((resolve) => onStopSignal(resolve));
 
 const program = resolvePackagePath('dist/bin/greenwave.js');
 

@@ -13,7 +13,10 @@ const START_MESSAGE = 'begin';
  * Returns the environment for a child process that must exit together with this process. The child
  * also needs an IPC channel (`ipc`).
  */
-export const supervisedEnvironment = (): NodeJS.ProcessEnv => ({ ...process.env, [SUPERVISED_VARIABLE]: '1' });
+export const supervisedEnvironment = (): NodeJS.ProcessEnv => ({
+  ...process.env,
+  [SUPERVISED_VARIABLE]: '1',
+});
 
 /**
  * Calls `onLost` when the supervising `greenwave up` process exits. Does nothing if this process is

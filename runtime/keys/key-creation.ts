@@ -12,12 +12,12 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import {
-  createKeyFile,
   buildLimitedKeyFile,
+  createKeyFile,
+  keyFileExistsError,
   newDistrictKey,
   newOperatorKey,
   readKeyFile,
-  keyFileExistsError,
 } from './key-file.ts';
 
 export interface CreatedKeys {

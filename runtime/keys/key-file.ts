@@ -33,7 +33,7 @@ import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { type KeySet, deriveKeyId, SECRET_BYTES } from '../../transport/keyring.ts';
+import { deriveKeyId, type KeySet, SECRET_BYTES } from '../../transport/keyring.ts';
 import { createGrant, readGrant } from '../../transport/operator-grant.ts';
 import { parseBytes, problemsError, unreadableFileError } from '../files/district-file.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -229,13 +229,17 @@ const validateKeyFile = (value: unknown): Problem[] => {
   if (new Set(district.map(({ id }) => id)).size < district.length) {
     problems.push({ path: ['district'], message: 'contains the same key twice' });
   }
-  if (operator?.private !== undefined && derivePublicKey(operator.private) !== expectedPublicKey(operator)) {
+  if (
+    operator?.private !== undefined &&
+    derivePublicKey(operator.private) !== expectedPublicKey(operator)
+  ) {
     problems.push({ path: ['operator'], message: 'the public and private keys do not match' });
   }
   return problems;
 };
 
-const parsePathSegment = (part: string): string | number => (/^\d+$/.test(part) ? Number(part) : part);
+const parsePathSegment = (part: string): string | number =>
+  /^\d+$/.test(part) ? Number(part) : part;
 
 /**
  * Returns the public key that must match the file's private key: the operator public key or, for a

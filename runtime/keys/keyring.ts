@@ -5,7 +5,7 @@
 import { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
-import { KEY_FILE_BYTES_MAX, parseKeyFileSnapshot, toKeySet, readKeyFile } from './key-file.ts';
+import { KEY_FILE_BYTES_MAX, parseKeyFileSnapshot, readKeyFile, toKeySet } from './key-file.ts';
 
 /** Options for authenticating messages. */
 export interface KeyOptions {
@@ -19,7 +19,10 @@ export interface KeyOptions {
  * Loads the keyring if a key file is specified. Intended for commands that act only on this host,
  * where a key is optional.
  */
-export const loadOptionalKeyring = (district: string, { keyFile }: KeyOptions): Keyring | undefined =>
+export const loadOptionalKeyring = (
+  district: string,
+  { keyFile }: KeyOptions,
+): Keyring | undefined =>
   keyFile === undefined ? undefined : new Keyring(district, toKeySet(readKeyFile(keyFile)));
 
 /** The warning for a district that runs without keys on a shared network. */

@@ -8,8 +8,8 @@ import { readSocketLines } from '../../cabinet/lines.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import {
   type LampsInput,
-  serialiseLampLine,
   parseLineFromDriver,
+  serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';

@@ -7,7 +7,11 @@ import { connect } from 'node:net';
 import { cabinetSocket, isListening } from '../../cabinet/address.ts';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
-import { formatClearChallenge, serialiseLampLine, parseLineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import {
+  formatClearChallenge,
+  parseLineFromDriver,
+  serialiseLampLine,
+} from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -64,7 +68,11 @@ export const clearLatch = async (
   );
 };
 
-const requestClear = (path: string, intersection: string, keyring?: Keyring): Promise<ClearResult> =>
+const requestClear = (
+  path: string,
+  intersection: string,
+  keyring?: Keyring,
+): Promise<ClearResult> =>
   new Promise((resolve) => {
     const socket = connect({ path });
     const end = (result: Omit<ClearResult, 'intersection' | 'isRunning'>) => {
@@ -73,7 +81,9 @@ const requestClear = (path: string, intersection: string, keyring?: Keyring): Pr
     };
     const fail = (refused: string) => end({ reason: null, isCleared: false, refused });
     const remedy = 'its process may be suspended; restart it, then clear the latch again';
-    socket.setTimeout(RESPONSE_TIMEOUT_MS, () => fail(`the lamp driver is not responding; ${remedy}`));
+    socket.setTimeout(RESPONSE_TIMEOUT_MS, () =>
+      fail(`the lamp driver is not responding; ${remedy}`),
+    );
     socket.on('error', ({ message }) => fail(`the lamp driver is not responding: ${message}`));
     socket.on('close', () => fail('the lamp driver closed the connection'));
     readSocketLines(socket, (text) => {

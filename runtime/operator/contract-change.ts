@@ -7,8 +7,8 @@ import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command as Agreed, State } from '../../protocol/cluster/log-commands.ts';
 import {
   checkTimingChange,
-  listTimingChanges,
   describeEffectiveTime,
+  listTimingChanges,
 } from '../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { contractDigest, type Timing } from '../../protocol/district/timing.ts';
@@ -16,7 +16,12 @@ import { OperatorError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import type { ProposedContract } from './contract-file.ts';
 import type { Committed } from './district-client.ts';
-import { type JoinOptions, type Observer, ContractMismatchError, withObserver } from './observer.ts';
+import {
+  ContractMismatchError,
+  type JoinOptions,
+  type Observer,
+  withObserver,
+} from './observer.ts';
 
 /**
  * Time limits for the nodes to become ready, and then to announce themselves with the new
@@ -156,7 +161,10 @@ const applyChange = async (
   }
   const elapsedUntil = (atMs: number | undefined) =>
     atMs === undefined ? null : Math.max(0, atMs - startMs);
-  await waitUntil(() => progress.switched !== undefined || progress.isWithdrawn === true, READY_TIMEOUT_MS);
+  await waitUntil(
+    () => progress.switched !== undefined || progress.isWithdrawn === true,
+    READY_TIMEOUT_MS,
+  );
   if (progress.isWithdrawn) return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
   if (progress.switched) {
     const { atMs, absent } = progress.switched;
@@ -167,7 +175,8 @@ const applyChange = async (
   const present = members.filter((node) => !absent.includes(node));
   const haveAllAnnounced = () => present.every((node) => progress.announced.has(node));
   const announceTimeoutMs = ANNOUNCE_ROUNDS * to.announceMs * Math.max(1, members.length / 4);
-  if (progress.switched) await waitUntil(haveAllAnnounced, Math.max(ANNOUNCE_TIMEOUT_MS_MIN, announceTimeoutMs));
+  if (progress.switched)
+    await waitUntil(haveAllAnnounced, Math.max(ANNOUNCE_TIMEOUT_MS_MIN, announceTimeoutMs));
   const nodes = members.map((node): NodeResult => {
     const readyMs = elapsedUntil(progress.ready.get(node));
     return { node, readyMs, inEffectMs: elapsedUntil(progress.announced.get(node)) };

@@ -1,8 +1,8 @@
 /** Reads and validates the file with a proposed cluster configuration (`contract`). */
 
 import { checkDistrict, validateTimingSchema } from '../../protocol/district/check-district.ts';
-import type { Timing } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { Timing } from '../../protocol/district/timing.ts';
 import {
   type ParsedFile,
   parseFile,

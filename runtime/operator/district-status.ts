@@ -5,14 +5,14 @@
 
 import { realClock } from '../../actors/bus/clock.ts';
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
-import { mergeAlarms, type MergedAlarm } from '../../protocol/alarm-rows.ts';
+import { type MergedAlarm, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import { lan } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { lan } from '../../protocol/district/timing.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
-import type { ReceivedStatuses, ReceivedStatus } from './received-statuses.ts';
+import type { ReceivedStatus, ReceivedStatuses } from './received-statuses.ts';
 
 export interface NodeStatus {
   readonly node: string;
@@ -62,12 +62,17 @@ export interface DistrictStatus {
 }
 
 /** Summarises the received messages. If `only` is given, other districts are omitted. */
-export const computeStatus = (received: ReceivedStatuses, only: District | undefined): DistrictStatus => {
+export const computeStatus = (
+  received: ReceivedStatuses,
+  only: District | undefined,
+): DistrictStatus => {
   const { beatMs } = only?.timing ?? lan();
   const nodes = computeNodeStatuses(received.nodes, beatMs).filter(
     (node) => !only || node.district === null || node.district === only.name,
   );
-  const reports = [...received.alarms.values()].filter((entry) => !only || entry.district === only.name);
+  const reports = [...received.alarms.values()].filter(
+    (entry) => !only || entry.district === only.name,
+  );
   return {
     groups: summariseClusters(nodes),
     nodes,
@@ -86,12 +91,18 @@ export const computeStatus = (received: ReceivedStatuses, only: District | undef
 export const isIsolated = ({ nodes }: DistrictStatus): boolean =>
   nodes.length <= 1 && nodes.every(({ group }) => group === '');
 
-const computeNodeStatuses = (received: ReadonlyMap<string, ReceivedStatus>, beatMs: number): NodeStatus[] => {
+const computeNodeStatuses = (
+  received: ReadonlyMap<string, ReceivedStatus>,
+  beatMs: number,
+): NodeStatus[] => {
   const now = performance.now();
   return [...received]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([node, { announce, beat, lastAt, intervalsMs }]) => {
-      const arrivals = computeIntervalStats(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
+      const arrivals = computeIntervalStats(intervalsMs, {
+        expectedMs: beatMs,
+        floorMs: beatMs / 8,
+      });
       // In a large district only leaders broadcast heartbeats, so fall back to the announcement for
       // the other nodes.
       const message = beat ?? announce;

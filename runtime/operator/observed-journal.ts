@@ -74,7 +74,10 @@ export class ObservedJournal {
     const { now, beatMs } = this.#options;
     for (const [node, { lastAt, intervalsMs }] of this.#records) {
       if (lastAt === undefined) continue;
-      const arrivals = computeIntervalStats(intervalsMs, { expectedMs: beatMs, floorMs: beatMs / 8 });
+      const arrivals = computeIntervalStats(intervalsMs, {
+        expectedMs: beatMs,
+        floorMs: beatMs / 8,
+      });
       const phi = Math.max(0, phiAfter(now() - lastAt, arrivals));
       this.#write(node, { phi: Math.round(phi * 10) / 10 });
     }
@@ -173,4 +176,5 @@ export class ObservedJournal {
 
 type JournalFact = Extract<JournalLine, { kind: 'fact' }>['event'];
 
-const isMessage = (event: { type: string }): event is InboundMessage => Object.hasOwn(messages, event.type);
+const isMessage = (event: { type: string }): event is InboundMessage =>
+  Object.hasOwn(messages, event.type);

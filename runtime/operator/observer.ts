@@ -15,15 +15,19 @@ import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.
 import { applyEventToState } from '../../machines/replicated-state/apply-command.ts';
 import { decode } from '../../protocol/cluster/codec.ts';
 import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
-import { type Command, isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
 import {
-  findLimitViolation,
+  type Command,
+  isOperatorCommand,
+  type State,
+} from '../../protocol/cluster/log-commands.ts';
+import {
   findAcknowledgeViolation,
+  findLimitViolation,
   type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import type { Contract } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { Contract } from '../../protocol/district/timing.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -110,7 +114,9 @@ const startObserver = async (
     activeContract ??= extractContract(event);
     if (event.type === 'membership.refused') {
       const text = mismatchText(district, event);
-      const error = activeContract ? new ContractMismatchError(text, activeContract) : new OperatorError(text);
+      const error = activeContract
+        ? new ContractMismatchError(text, activeContract)
+        : new OperatorError(text);
       // A single rejection may come from an unrelated host on the network. Fail only if no other
       // node admits the observer in time.
       setTimeout(() => hasJoined || fail(error), REJECTION_GRACE_MS).unref();
@@ -152,7 +158,8 @@ class JoinedObserver implements Observer {
   }
 
   async waitUntilJoined({ name, discovery }: District, address: string): Promise<void> {
-    const hasJoined = () => (this.#replica()?.leader ?? null) !== null && this.state().voters.length > 0;
+    const hasJoined = () =>
+      (this.#replica()?.leader ?? null) !== null && this.state().voters.length > 0;
     const rejections = new RejectionReasons();
     const peers = new Set<string>();
     this.#watchers.push(rejections.record, (event) => {
@@ -190,7 +197,9 @@ class JoinedObserver implements Observer {
   async commit(command: Command): Promise<Committed> {
     // Check the key's limits locally, because nodes drop a forbidden command without responding.
     const violation =
-      this.#limits && isOperatorCommand(command) ? findLimitViolation(this.#limits, command) : undefined;
+      this.#limits && isOperatorCommand(command)
+        ? findLimitViolation(this.#limits, command)
+        : undefined;
     if (violation !== undefined) throw new OperatorError(violation);
     const startMs = performance.now();
     const text = canonicalJson(command);
@@ -215,7 +224,10 @@ class JoinedObserver implements Observer {
         `the command was not committed within ${COMMIT_TIMEOUT_MS / 1000} s: ` +
         'check that a majority of the voters is reachable';
       const isDone = () => committed !== undefined || problems.length > 0;
-      await this.#waitUntil(isDone, { limitMs: COMMIT_TIMEOUT_MS, timeoutMessage: () => timeoutMessage });
+      await this.#waitUntil(isDone, {
+        limitMs: COMMIT_TIMEOUT_MS,
+        timeoutMessage: () => timeoutMessage,
+      });
     } finally {
       clearInterval(retryTimer);
       this.#watchers.splice(this.#watchers.indexOf(watch), 1);

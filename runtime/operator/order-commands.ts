@@ -45,7 +45,9 @@ export const isForcing = ({ order }: OrderSpec): boolean =>
   order === 'sensor' || order === 'input' || order === 'output';
 
 export const nodesAt = (state: State, intersectionId: string): string[] =>
-  servingNodes(state).flatMap(({ node, intersection }) => (intersection === intersectionId ? [node] : []));
+  servingNodes(state).flatMap(({ node, intersection }) =>
+    intersection === intersectionId ? [node] : [],
+  );
 
 /**
  * Resolves a `stage` order without a stage to the next stage in the sequence. Throws if a `sensor`
@@ -98,7 +100,11 @@ const CONTROL_ORDERS: readonly string[] = ['flash', 'dark', 'stage', 'fixed'];
 
 export const buildOrderCommands = (
   { orders = [] }: State,
-  { intersectionId, spec, untilMs }: { intersectionId: string; spec: OrderSpec; untilMs: number | undefined },
+  {
+    intersectionId,
+    spec,
+    untilMs,
+  }: { intersectionId: string; spec: OrderSpec; untilMs: number | undefined },
 ): Command[] => {
   const { order, of, on } = spec;
   const localOrders = orders.filter(({ intersection }) => intersection === intersectionId);

@@ -67,7 +67,9 @@ export const computeOrderExpiry = (
     throw new OperatorError('a return to normal control does not expire: omit --for and --until');
   }
   const untilMs =
-    forMs !== undefined ? nowMs + forMs : until && findNextOccurrence(until, nowMs, district.timeZone);
+    forMs !== undefined
+      ? nowMs + forMs
+      : until && findNextOccurrence(until, nowMs, district.timeZone);
   if (isEnd || !isForcing(spec)) return untilMs;
   const lastMs = nowMs + forcedMsMax(district);
   if (untilMs !== undefined && untilMs > lastMs) {

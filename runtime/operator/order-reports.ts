@@ -44,7 +44,11 @@ export class OrderReports {
   };
 
   /** Polls the nodes until `condition` holds. Resolves to false on timeout or on a stop signal. */
-  async waitUntil(client: DistrictClient, condition: () => boolean, limitMs: number): Promise<boolean> {
+  async waitUntil(
+    client: DistrictClient,
+    condition: () => boolean,
+    limitMs: number,
+  ): Promise<boolean> {
     const requestStatus = () => client.survey(SUBSCRIPTION_MS);
     if (this.#watchers.size === 0) {
       requestStatus();

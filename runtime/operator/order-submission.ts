@@ -6,14 +6,14 @@ import { intersectionsOf } from '../../machines/replicated-state/apply-command.t
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import {
-  REPORT_TIMEOUT_MS,
   buildOrderCommands,
   doLampsFollow,
-  resolveOrder,
   isApplied,
-  type OrderSession,
   nodesAt,
+  type OrderSession,
   type OrderSpec,
+  REPORT_TIMEOUT_MS,
+  resolveOrder,
 } from './order-commands.ts';
 
 /**
@@ -95,7 +95,10 @@ interface CommittedTask extends OrderTask {
   readonly commitMs: number;
 }
 
-const commitAll = async ({ observer }: OrderSession, { intersectionId, commands }: OrderTask): Promise<CommittedTask> => {
+const commitAll = async (
+  { observer }: OrderSession,
+  { intersectionId, commands }: OrderTask,
+): Promise<CommittedTask> => {
   const sinceMs = performance.now();
   const committed = await Promise.all(commands.map((command) => observer.commit(command)));
   const last = Math.max(...committed.map(({ index }) => index));
@@ -111,7 +114,9 @@ const waitForEffect = async (
   const nodeReports = () => nodes.map((node) => reports.byNode.get(node));
   const haveAllReceived = () =>
     nodes.length > 0 &&
-    nodeReports().every((report) => report && commands.every((item) => isApplied(item, report.orders)));
+    nodeReports().every(
+      (report) => report && commands.every((item) => isApplied(item, report.orders)),
+    );
   const wasReceived = await reports.waitUntil(observer, haveAllReceived, REPORT_TIMEOUT_MS);
   const knownMs = wasReceived ? performance.now() - sinceMs : null;
   const found = intersectionsOf(observer.state()).find(({ id }) => id === intersectionId);

@@ -58,7 +58,11 @@ export const adoptPlan = async (
 ): Promise<PlanResult> => {
   const state = observer.state();
   const knownIntersections = [...new Map(intersectionsOf(state)).values()];
-  const problems = [...checkPlan(plan, knownIntersections), ...checkNotEmpty(knownIntersections, plan), ...checkIdIsNew(state, plan)];
+  const problems = [
+    ...checkPlan(plan, knownIntersections),
+    ...checkNotEmpty(knownIntersections, plan),
+    ...checkIdIsNew(state, plan),
+  ];
   if (problems.length > 0) throw createError(problems);
   const planned = new Set(plan.intersections.map(({ id }) => id));
   const nodes = servingNodes(state)
@@ -70,7 +74,8 @@ export const adoptPlan = async (
   observer.onLampStatus((status) => {
     if (status.plan !== plan.id || status.moment === 'asked') return;
     const atMs = performance.now();
-    if (status.moment === 'taken' && !receivedAt.has(status.from)) receivedAt.set(status.from, atMs);
+    if (status.moment === 'taken' && !receivedAt.has(status.from))
+      receivedAt.set(status.from, atMs);
     if (status.moment === 'lit' && !firstGreens.has(status.from)) {
       firstGreens.set(status.from, { atMs, stage: status.stage });
     }
@@ -118,7 +123,10 @@ const isOnCall = (
   const { groups = [], nodes } = knownIntersections.find(({ id }) => id === intersection) ?? {};
   if (!nodes) return false;
   const isGroupOnCall = ({ onCall }: Group) => onCall === true;
-  return groups.filter(({ id }) => nodes[id] === node).every(isGroupOnCall) && !groups.every(isGroupOnCall);
+  return (
+    groups.filter(({ id }) => nodes[id] === node).every(isGroupOnCall) &&
+    !groups.every(isGroupOnCall)
+  );
 };
 
 /**

@@ -35,7 +35,9 @@ export const buildOperatorPlan = (state: State, changes: PlanChanges): Plan => {
     const { splits = [] } = plan.intersections.find(({ id }) => id === intersection) ?? {};
     if (splits.some((split) => split.stage === stage)) continue;
     const choices = splits.map((split) => split.stage).join(', ');
-    throw new OperatorError(`${plan.id} has no stage ${stage} at ${intersection}; it has ${choices}`);
+    throw new OperatorError(
+      `${plan.id} has no stage ${stage} at ${intersection}; it has ${choices}`,
+    );
   }
   return applyPlanChanges(plan, changes, intersectionsOf(state));
 };

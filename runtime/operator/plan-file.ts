@@ -39,7 +39,11 @@ export const readPlanFile = (
     if ('problems' in read) {
       throw problemsError(file, parsed.list(read.problems), 'nothing was proposed');
     }
-    return { plan: read.plan, list: parsed.list, district: readDistrict(districtFile ?? shippedDistrict) };
+    return {
+      plan: read.plan,
+      list: parsed.list,
+      district: readDistrict(districtFile ?? shippedDistrict),
+    };
   }
   const fileDistrict = readDistrict(file);
   const { plan: id = fileDistrict.plans[0]?.id } = options;
@@ -57,7 +61,12 @@ export const readPlanFile = (
   const list = (problems: Problems) =>
     parsed.list(problems.map((item) => ({ ...item, path: ['plans', index, ...item.path] })));
   const { hours, ...planWithoutHours } = plan;
-  return { plan: planWithoutHours, hours, list, district: districtFile === undefined ? fileDistrict : readDistrict(districtFile) };
+  return {
+    plan: planWithoutHours,
+    hours,
+    list,
+    district: districtFile === undefined ? fileDistrict : readDistrict(districtFile),
+  };
 };
 
 const isDistrict = (value: unknown): value is DistrictFile =>

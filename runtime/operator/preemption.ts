@@ -7,8 +7,8 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { setCabinetInput } from './cabinet-input.ts';
 import { resolveLegs } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
-import { GREEN_TIMEOUT_MS } from './preemption-tracking.ts';
 import { type JoinOptions, withObserver } from './observer.ts';
+import { GREEN_TIMEOUT_MS } from './preemption-tracking.ts';
 
 /** The result at one cabinet. `greenMs` is null if the lamps did not follow in time. */
 export interface LocalCall extends Stop {

@@ -8,10 +8,10 @@ import { ReplayCheck } from '../../actors/wire/replay-check.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage, Message } from '../../protocol/cluster/event.ts';
 import {
+  AUTHENTICATION_FAULT_TEXTS,
+  type AuthenticationFault,
   hasMacField,
   UNEXPECTED_MAC_TEXT,
-  type AuthenticationFault,
-  AUTHENTICATION_FAULT_TEXTS,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { Keyring } from '../../transport/keyring.ts';
 import type { Handlers, Origin, Port } from '../../transport/transport.ts';
@@ -24,7 +24,10 @@ const WRONG_KEYS_ADVICE =
 
 type KeyFault = AuthenticationFault | 'sealed';
 
-const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = { ...AUTHENTICATION_FAULT_TEXTS, sealed: UNEXPECTED_MAC_TEXT };
+const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = {
+  ...AUTHENTICATION_FAULT_TEXTS,
+  sealed: UNEXPECTED_MAC_TEXT,
+};
 
 /**
  * Advice for the operator, keyed by the authentication failure that indicates a missing or wrong

@@ -5,8 +5,8 @@
 
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { Message, Only } from '../../protocol/cluster/event.ts';
-import { contractDigest } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { contractDigest } from '../../protocol/district/timing.ts';
 import type { Address } from '../../transport/transport.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -47,7 +47,8 @@ export const surveyNodes = async (district: District, options: SurveyOptions): P
   listener.sendRequest(port, request);
   await new Promise<void>((resolve) => {
     const { forMs } = options;
-    const requestForecasts = () => listener.sendRequest(port, { ...request, asks: false, forecast: true });
+    const requestForecasts = () =>
+      listener.sendRequest(port, { ...request, asks: false, forecast: true });
     setTimeout(requestForecasts, Math.max(0, forMs - FORECAST_LEAD_MS));
     setTimeout(resolve, forMs);
     onStopSignal(resolve);

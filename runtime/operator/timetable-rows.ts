@@ -67,7 +67,10 @@ export const parseTimetable = (
   const distinctTables = [...new Set(byDay)].filter((text) => text !== '[]');
   return {
     week: byDay.map((text) => distinctTables.indexOf(text) + 1),
-    tables: distinctTables.map((text, k) => ({ number: k + 1, switches: JSON.parse(text) as Switch[] })),
+    tables: distinctTables.map((text, k) => ({
+      number: k + 1,
+      switches: JSON.parse(text) as Switch[],
+    })),
   };
 };
 
@@ -80,5 +83,9 @@ export const formatTimetableRows = ({ week, tables }: Timetable): [string, strin
     const days = DAYS.filter((_, day) => week[day] === number).join(',');
     if (days === '') return [];
     const text = days === DAYS.join(',') ? 'daily' : days;
-    return switches.map(({ minute, plan = AUTOMATIC_PLAN }) => [text, formatTimeOfDay(minute), plan]);
+    return switches.map(({ minute, plan = AUTOMATIC_PLAN }) => [
+      text,
+      formatTimeOfDay(minute),
+      plan,
+    ]);
   });

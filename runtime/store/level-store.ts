@@ -112,7 +112,10 @@ export const hasStore = (directory: string): boolean => existsSync(join(director
  * Opens an existing store for an operator command. Throws an `OperatorError` if the store is
  * missing, corrupt or otherwise unusable.
  */
-export const openExistingStore = async (directory: string, report: StoreReporter): Promise<Store> => {
+export const openExistingStore = async (
+  directory: string,
+  report: StoreReporter,
+): Promise<Store> => {
   if (!hasStore(directory)) throw new OperatorError(`${directory} does not contain a store`);
   try {
     return await open(directory, report);
@@ -336,7 +339,9 @@ class Writer {
         operations.put(key, text);
       }
     }
-    await operations.put(CHECKSUM_KEY, encodeRecord({ write, value: this.#index.sum })).write({ sync: true });
+    await operations
+      .put(CHECKSUM_KEY, encodeRecord({ write, value: this.#index.sum }))
+      .write({ sync: true });
     await this.#disk.confirmed.record(write);
     this.#lastWrite = write;
   }
@@ -354,8 +359,11 @@ const isCorruption = (error: unknown): boolean => {
   const { code, cause, message } = error as { code?: string; cause?: unknown; message: string };
   // LevelDB's files refer to each other by name and offset, so a corrupt reference surfaces as an
   // I/O error.
-  const isBrokenReference = code === 'LEVEL_IO_ERROR' && /No such file|Invalid argument/.test(message);
-  return code === 'LEVEL_CORRUPTION' || isBrokenReference || (cause !== undefined && isCorruption(cause));
+  const isBrokenReference =
+    code === 'LEVEL_IO_ERROR' && /No such file|Invalid argument/.test(message);
+  return (
+    code === 'LEVEL_CORRUPTION' || isBrokenReference || (cause !== undefined && isCorruption(cause))
+  );
 };
 
 /** Describes the cause of a store failure for the operator. */

@@ -73,13 +73,18 @@ export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = fals
   const group = createClusterName({ generation, founders: 1, ...self, round: index });
   // Discard the old cluster's rights of way. The new cluster grants none until they have expired.
   const { timescales: _, entered: __, rights: ___, contract: committedContract, ...rest } = state;
-  const retained: State = { ...rest, ...(committedContract && !isByFile && { contract: committedContract }) };
+  const retained: State = {
+    ...rest,
+    ...(committedContract && !isByFile && { contract: committedContract }),
+  };
   const base: Snapshot = { index, term, state: { ...retained, voters: [self] } };
   const puts: { key: string; value: unknown }[] = [
     { key: 'group', value: { group, voters: [self] } },
     { key: 'vote', value: { term: Math.max(term, stored.vote.term), votedFor: null } },
     { key: 'base', value: base },
-    ...(retained.contract ? [{ key: 'contract', value: { group, contract: retained.contract } }] : []),
+    ...(retained.contract
+      ? [{ key: 'contract', value: { group, contract: retained.contract } }]
+      : []),
   ];
   return { group, puts };
 };

@@ -24,7 +24,8 @@ export class OpeningAttempt {
 
   constructor(directory: string) {
     this.#path = join(directory, FILE);
-    this.hasCrashedTooOften = (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0) >= CRASHES_MAX;
+    this.hasCrashedTooOften =
+      (statSync(this.#path, { throwIfNoEntry: false })?.size ?? 0) >= CRASHES_MAX;
     // Ignore write errors here, because LevelDB reports an unwritable disk with a proper message.
     ignoreErrors(() => appendFileSync(this.#path, '.'));
   }

@@ -6,7 +6,7 @@
 import type { Store } from '../../actors/storage.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { openExistingStore } from './level-store.ts';
-import { type StoreSummary, summariseStore, buildRecoveredStore } from './new-cluster.ts';
+import { buildRecoveredStore, type StoreSummary, summariseStore } from './new-cluster.ts';
 
 export interface RecoveryOptions {
   /** The directory of the store. */

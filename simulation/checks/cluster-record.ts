@@ -59,7 +59,8 @@ export const dropConfigurationsBefore = (
   configurations: ClusterRecord['configurations'],
   index: number,
 ): void => {
-  for (const [key, configuration] of configurations) if (configuration.index < index) configurations.delete(key);
+  for (const [key, configuration] of configurations)
+    if (configuration.index < index) configurations.delete(key);
 };
 
 /**

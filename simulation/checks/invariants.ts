@@ -9,19 +9,22 @@
  * never lights conflicting lamps.
  */
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import {
+  createSafetyChecker,
+  type LampObservation,
+} from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { fingerprint, fingerprintOfState } from './fingerprint.ts';
 import {
+  type ClusterRecord,
+  createClusterRecord,
   describeMissingEntry,
   dropConfigurationsBefore,
-  type ClusterRecord,
   entryKeyOf,
-  createClusterRecord,
   type ObservedNode,
 } from './cluster-record.ts';
+import { fingerprint, fingerprintOfState } from './fingerprint.ts';
 import { RightOfWayChecker, rightOfWayInvariants } from './right-of-way-invariants.ts';
 
 /** Maps the name of each invariant to its description. The names are stable identifiers. */
@@ -76,7 +79,9 @@ export class Invariants {
   constructor(intersections: readonly Intersection[], now: () => number) {
     this.#safetyChecker = createSafetyChecker(intersections);
     this.#now = now;
-    this.streets = new RightOfWayChecker(intersections, now, (...violation) => this.violate(...violation));
+    this.streets = new RightOfWayChecker(intersections, now, (...violation) =>
+      this.violate(...violation),
+    );
   }
 
   /**
@@ -91,7 +96,8 @@ export class Invariants {
 
   /** Checks the next event on a node's bus. */
   heard(node: ObservedNode, event: Emitted): void {
-    if (event.type === 'genesis.formed') this.#clusterOf.set(node.id, this.#getOrCreateRecord(event.group));
+    if (event.type === 'genesis.formed')
+      this.#clusterOf.set(node.id, this.#getOrCreateRecord(event.group));
     const cluster = this.#clusterOf.get(node.id);
     if (!cluster) return;
     this.streets.heard(node, cluster.name, event);
@@ -170,11 +176,16 @@ export class Invariants {
       const message = `voted for ${before} and for ${candidate} in term ${term}`;
       this.violate('one vote a term', node.id, message);
     }
-    const storedVote = node.disk.read('vote') as { term: number; votedFor: string | null } | undefined;
+    const storedVote = node.disk.read('vote') as
+      | { term: number; votedFor: string | null }
+      | undefined;
     const isPersisted =
-      storedVote && (storedVote.term > term || (storedVote.term === term && storedVote.votedFor === candidate));
+      storedVote &&
+      (storedVote.term > term || (storedVote.term === term && storedVote.votedFor === candidate));
     if (isPersisted) return;
-    const storedText = storedVote ? `a vote for ${storedVote.votedFor} in term ${storedVote.term}` : 'no vote';
+    const storedText = storedVote
+      ? `a vote for ${storedVote.votedFor} in term ${storedVote.term}`
+      : 'no vote';
     const message = `voted for ${candidate} in term ${term}, but has persisted ${storedText}`;
     this.violate('one vote a term', node.id, message);
   }
@@ -202,7 +213,11 @@ export class Invariants {
     }
     const missingEntry = describeMissingEntry(cluster, term, node.replica()?.log);
     if (missingEntry !== undefined) {
-      this.violate('leaders are complete', node.id, `is the leader of term ${term}, but ${missingEntry}`);
+      this.violate(
+        'leaders are complete',
+        node.id,
+        `is the leader of term ${term}, but ${missingEntry}`,
+      );
     }
   }
 
@@ -258,7 +273,8 @@ export class Invariants {
     cluster: ClusterRecord,
     { log, before }: { log: Replica['log']; before: Replica['log'] | undefined },
   ): void {
-    const previousEntryAt = (index: number): Entry | undefined => before?.entries[index - before.offset - 1];
+    const previousEntryAt = (index: number): Entry | undefined =>
+      before?.entries[index - before.offset - 1];
     for (let k = log.entries.length - 1; k >= 0; k -= 1) {
       const entry = log.entries[k] as Entry;
       const index = log.offset + k + 1;
@@ -274,7 +290,11 @@ export class Invariants {
           recorded.command === command
             ? `after an entry of term ${prevTerm}`
             : 'with a different command';
-        this.violate('logs match', node.id, `has entry ${index} of term ${entry.term} ${difference}`);
+        this.violate(
+          'logs match',
+          node.id,
+          `has entry ${index} of term ${entry.term} ${difference}`,
+        );
         return;
       }
     }

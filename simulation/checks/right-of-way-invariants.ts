@@ -105,7 +105,11 @@ export class RightOfWayChecker {
   readonly #timeLostAtMs = new Map<string, number>();
   readonly #boundMs = lan().clockBoundMsMax;
 
-  constructor(intersections: readonly Intersection[], now: () => number, violate: ViolationHandler) {
+  constructor(
+    intersections: readonly Intersection[],
+    now: () => number,
+    violate: ViolationHandler,
+  ) {
     this.#now = now;
     this.#onViolation = violate;
     const shared = intersections.filter(isShared);
@@ -269,7 +273,11 @@ export class RightOfWayChecker {
         scale.isLost || scale.now() + tail <= untilMs + this.#boundMs + 2 * TOLERANCE_MS,
     );
     if (!isInside) {
-      this.#onViolation('greens have a right', node, `${group.id} was green beyond its right of way`);
+      this.#onViolation(
+        'greens have a right',
+        node,
+        `${group.id} was green beyond its right of way`,
+      );
     }
     const sinceMs = this.#followingSinceMs.get(node) ?? Number.POSITIVE_INFINITY;
     const exemptionMs = Math.max(

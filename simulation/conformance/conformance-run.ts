@@ -5,22 +5,33 @@
 
 import {
   becomeLeader,
-  testCompetingCandidates,
-  testLogComparison,
-  testLeaderTimeout,
   logEndOf,
   requestVote,
+  testCompetingCandidates,
+  testLeaderTimeout,
+  testLogComparison,
 } from './elections.ts';
-import { testReplication, testDivergentLog } from './log-replication.ts';
 import { checkResponse, UnresponsiveNodeError } from './exchange.ts';
-import { NodeNotFoundError, testAdmission, checkAdmitted, testSnapshotTransfer, waitForNode } from './joining.ts';
-import { testAnnouncementsAndChallenges, checkHeartbeatInterval, testLeases, testProbes } from './liveness.ts';
+import {
+  checkAdmitted,
+  NodeNotFoundError,
+  testAdmission,
+  testSnapshotTransfer,
+  waitForNode,
+} from './joining.ts';
+import {
+  checkHeartbeatInterval,
+  testAnnouncementsAndChallenges,
+  testLeases,
+  testProbes,
+} from './liveness.ts';
+import { testDivergentLog, testReplication } from './log-replication.ts';
 import { type RandomMessageOptions, testRandomMessages } from './random-messages.ts';
 import { isOfType } from './recorder.ts';
+import type { RequirementResult } from './requirement-results.ts';
 import type { Script } from './script-runner.ts';
 import { Session, type SessionOptions } from './session.ts';
 import { testUnusualMessages } from './unusual-messages.ts';
-import type { RequirementResult } from './requirement-results.ts';
 
 export interface ConformanceOptions extends SessionOptions {
   readonly randomMessages: RandomMessageOptions;
@@ -49,14 +60,17 @@ export interface ConformanceReport {
   readonly others: readonly string[];
 }
 
-export const runConformanceTest = async (options: ConformanceOptions): Promise<ConformanceReport> => {
+export const runConformanceTest = async (
+  options: ConformanceOptions,
+): Promise<ConformanceReport> => {
   const session = new Session(options);
   let abortReason: string | undefined;
   try {
     await session.open();
     await session.run(runAllTests(session, options));
   } catch (error) {
-    if (!(error instanceof UnresponsiveNodeError || error instanceof NodeNotFoundError)) throw error;
+    if (!(error instanceof UnresponsiveNodeError || error instanceof NodeNotFoundError))
+      throw error;
     abortReason = error.message;
   } finally {
     await session.close();

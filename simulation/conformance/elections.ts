@@ -4,7 +4,7 @@
  */
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
-import { checkResponse, checkHeartbeat, exchange, GRACE_PERIOD_MS } from './exchange.ts';
+import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';
 import type { RequirementId } from './requirements.ts';
 import type { Script } from './script-runner.ts';

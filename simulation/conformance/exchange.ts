@@ -3,11 +3,18 @@
  * responses of the reference node.
  */
 import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
-import { type Exchange, describeMismatch, stripHeader, isResponse, hasAllResponses, formatMessage } from './responses.ts';
 import type { FakePeer } from './fake-peer.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { NodeStatus } from './reference-node.ts';
 import type { RequirementId } from './requirements.ts';
+import {
+  describeMismatch,
+  type Exchange,
+  formatMessage,
+  hasAllResponses,
+  isResponse,
+  stripHeader,
+} from './responses.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
@@ -40,12 +47,17 @@ const isBarrierResponse = (item: ReceivedMessage): boolean =>
 export function* waitForBarrier(session: Session, peer: FakePeer): Script {
   const token = `${BARRIER_TOKEN_PREFIX}${peer.counter}`;
   const responses = () =>
-    session.received.filter((item) => isOfType(item, 'detector.alive') && item.message.for === token);
+    session.received.filter(
+      (item) => isOfType(item, 'detector.alive') && item.message.for === token,
+    );
   let isAnswered = false;
   // Retry the probe, because the transport drops queued messages if it cannot connect in time.
   for (let attempt = 0; attempt < PROBE_ATTEMPTS_MAX && !isAnswered; attempt += 1) {
     session.send(peer, { type: 'detector.probe', for: token });
-    isAnswered = yield* session.until(GRACE_PERIOD_MS / PROBE_ATTEMPTS_MAX, () => responses().length > 0);
+    isAnswered = yield* session.until(
+      GRACE_PERIOD_MS / PROBE_ATTEMPTS_MAX,
+      () => responses().length > 0,
+    );
   }
   session.results.check('probed', isAnswered, () => `no response within ${GRACE_PERIOD_MS} ms`);
   const [response] = responses();
@@ -71,11 +83,15 @@ export function* exchange(
   const lastNackMs =
     received.findLast((item) => isOfType(item, 'replica.nack'))?.message.at ?? -Infinity;
   const hasJustRequestedEntries = session.now - lastNackMs < cluster.timing.repairMs * 1.2;
-  const expected = session.sendToBoth(peer, request, via).filter(({ message }) => isResponse(message));
+  const expected = session
+    .sendToBoth(peer, request, via)
+    .filter(({ message }) => isResponse(message));
   const currentExchange = (): Exchange => ({
     request,
     expected,
-    received: received.slice(startIndex).filter((item) => isResponse(item.message) && !isBarrierResponse(item)),
+    received: received
+      .slice(startIndex)
+      .filter((item) => isResponse(item.message) && !isBarrierResponse(item)),
     hasJustRequestedEntries,
   });
   const lossesBefore = session.connectionLosses.length;
@@ -86,7 +102,10 @@ export function* exchange(
     session.send(peer, request, via);
     yield* waitForBarrier(session, peer);
   }
-  yield* session.until(RESPONSE_TIMEOUT_MS, () => hasJustRequestedEntries || hasAllResponses(currentExchange()));
+  yield* session.until(
+    RESPONSE_TIMEOUT_MS,
+    () => hasJustRequestedEntries || hasAllResponses(currentExchange()),
+  );
   if (expected.length === 0 || hasJustRequestedEntries) yield* session.pause(QUIET_PERIOD_MS);
   cluster.setHeartbeatsPaused(false);
   return currentExchange();
@@ -107,11 +126,18 @@ export function* checkResponse(
  * Returns the first heartbeat that the node sends after it has received all pending messages, or
  * undefined on timeout.
  */
-export function* waitForHeartbeat(session: Session): Script<InboundMessageOf<'detector.beat'> | undefined> {
+export function* waitForHeartbeat(
+  session: Session,
+): Script<InboundMessageOf<'detector.beat'> | undefined> {
   yield* waitForBarrier(session, session.cluster.peers[0]);
   const findHeartbeat = () =>
-    session.received.find((item) => isOfType(item, 'detector.beat') && session.isAfterBarrier(item));
-  yield* session.until(session.cluster.timing.beatMs + GRACE_PERIOD_MS, () => findHeartbeat() !== undefined);
+    session.received.find(
+      (item) => isOfType(item, 'detector.beat') && session.isAfterBarrier(item),
+    );
+  yield* session.until(
+    session.cluster.timing.beatMs + GRACE_PERIOD_MS,
+    () => findHeartbeat() !== undefined,
+  );
   const found = findHeartbeat();
   return found && isOfType(found, 'detector.beat') ? found.message : undefined;
 }
@@ -129,7 +155,10 @@ const HEARTBEAT_ATTEMPTS_MAX = 3;
 export function* checkHeartbeat(session: Session, ids: readonly RequirementId[]): Script {
   let mismatch: string | undefined;
   for (let attempt = 0; attempt < HEARTBEAT_ATTEMPTS_MAX; attempt += 1) {
-    mismatch = describeHeartbeatMismatch(yield* waitForHeartbeat(session), session.reference?.status);
+    mismatch = describeHeartbeatMismatch(
+      yield* waitForHeartbeat(session),
+      session.reference?.status,
+    );
     if (mismatch === undefined || !session.isHostBusy) break;
   }
   for (const id of ids) session.results.check(id, mismatch === undefined, () => mismatch ?? '');

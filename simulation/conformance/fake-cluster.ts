@@ -144,13 +144,16 @@ export class FakeCluster {
       this.#lastAnnouncementMs = now;
       for (const peer of this.peers) this.#send(peer, this.createAnnouncement(peer, false));
     }
-    const isPaused = this.#pausedAtMs !== undefined && now - this.#pausedAtMs < HEARTBEAT_PAUSE_MAX_MS;
+    const isPaused =
+      this.#pausedAtMs !== undefined && now - this.#pausedAtMs < HEARTBEAT_PAUSE_MAX_MS;
     const elapsedMs = now - (this.#lastHeartbeatMs ?? Number.NEGATIVE_INFINITY);
     if (isPaused || elapsedMs < this.timing.beatMs) return;
-    if (this.#lastHeartbeatMs !== undefined) this.longestHeartbeatGapMs = Math.max(this.longestHeartbeatGapMs, elapsedMs);
+    if (this.#lastHeartbeatMs !== undefined)
+      this.longestHeartbeatGapMs = Math.max(this.longestHeartbeatGapMs, elapsedMs);
     this.#lastHeartbeatMs = now;
     for (const peer of this.peers) {
-      if (peer !== this.leader || !this.#isLeaderSilent) this.#send(peer, this.createHeartbeat(peer));
+      if (peer !== this.leader || !this.#isLeaderSilent)
+        this.#send(peer, this.createHeartbeat(peer));
     }
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Message, MessageType } from '../../protocol/cluster/event.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
-import { checkResponse, checkHeartbeat, exchange, GRACE_PERIOD_MS } from './exchange.ts';
+import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
@@ -26,7 +26,8 @@ export function* waitForNode(session: Session, waitMs: number): Script {
   const { joinAnnounceMs, discoveryMs } = cluster.timing;
   const openedMs = session.now;
   const isFound = yield* session.until(waitMs, () => recorder.nodeUnderTest !== undefined);
-  if (!isFound) throw new NodeNotFoundError(`no node announced this address within ${waitMs / 1000} s`);
+  if (!isFound)
+    throw new NodeNotFoundError(`no node announced this address within ${waitMs / 1000} s`);
   const isFromOtherCluster = ({ message }: ReceivedMessage) =>
     message.group !== '' && message.group !== cluster.name;
   const isFromFakeCluster = (item: ReceivedMessage) => item.message.group === cluster.name;
@@ -100,7 +101,8 @@ export function* testSnapshotTransfer(session: Session): Script {
   results.check(
     'fetches',
     requestCount() > 1,
-    () => `the node requested the snapshot ${requestCount()} times; requests: ${formatFetches(fetches())}`,
+    () =>
+      `the node requested the snapshot ${requestCount()} times; requests: ${formatFetches(fetches())}`,
   );
   log.append(term);
   yield* checkResponse(session, ['empty', 'learner'], a, log.prepare(term, log.base.index, 1));
@@ -118,7 +120,9 @@ export function* testSnapshotTransfer(session: Session): Script {
     data,
   });
   session.sendToBoth(a, chunk(0, text.slice(0, half)), 'one');
-  const hasRequestedNextChunk = yield* session.until(GRACE_PERIOD_MS, () => fetches().some(isFetch(index, half)));
+  const hasRequestedNextChunk = yield* session.until(GRACE_PERIOD_MS, () =>
+    fetches().some(isFetch(index, half)),
+  );
   const detail = () =>
     `the node requested ${formatFetches(fetches())}; expected offset ${half} of snapshot ${index}`;
   results.check('parts', hasRequestedNextChunk, detail);
@@ -126,7 +130,9 @@ export function* testSnapshotTransfer(session: Session): Script {
   yield* checkHeartbeat(session, ['parts']);
 }
 
-const formatFetches = (fetches: readonly { message: { index: number; offset: number } }[]): string =>
+const formatFetches = (
+  fetches: readonly { message: { index: number; offset: number } }[],
+): string =>
   fetches
     .map(({ message: { index, offset } }) => `offset ${offset} of snapshot ${index}`)
     .join(', ') || 'nothing';
@@ -184,7 +190,9 @@ export function* testAdmission(session: Session): Script<number> {
 export const checkAdmitted = (session: Session, committedMs: number): void => {
   const { retryMs } = session.cluster.timing;
   const isObservable = session.now - committedMs > retryMs * 2;
-  const lateRequests = admissionRequests(session).filter(({ message: { at } }) => at > committedMs + retryMs / 2);
+  const lateRequests = admissionRequests(session).filter(
+    ({ message: { at } }) => at > committedMs + retryMs / 2,
+  );
   const detail = () =>
     `the node requested admission ${lateRequests.length} more times after it was admitted`;
   if (isObservable) session.results.check('admitted', lateRequests.length === 0, detail);

@@ -4,7 +4,7 @@
  */
 import type { Message } from '../../protocol/cluster/event.ts';
 import { logEndOf, requestVote } from './elections.ts';
-import { checkResponse, checkHeartbeat, exchange, GRACE_PERIOD_MS } from './exchange.ts';
+import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType } from './recorder.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
@@ -29,7 +29,11 @@ export function* testLeases(session: Session): Script {
   const { term, peers } = session.cluster;
   const [a] = peers;
   for (const [round, leaseTerm] of [term, term - 1, term + 1].entries()) {
-    yield* checkResponse(session, ['lease'], a, { type: 'lease.renew', term: leaseTerm, round: round + 1 });
+    yield* checkResponse(session, ['lease'], a, {
+      type: 'lease.renew',
+      term: leaseTerm,
+      round: round + 1,
+    });
   }
   yield* checkHeartbeat(session, ['lease']);
   // A voter that has voted in a newer term must not grant a lease for the previous term.
@@ -48,7 +52,8 @@ export function* testAnnouncementsAndChallenges(session: Session): Script {
   const [a] = cluster.peers;
   let startIndex = received.length;
   session.send(a, cluster.createAnnouncement(a, true), 'all');
-  const hasAnnounced = () => received.slice(startIndex).some((item) => isOfType(item, 'membership.announce'));
+  const hasAnnounced = () =>
+    received.slice(startIndex).some((item) => isOfType(item, 'membership.announce'));
   const isAnswered = yield* session.until(GRACE_PERIOD_MS, hasAnnounced);
   results.check('asked', isAnswered, () => `no response within ${GRACE_PERIOD_MS} ms`);
   startIndex = received.length;
@@ -61,9 +66,15 @@ export function* testAnnouncementsAndChallenges(session: Session): Script {
     reply: a.address,
   };
   // Send the challenge as if it came from a second node with the same id.
-  const override = { id: nodeUnderTest.id, group: '', incarnation: nodeUnderTest.incarnation + 1, counter: 1 };
+  const override = {
+    id: nodeUnderTest.id,
+    group: '',
+    incarnation: nodeUnderTest.incarnation + 1,
+    counter: 1,
+  };
   session.send(a, challenge, 'one', override);
-  const findResponse = () => received.slice(startIndex).find((item) => isOfType(item, 'membership.present'));
+  const findResponse = () =>
+    received.slice(startIndex).find((item) => isOfType(item, 'membership.present'));
   yield* session.until(GRACE_PERIOD_MS, () => findResponse() !== undefined);
   const { message } = findResponse() ?? {};
   const reportedStore = message && 'store' in message ? message.store : 'nothing';
@@ -87,7 +98,9 @@ export const checkHeartbeatInterval = (session: Session): void => {
   ) as [number, number, number];
   // Compare quartiles instead of the mean: on a busy host, some heartbeats are delayed and the next
   // ones follow in a burst.
-  const isWithinTolerance = lowerQuartile <= beatMs * INTERVAL_TOLERANCE_FACTOR && upperQuartile >= beatMs / INTERVAL_TOLERANCE_FACTOR;
+  const isWithinTolerance =
+    lowerQuartile <= beatMs * INTERVAL_TOLERANCE_FACTOR &&
+    upperQuartile >= beatMs / INTERVAL_TOLERANCE_FACTOR;
   const detail = () =>
     `the median interval of ${times.length} heartbeats is ${Math.round(median)} ms; expected ${beatMs} ms`;
   session.results.check('beats', isWithinTolerance, detail);

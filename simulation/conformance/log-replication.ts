@@ -2,7 +2,7 @@
  * Tests how a voter handles log entries that arrive in order, are duplicated, follow a gap, are
  * ahead of its log, or conflict with its log.
  */
-import { checkResponse, checkHeartbeat, exchange } from './exchange.ts';
+import { checkHeartbeat, checkResponse, exchange } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';

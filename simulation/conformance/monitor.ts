@@ -3,10 +3,10 @@
  * which test is running.
  */
 import type { Message, Only } from '../../protocol/cluster/event.ts';
-import { isOfType, type ReceivedMessage, type NodeUnderTest } from './recorder.ts';
+import { isOfType, type NodeUnderTest, type ReceivedMessage } from './recorder.ts';
 import type { ReferenceNode } from './reference-node.ts';
-import type { RequirementId } from './requirements.ts';
 import type { RequirementResults } from './requirement-results.ts';
+import type { RequirementId } from './requirements.ts';
 
 /**
  * Maximum ratio of a message timestamp to the current Unix time. Timestamps are informational and a
@@ -54,7 +54,11 @@ export class Monitor {
     this.#highestMatchIndex = Math.max(this.#highestMatchIndex, status.index);
   }
 
-  inspect(received: ReceivedMessage, target: NodeUnderTest, reference: ReferenceNode | undefined): void {
+  inspect(
+    received: ReceivedMessage,
+    target: NodeUnderTest,
+    reference: ReferenceNode | undefined,
+  ): void {
     this.#check('form', true, received);
     this.#checkHeader(received, target);
     this.#checkCounter(received);

@@ -5,9 +5,9 @@
  */
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
-import { type Random, createRandom } from '../district/random.ts';
+import { createRandom, type Random } from '../district/random.ts';
 import { logEndOf, preVote, requestVote } from './elections.ts';
-import { checkResponse, checkHeartbeat } from './exchange.ts';
+import { checkHeartbeat, checkResponse } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
@@ -29,7 +29,10 @@ export interface RandomMessageOptions {
  * Sends `steps` random messages and checks that the node responds to each in the same way as the
  * reference node.
  */
-export function* testRandomMessages(session: Session, { seed, steps }: RandomMessageOptions): Script {
+export function* testRandomMessages(
+  session: Session,
+  { seed, steps }: RandomMessageOptions,
+): Script {
   const rng = createRandom(seed, 'any order');
   const history: Envelope[] = [];
   if (steps === 0) session.results.skip('order', 'no random messages were requested (--steps)');
@@ -57,7 +60,10 @@ const generateMessage = (session: Session, rng: Random, history: readonly Envelo
   const roll = rng.next();
   if (leader && roll < 0.35) return { peer: leader, message: randomEntries(session, rng) };
   if (roll < 0.45)
-    return { peer, message: preVote(randomNearbyTerm(session, rng), randomNearbyLogEnd(session, rng)) };
+    return {
+      peer,
+      message: preVote(randomNearbyTerm(session, rng), randomNearbyLogEnd(session, rng)),
+    };
   if (roll < 0.6) return { peer, message: randomVoteRequest(session, rng) };
   if (leader && roll < 0.7) return { peer: leader, message: randomHeartbeat(session, rng) };
   if (leader && roll < 0.75) {
@@ -69,7 +75,9 @@ const generateMessage = (session: Session, rng: Random, history: readonly Envelo
     return { peer, message: { type: 'lease.renew', term: randomNearbyTerm(session, rng), round } };
   }
   const staleMessages = history.filter(({ message }) => 'term' in message && message.term < term);
-  return roll < 0.9 && staleMessages.length > 0 ? rng.pick(staleMessages) : electNewLeader(session, peer, rng);
+  return roll < 0.9 && staleMessages.length > 0
+    ? rng.pick(staleMessages)
+    : electNewLeader(session, peer, rng);
 };
 
 /** Returns a random term within one of the cluster's current term. */

@@ -3,7 +3,11 @@
  * received each one. Reports malformed messages.
  */
 import { decode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage, InboundMessageOf, MessageType } from '../../protocol/cluster/event.ts';
+import type {
+  InboundMessage,
+  InboundMessageOf,
+  MessageType,
+} from '../../protocol/cluster/event.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,

@@ -5,7 +5,7 @@
  * only responses to messages are compared. The effects of timeouts are injected as local events.
  */
 import { type AnyActorRef, createActor } from 'xstate';
-import { createBusQueue, type TimestampedEvent, createRoutingTable } from '../../actors/bus/bus.ts';
+import { createBusQueue, createRoutingTable, type TimestampedEvent } from '../../actors/bus/bus.ts';
 import { emptyStoredState } from '../../actors/storage.ts';
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import { concerns } from '../../machines/node.ts';
@@ -67,7 +67,9 @@ export class ReferenceNode {
     this.#publish = createBusQueue({
       routes: createRoutingTable(machines, { storage: ['storage.write'], wire: ['wire.send'] }),
       receiver: (name) =>
-        this.#actors[name] ?? { send: (event: TimestampedEvent) => effects[name]?.(event as BusEvent) },
+        this.#actors[name] ?? {
+          send: (event: TimestampedEvent) => effects[name]?.(event as BusEvent),
+        },
       now: () => this.#nowMs,
       observe: () => {},
     });

@@ -2,7 +2,12 @@
  * Collects the result for each requirement: how often it was checked, and the details of its first
  * failure.
  */
-import { formatSpecLocation, type Requirement, type RequirementId, requirements } from './requirements.ts';
+import {
+  formatSpecLocation,
+  type Requirement,
+  type RequirementId,
+  requirements,
+} from './requirements.ts';
 
 /**
  * `not reached` means that the run ended before the requirement was checked. `not asked` means that

@@ -31,8 +31,12 @@ export const requirements = {
   counter: bytesRequirement(
     'The node’s message counter increases with every message, regardless of the recipient',
   ),
-  repeated: bytesRequirement('The node ignores a message whose counter value it has already received'),
-  window: bytesRequirement('The node accepts reordered messages, unless their counter is 1024 or more behind'),
+  repeated: bytesRequirement(
+    'The node ignores a message whose counter value it has already received',
+  ),
+  window: bytesRequirement(
+    'The node accepts reordered messages, unless their counter is 1024 or more behind',
+  ),
   unknown: bytesRequirement(
     'The node ignores unknown fields, and tolerates unknown types and malformed messages',
   ),
@@ -50,10 +54,19 @@ export const requirements = {
     1,
     'The node responds with its store id to a challenge from a node with the same id',
   ),
-  group: lifeCycleRequirement(2, 'The node joins the announced cluster and announces itself again as its member'),
-  strangers: lifeCycleRequirement(2, 'The node ignores messages from other clusters and from earlier incarnations'),
+  group: lifeCycleRequirement(
+    2,
+    'The node joins the announced cluster and announces itself again as its member',
+  ),
+  strangers: lifeCycleRequirement(
+    2,
+    'The node ignores messages from other clusters and from earlier incarnations',
+  ),
   beats: lifeCycleRequirement(3, 'The node multicasts a heartbeat every beatMs'),
-  probed: lifeCycleRequirement(3, 'The node responds to a probe immediately and copies its `for` field'),
+  probed: lifeCycleRequirement(
+    3,
+    'The node responds to a probe immediately and copies its `for` field',
+  ),
   helps: lifeCycleRequirement(
     3,
     'The node probes a peer on request, and sends an indirect ack if the peer responds',
@@ -62,7 +75,10 @@ export const requirements = {
     4,
     'The node follows the leader of its own term or of a higher term, and adopts that term',
   ),
-  keeps: lifeCycleRequirement(4, 'The node keeps following a leader whose heartbeats arrive on time'),
+  keeps: lifeCycleRequirement(
+    4,
+    'The node keeps following a leader whose heartbeats arrive on time',
+  ),
   resigned: lifeCycleRequirement(4, 'The node stops following a leader that has stepped down'),
   silence: lifeCycleRequirement(
     4,
@@ -72,15 +88,27 @@ export const requirements = {
     5,
     'The node requests the snapshot from the leader at offset 0, and retries every retryMs',
   ),
-  parts: lifeCycleRequirement(5, 'The node requests the next snapshot chunk and reassembles the chunks'),
+  parts: lifeCycleRequirement(
+    5,
+    'The node requests the next snapshot chunk and reassembles the chunks',
+  ),
   empty: lifeCycleRequirement(5, 'The node accepts no log entries before it has the snapshot'),
   gap: lifeCycleRequirement(
     6,
     'On a gap, the node leaves its log unchanged and requests the entries after its last entry',
   ),
-  contradiction: lifeCycleRequirement(6, 'On a log conflict, the node requests the entries after its commit index'),
-  replaces: lifeCycleRequirement(6, 'The node replaces its log entries from the first entry whose term differs'),
-  anew: lifeCycleRequirement(6, 'When the leader changes, the node resets its match index to its commit index'),
+  contradiction: lifeCycleRequirement(
+    6,
+    'On a log conflict, the node requests the entries after its commit index',
+  ),
+  replaces: lifeCycleRequirement(
+    6,
+    'The node replaces its log entries from the first entry whose term differs',
+  ),
+  anew: lifeCycleRequirement(
+    6,
+    'When the leader changes, the node resets its match index to its commit index',
+  ),
   commits: lifeCycleRequirement(
     6,
     'The node applies entries up to `commit` or its match index, whichever is lower',
@@ -96,7 +124,10 @@ export const requirements = {
   ),
   admitted: lifeCycleRequirement(7, 'The node stops requesting admission once it is admitted'),
   learner: lifeCycleRequirement(8, 'The node sends no acknowledgements until it is a voter'),
-  voter: lifeCycleRequirement(8, 'The node acts as a voter as soon as the `voters.change` entry is in its log'),
+  voter: lifeCycleRequirement(
+    8,
+    'The node acts as a voter as soon as the `voters.change` entry is in its log',
+  ),
   acknowledges: lifeCycleRequirement(
     8,
     'The node acknowledges entries that fit its log, including entries that it already has',
@@ -130,7 +161,10 @@ export const requirements = {
   ),
   once: lifeCycleRequirement(9, 'The node votes for at most one candidate in each term'),
   again: lifeCycleRequirement(9, 'The node gives the same response to a repeated vote request'),
-  old: lifeCycleRequirement(9, 'The node rejects a vote request from an older term and responds with its own term'),
+  old: lifeCycleRequirement(
+    9,
+    'The node rejects a vote request from an older term and responds with its own term',
+  ),
   terms: lifeCycleRequirement(9, 'The node’s term never decreases'),
   alone: lifeCycleRequirement(9, 'The node never acts as leader without a majority of the votes'),
   lease: {

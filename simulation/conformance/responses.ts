@@ -20,7 +20,8 @@ const RESPONSE_TYPES: ReadonlySet<MessageType> = new Set<MessageType>([
  * node.
  */
 export const isResponse = (message: { readonly type: MessageType; readonly for?: unknown }) =>
-  RESPONSE_TYPES.has(message.type) || (message.type === 'detector.probe' && message.for !== undefined);
+  RESPONSE_TYPES.has(message.type) ||
+  (message.type === 'detector.probe' && message.for !== undefined);
 
 /** A request sent to the node under test, with the expected and the received responses. */
 export interface Exchange {
@@ -50,7 +51,9 @@ export const describeMismatch = ({
     (actual) => !expected.some((send) => matches(send, actual, request)),
   );
   if (missing.length === 0 && unexpected.length === 0) return undefined;
-  const expectedTexts = expected.map(({ to, message }) => `${formatMessage(message)} to ${formatRecipient(to)}`);
+  const expectedTexts = expected.map(
+    ({ to, message }) => `${formatMessage(message)} to ${formatRecipient(to)}`,
+  );
   const actualTexts = received.map(
     ({ message, peer }) => `${formatMessage(stripHeader(message))} to ${peer.id}`,
   );

@@ -17,7 +17,9 @@ export class ScriptRunner {
   #script: Script | undefined;
   #wait: Wait | undefined;
   #timer: unknown;
-  #completion: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | undefined;
+  #completion:
+    | { readonly resolve: () => void; readonly reject: (error: unknown) => void }
+    | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;

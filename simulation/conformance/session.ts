@@ -8,10 +8,10 @@ import type { Address, Transport } from '../../transport/transport.ts';
 import { FakeCluster, type FakeClusterOptions } from './fake-cluster.ts';
 import type { FakePeer, MessageOverride } from './fake-peer.ts';
 import { Monitor } from './monitor.ts';
-import { isOfType, type ReceivedMessage, Recorder, type NodeUnderTest } from './recorder.ts';
+import { isOfType, type NodeUnderTest, type ReceivedMessage, Recorder } from './recorder.ts';
 import { ReferenceNode } from './reference-node.ts';
-import { type Script, ScriptRunner } from './script-runner.ts';
 import { RequirementResults } from './requirement-results.ts';
+import { type Script, ScriptRunner } from './script-runner.ts';
 
 export interface SessionOptions extends FakeClusterOptions {
   readonly transports: readonly [Transport, Transport];
@@ -62,7 +62,8 @@ export class Session {
   }
 
   get nodeUnderTest(): NodeUnderTest {
-    if (!this.recorder.nodeUnderTest) throw new Error('the node under test has not announced itself yet');
+    if (!this.recorder.nodeUnderTest)
+      throw new Error('the node under test has not announced itself yet');
     return this.recorder.nodeUnderTest;
   }
 
@@ -82,7 +83,8 @@ export class Session {
           this.#runner.check();
         },
         (to, reason) => {
-          if (to.host === target.host && to.port === target.port) this.connectionLosses.push(reason);
+          if (to.host === target.host && to.port === target.port)
+            this.connectionLosses.push(reason);
         },
       );
     }
@@ -181,7 +183,10 @@ export class Session {
     if (!isOfType(received, 'detector.beat')) return;
     const { at, leader } = received.message;
     if (this.#lastHeartbeatMs !== undefined)
-      this.#longestHeartbeatGapMs = Math.max(this.#longestHeartbeatGapMs, at - this.#lastHeartbeatMs);
+      this.#longestHeartbeatGapMs = Math.max(
+        this.#longestHeartbeatGapMs,
+        at - this.#lastHeartbeatMs,
+      );
     this.#lastHeartbeatMs = at;
     if (this.isAfterBarrier(received)) this.#compareLeader(leader);
   }
@@ -194,7 +199,13 @@ export class Session {
   #compareLeader(leader: string | undefined): void {
     const { reference, cluster } = this;
     const expectedLeader = reference?.status.leader ?? null;
-    if (!reference || expectedLeader === null || cluster.areHeartbeatsPaused || cluster.isLeaderSilent) return;
+    if (
+      !reference ||
+      expectedLeader === null ||
+      cluster.areHeartbeatsPaused ||
+      cluster.isLeaderSilent
+    )
+      return;
     if (leader !== undefined) {
       this.results.check(
         'keeps',
@@ -203,8 +214,14 @@ export class Session {
       );
       return;
     }
-    const detail = () => `the node reports no leader although ${expectedLeader} is sending heartbeats`;
+    const detail = () =>
+      `the node reports no leader although ${expectedLeader} is sending heartbeats`;
     if (!this.isHostBusy) this.results.check('keeps', false, detail);
-    reference.applyLocalEvent({ type: 'detector.suspected', peer: expectedLeader, reason: 'lost', phi: 8 });
+    reference.applyLocalEvent({
+      type: 'detector.suspected',
+      peer: expectedLeader,
+      reason: 'lost',
+      phi: 8,
+    });
   }
 }

@@ -65,7 +65,10 @@ export function* testUnusualMessages(session: Session): Script {
   b.counter += REPLAY_WINDOW * 2;
   yield* waitForBarrier(session, b);
   const late = (behind: number): MessageOverride => ({ counter: b.counter - behind });
-  const insideWindow = { override: late(REPLAY_WINDOW - 9), description: 'a counter 1015 behind the latest' };
+  const insideWindow = {
+    override: late(REPLAY_WINDOW - 9),
+    description: 'a counter 1015 behind the latest',
+  };
   yield* checkProbe(session, 'window', { peer: b, ...insideWindow, expected: 1 });
   yield* checkProbe(session, 'window', {
     peer: b,
@@ -73,7 +76,10 @@ export function* testUnusualMessages(session: Session): Script {
     expected: 0,
     description: 'a duplicate of the counter 1015 behind',
   });
-  const outsideWindow = { override: late(REPLAY_WINDOW + 9), description: 'a counter 1033 behind the latest' };
+  const outsideWindow = {
+    override: late(REPLAY_WINDOW + 9),
+    description: 'a counter 1033 behind the latest',
+  };
   yield* checkProbe(session, 'window', { peer: b, ...outsideWindow, expected: 0 });
   const oldDuplicate = {
     override: { counter: oldCounter },
@@ -120,6 +126,8 @@ export function* testUnusualMessages(session: Session): Script {
   });
   // Ignore connection attempts that timed out on a busy host, because they do not show whether the
   // node handles frames correctly.
-  const losses = session.connectionLosses.filter((reason) => reason !== 'unreachable' || !session.isHostBusy);
+  const losses = session.connectionLosses.filter(
+    (reason) => reason !== 'unreachable' || !session.isHostBusy,
+  );
   session.results.check('frames', losses.length === 0, () => losses.join(', '));
 }

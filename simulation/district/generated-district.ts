@@ -4,8 +4,8 @@
  */
 
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 
 const BLOCK_M = 300;
 const SPEED_MPS = 14;
@@ -29,7 +29,10 @@ export interface DistrictOptions {
  * const district = createDistrict(5, { shape: 'line', name: 'main-street' });
  * const simulation = createSimulation({ seed: 1, district });
  */
-export const createDistrict = (count: number, { shape = 'grid', name = 'town' }: DistrictOptions = {}) => {
+export const createDistrict = (
+  count: number,
+  { shape = 'grid', name = 'town' }: DistrictOptions = {},
+) => {
   const width = shape === 'line' ? count : Math.ceil(Math.sqrt(count));
   const digits = String(count).length;
   const indices = Array.from({ length: count }, (_, k) => k);
@@ -64,7 +67,11 @@ export const createCrossroads = (label: string, index: number, width: number): I
     id: `x${label}`,
     node: `n${label}`,
     position: [(index % width) * BLOCK_M, Math.floor(index / width) * BLOCK_M],
-    groups: [createSignalGroup('NS'), createSignalGroup('EW'), ...walk.map((id) => createSignalGroup(id, 'pedestrian'))],
+    groups: [
+      createSignalGroup('NS'),
+      createSignalGroup('EW'),
+      ...walk.map((id) => createSignalGroup(id, 'pedestrian')),
+    ],
     conflicts: [['NS', 'EW'], ...walk.map((id): [string, string] => [id, 'EW'])],
     yields: [],
     stages: [

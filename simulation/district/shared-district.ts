@@ -9,10 +9,10 @@
  */
 
 import type { Intersection } from '../../protocol/district/district.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { createCrossroads, createLinks, createSignalGroup } from './generated-district.ts';
 import { createRandom } from './random.ts';
-import { createCrossroads, createSignalGroup, createLinks } from './generated-district.ts';
 
 /** The approaches of a shared crossroads, by compass direction. */
 const APPROACHES = ['N', 'E', 'S', 'W'] as const;
@@ -23,18 +23,21 @@ export const nodesPerIntersectionChoices = [2, 3, 4] as const;
 export type NodesPerIntersection = (typeof nodesPerIntersectionChoices)[number];
 
 /** Maps each approach to the id suffix of its node. The suffix lists the node's approaches. */
-const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Approach, string>>>> = {
-  2: { N: 'ns', E: 'ew', S: 'ns', W: 'ew' },
-  3: { N: 'ns', E: 'e', S: 'ns', W: 'w' },
-  4: { N: 'n', E: 'e', S: 's', W: 'w' },
-};
+const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Approach, string>>>> =
+  {
+    2: { N: 'ns', E: 'ew', S: 'ns', W: 'ew' },
+    3: { N: 'ns', E: 'e', S: 'ns', W: 'w' },
+    4: { N: 'n', E: 'e', S: 's', W: 'w' },
+  };
 
 /**
  * Returns the node count of each intersection for a district in which every intersection has
  * `sharers` nodes. The total is at least `nodes`.
  */
-export const createUniformNodeCounts = (nodes: number, nodeCount: NodesPerIntersection): NodesPerIntersection[] =>
-  Array.from({ length: Math.ceil(nodes / nodeCount) }, () => nodeCount);
+export const createUniformNodeCounts = (
+  nodes: number,
+  nodeCount: NodesPerIntersection,
+): NodesPerIntersection[] => Array.from({ length: Math.ceil(nodes / nodeCount) }, () => nodeCount);
 
 /**
  * The node counts to sample from. Two is listed twice, because it costs half as much to simulate as
@@ -51,7 +54,9 @@ export const generateNodeCounts = (seed: number, nodes: number): NodesPerInterse
   const nodeCounts: NodesPerIntersection[] = [];
   for (let remaining = Math.max(2, nodes); remaining > 0; ) {
     // Never leave a remainder of one node, because a shared intersection needs at least two.
-    const picked = rng.pick(WEIGHTED_COUNTS.filter((count) => count === remaining || count < remaining - 1));
+    const picked = rng.pick(
+      WEIGHTED_COUNTS.filter((count) => count === remaining || count < remaining - 1),
+    );
     nodeCounts.push(picked);
     remaining -= picked;
   }
@@ -62,13 +67,18 @@ export const generateNodeCounts = (seed: number, nodes: number): NodesPerInterse
  * Generates a district from the node count of each intersection. At every third crossroads, the
  * northern node also controls a pedestrian crossing.
  */
-export const createSharedDistrict = (nodeCounts: readonly NodesPerIntersection[], name = 'shared'): District => {
+export const createSharedDistrict = (
+  nodeCounts: readonly NodesPerIntersection[],
+  name = 'shared',
+): District => {
   const count = nodeCounts.length;
   const label = (index: number) => String(index + 1).padStart(String(count).length, '0');
   return {
     name,
     expect: nodeCounts.reduce<number>((sum, nodeCount) => sum + nodeCount, 0),
-    intersections: nodeCounts.map((nodeCount, index) => createSharedCrossroads(label(index), index, nodeCount)),
+    intersections: nodeCounts.map((nodeCount, index) =>
+      createSharedCrossroads(label(index), index, nodeCount),
+    ),
     links: nodeCounts.flatMap((_, index) => createLinks(index, { width: count, count, label })),
     plans: [],
     timing: lan(),
@@ -76,7 +86,11 @@ export const createSharedDistrict = (nodeCounts: readonly NodesPerIntersection[]
   };
 };
 
-const createSharedCrossroads = (label: string, index: number, nodeCount: NodesPerIntersection): Intersection => {
+const createSharedCrossroads = (
+  label: string,
+  index: number,
+  nodeCount: NodesPerIntersection,
+): Intersection => {
   const walk = index % 3 === 0 ? ['walk'] : [];
   const { node: _, ...crossing } = createCrossroads(label, index, index + 1);
   const nodeIdOf = (approach: Approach) => `n${label}${NODE_OF_APPROACH[nodeCount][approach]}`;

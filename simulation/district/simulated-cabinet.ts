@@ -175,7 +175,8 @@ export class Cabinet {
    */
   #applyUnlessFlashing(lamps: Lamps, byOrder: boolean): void {
     if (Object.values(lamps).every((lamp) => UNLIT.has(lamp))) this.#isHardwareFlashing = false;
-    if (!this.#isHardwareFlashing) this.#onLampsChanged(lamps, { byHardware: this.#isResuming, byOrder });
+    if (!this.#isHardwareFlashing)
+      this.#onLampsChanged(lamps, { byHardware: this.#isResuming, byOrder });
   }
 
   #send(connection: Connection, handle: () => void): void {

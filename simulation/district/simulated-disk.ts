@@ -85,7 +85,8 @@ export class Disk {
   /** Returns the last index of the durable log, or the snapshot's index if that is greater. */
   lastIndex(): number {
     const base = this.#content.get('base') as Stored['log']['base'] | undefined;
-    const last = this.#lastLogKey === '' ? 0 : Number(this.#lastLogKey.slice(logKey(0).indexOf('/') + 1));
+    const last =
+      this.#lastLogKey === '' ? 0 : Number(this.#lastLogKey.slice(logKey(0).indexOf('/') + 1));
     return Math.max(last, base?.index ?? 0);
   }
 

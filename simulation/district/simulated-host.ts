@@ -101,7 +101,10 @@ export class HostClock implements Clock {
       reportedMs = this.#suspendedMs;
       if (byMs > 0) onJump(byMs);
     };
-    return { look: check, stop: this.onResume(() => loop.setTimeout(check, SUSPENSION_CHECK_DELAY_MS)) };
+    return {
+      look: check,
+      stop: this.onResume(() => loop.setTimeout(check, SUSPENSION_CHECK_DELAY_MS)),
+    };
   }
 
   /** Sets the clock's drift in parts per million, without making the clock jump. */

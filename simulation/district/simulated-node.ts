@@ -117,12 +117,20 @@ export class SimulatedNode {
   start(loss: DiskLoss = {}, knownIncarnation?: number): void {
     if (this.#processState !== 'down') return;
     const { id, district, cabinet, wall, journal, hasContents, disk } = this.#options;
-    const { heard: onEvent, failed: onFailure, yielded: onClusterChanged, outlived: onSuperseded } = this.#options;
+    const {
+      heard: onEvent,
+      failed: onFailure,
+      yielded: onClusterChanged,
+      outlived: onSuperseded,
+    } = this.#options;
     disk.settle(loss);
     this.#incarnationBumps = knownIncarnation === undefined ? 0 : this.#incarnationBumps + 1;
     const loop = new EventLoop(this.clock, this.#options.reportBusyLoop);
     const wallMs = START_WALL_MS + wall() + this.wallAheadMs;
-    const store = disk.open(loop.enqueue, () => this.#handleExit(loop), { wallMs, known: knownIncarnation });
+    const store = disk.open(loop.enqueue, () => this.#handleExit(loop), {
+      wallMs,
+      known: knownIncarnation,
+    });
     const observed = this.#createObservedNode(store.incarnation);
     this.observed = observed;
     const options: NodeOptions = {

@@ -13,11 +13,11 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { MemoryNetwork } from '../../transport/memory.ts';
 import type { Invariants } from '../checks/invariants.ts';
-import { SimulatedNode } from './simulated-node.ts';
 import { createRandom } from './random.ts';
 import { Cabinet, type LampChangeCause } from './simulated-cabinet.ts';
 import { Disk } from './simulated-disk.ts';
 import { HostClock } from './simulated-host.ts';
+import { SimulatedNode } from './simulated-node.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
 /**
@@ -64,7 +64,13 @@ export const createSimulatedNodes = (options: LayoutOptions): Map<string, Simula
         offsetMs: rng.between(0, offsetMsMax),
         driftPpm: rng.between(-driftPpmMax, driftPpmMax),
       });
-      nodesById.set(id, createSimulatedNode(options, id, { clock, cabinet: intersectionLamps.createCabinet(id, clock) }));
+      nodesById.set(
+        id,
+        createSimulatedNode(options, id, {
+          clock,
+          cabinet: intersectionLamps.createCabinet(id, clock),
+        }),
+      );
     }
   }
   return nodesById;

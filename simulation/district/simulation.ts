@@ -18,12 +18,12 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type Faults, MemoryNetwork } from '../../transport/memory.ts';
 import { Invariants } from '../checks/invariants.ts';
 import { compiledNodeMachines } from '../stepper/compiled-copies.ts';
-import { type ClockErrors, createSimulatedNodes } from './simulation-layout.ts';
-import type { SimulatedNode } from './simulated-node.ts';
 import { faultNotes } from './fault-notes.ts';
-import { type Random, createRandom } from './random.ts';
-import type { DiskLoss } from './simulated-disk.ts';
 import { createDistrict } from './generated-district.ts';
+import { createRandom, type Random } from './random.ts';
+import type { DiskLoss } from './simulated-disk.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { type ClockErrors, createSimulatedNodes } from './simulation-layout.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /**

@@ -127,7 +127,8 @@ export class VirtualClock {
     let index = 0;
     for (let childIndex = 1; childIndex < heap.length; childIndex = index * 2 + 1) {
       const hasRight = childIndex + 1 < heap.length;
-      if (hasRight && compareTimers(heap[childIndex + 1] as Timer, heap[childIndex] as Timer) < 0) childIndex += 1;
+      if (hasRight && compareTimers(heap[childIndex + 1] as Timer, heap[childIndex] as Timer) < 0)
+        childIndex += 1;
       const child = heap[childIndex] as Timer;
       if (compareTimers(timer, child) < 0) break;
       heap[index] = child;

@@ -12,7 +12,11 @@ import { StateTable } from './state-table.ts';
  * Callback for each successor state. `next` is valid only during the call. `violation` is set if
  * the transition violates a property.
  */
-export type SuccessorVisitor = (next: Int32Array, move: number, violation: string | undefined) => void;
+export type SuccessorVisitor = (
+  next: Int32Array,
+  move: number,
+  violation: string | undefined,
+) => void;
 
 /** A transition system that the search can explore. Its move numbers are opaque to the search. */
 export interface TransitionSystem {

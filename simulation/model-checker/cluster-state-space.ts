@@ -12,8 +12,8 @@
  */
 
 import { canonicalText } from '../canonical-text.ts';
-import { type AbstractLog, OUTCOMES_MAX, type LogOutcome } from './abstract-log.ts';
-import type { TransitionSystem, SuccessorVisitor } from './breadth-first-search.ts';
+import { type AbstractLog, type LogOutcome, OUTCOMES_MAX } from './abstract-log.ts';
+import type { SuccessorVisitor, TransitionSystem } from './breadth-first-search.ts';
 import { FaultBudget, faultKinds } from './fault-budget.ts';
 import { extendHistory, type History, type HistoryStep } from './history-variables.ts';
 import { computeInitialState } from './initial-state.ts';
@@ -21,9 +21,14 @@ import { Interner } from './interner.ts';
 import { MessageRelevance } from './message-relevance.ts';
 import type { Model } from './model.ts';
 import { NodeModel, type NodeView, type Stimulus } from './node-model.ts';
-import { type LocalStep, NodeTransitions, type TransitionResult, type Tick } from './node-transitions.ts';
+import {
+  type LocalStep,
+  NodeTransitions,
+  type Tick,
+  type TransitionResult,
+} from './node-transitions.ts';
 import { BY_CRASH, BY_TIMEOUT, findReachable, type SearchStart } from './reachable-node-states.ts';
-import { MessageBagWriter, type StateVectorLayout, computeLayout } from './state-encoding.ts';
+import { computeLayout, MessageBagWriter, type StateVectorLayout } from './state-encoding.ts';
 import { findRepresentatives } from './state-merging.ts';
 
 /**
@@ -295,7 +300,8 @@ export class StateSpace implements TransitionSystem {
       const candidate = { node, stimulus, position, kind: ACT, budget: remaining };
       if (!this.#tryMove(state, candidate, visit)) pruned += 1;
       if (budgetAfterDuplicate < 0) continue;
-      if (!this.#tryMove(state, { ...candidate, kind: KEEP, budget: budgetAfterDuplicate }, visit)) pruned += 1;
+      if (!this.#tryMove(state, { ...candidate, kind: KEEP, budget: budgetAfterDuplicate }, visit))
+        pruned += 1;
     }
     return pruned;
   }
@@ -359,7 +365,11 @@ export class StateSpace implements TransitionSystem {
     });
   }
 
-  #drop(state: Int32Array, { node, stimulus, budget, position }: CandidateMove, visit: SuccessorVisitor): void {
+  #drop(
+    state: Int32Array,
+    { node, stimulus, budget, position }: CandidateMove,
+    visit: SuccessorVisitor,
+  ): void {
     this.#next.set(state);
     this.#writeBudgetAndBag(state, { budget, out: position, envelopes: NO_ENVELOPES });
     visit(this.#next, encodeMove(node, stimulus, DROP), undefined);
@@ -383,13 +393,26 @@ export class StateSpace implements TransitionSystem {
     if (!result.isWithinBounds) return false;
     const history = state[this.#layout.history] as number;
     const outcomes = result.affectsHistory ? this.#outcomesOf(history, result) : undefined;
-    if (!outcomes) return this.#visitSuccessor(state, { node, stimulus, kind, budget, out: consumedIndex, result }, visit);
+    if (!outcomes)
+      return this.#visitSuccessor(
+        state,
+        { node, stimulus, kind, budget, out: consumedIndex, result },
+        visit,
+      );
     let hasRoom = true;
     outcomes.forEach((outcome, k) => {
       const remaining = this.#spend(budget, outcome.fault);
       if (remaining < 0) return;
       const moveKind = k === 0 ? kind : (kind === KEEP ? KEEP_SECOND : SECOND) + k - 1;
-      const reached = { node, stimulus, kind: moveKind, budget: remaining, out: consumedIndex, result, outcome };
+      const reached = {
+        node,
+        stimulus,
+        kind: moveKind,
+        budget: remaining,
+        out: consumedIndex,
+        result,
+        outcome,
+      };
       hasRoom = this.#visitSuccessor(state, reached, visit) && hasRoom;
     });
     return hasRoom;
@@ -406,7 +429,11 @@ export class StateSpace implements TransitionSystem {
       outcome,
       out: consumedIndex,
       ...move
-    }: Omit<CandidateMove, 'position'> & { result: TransitionResult; outcome?: InternedOutcome; out: number },
+    }: Omit<CandidateMove, 'position'> & {
+      result: TransitionResult;
+      outcome?: InternedOutcome;
+      out: number;
+    },
     visit: SuccessorVisitor,
   ): boolean {
     const { node, stimulus, kind, budget } = move;
@@ -415,7 +442,11 @@ export class StateSpace implements TransitionSystem {
     if (outcome) this.#next[this.#layout.history] = outcome.number;
     const violation = result.violation ?? outcome?.violation;
     // A violation is reported even if the message bag overflows.
-    const hasRoom = this.#writeBudgetAndBag(state, { budget, out: consumedIndex, envelopes: result.envelopes });
+    const hasRoom = this.#writeBudgetAndBag(state, {
+      budget,
+      out: consumedIndex,
+      envelopes: result.envelopes,
+    });
     if (!hasRoom && violation === undefined) return false;
     visit(this.#next, encodeMove(node, stimulus, kind), violation);
     return true;
@@ -427,7 +458,11 @@ export class StateSpace implements TransitionSystem {
    */
   #writeBudgetAndBag(
     state: Int32Array,
-    { budget, out: consumedIndex, envelopes }: { budget: number; out: number; envelopes: readonly number[] },
+    {
+      budget,
+      out: consumedIndex,
+      envelopes,
+    }: { budget: number; out: number; envelopes: readonly number[] },
   ): boolean {
     const next = this.#next;
     const { bag, width } = this.#layout;

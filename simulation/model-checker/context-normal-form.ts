@@ -96,7 +96,11 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
 const MACHINES_WITH_TICKETS = ['genesis', 'election', 'replica'];
 
 /** Returns the number that can be subtracted from all tickets of a machine. */
-export const computeTicketOffset = (machineId: string, context: unknown, writes: readonly Write[]): number => {
+export const computeTicketOffset = (
+  machineId: string,
+  context: unknown,
+  writes: readonly Write[],
+): number => {
   if (!MACHINES_WITH_TICKETS.includes(machineId)) return 0;
   // The tickets of forwarded requests also appear in in-flight messages, so they must not be
   // renumbered.

@@ -38,7 +38,11 @@ interface Row {
 }
 
 /** Renders a trace from the initial state, followed by the violation, if any. */
-export const renderTrace = (space: StateSpace, moves: readonly number[], violation = ''): string => {
+export const renderTrace = (
+  space: StateSpace,
+  moves: readonly number[],
+  violation = '',
+): string => {
   const { nodes } = space.model.setup;
   const rows = buildRows(space, moves);
   const width = computeColumnWidth(rows);
@@ -124,7 +128,10 @@ const buildRow = (space: StateSpace, { transition, kind, sent }: DrawnMove): Omi
   };
 };
 
-const describeLocalStep = (stimulus: Stimulus, { local }: NodeView): { mark: string; text: string } => {
+const describeLocalStep = (
+  stimulus: Stimulus,
+  { local }: NodeView,
+): { mark: string; text: string } => {
   switch (stimulus.kind) {
     case 'fire':
       return { mark: 'T', text: `timeout ${parseDelayName(stimulus.timer.id)}` };
@@ -161,7 +168,8 @@ const describeLocalStep = (stimulus: Stimulus, { local }: NodeView): { mark: str
  * Extracts the delay name from a timer id: `xstate.after.place.election.follower.leaderless` gives
  * `place`.
  */
-const parseDelayName = (timer: string): string => /^xstate\.after\.(\w+)\./.exec(timer)?.[1] ?? timer;
+const parseDelayName = (timer: string): string =>
+  /^xstate\.after\.(\w+)\./.exec(timer)?.[1] ?? timer;
 
 /**
  * Formats the machine states that a transition changed, with the election term, as in ` →

@@ -70,8 +70,14 @@ export const advanceDeadlines = (
  * With absolute clocks, a tick is longer than the gaps between most deadlines, so the lateness
  * before the tick is used.
  */
-export const isLate = (deadlines: Deadlines, by: number, { latenessMax, hasAbsoluteClocks }: TimeModel): boolean =>
-  Object.values(deadlines).some((due) => (hasAbsoluteClocks ? due <= -latenessMax : due - by < -latenessMax));
+export const isLate = (
+  deadlines: Deadlines,
+  by: number,
+  { latenessMax, hasAbsoluteClocks }: TimeModel,
+): boolean =>
+  Object.values(deadlines).some((due) =>
+    hasAbsoluteClocks ? due <= -latenessMax : due - by < -latenessMax,
+  );
 
 type ShiftTimestamps = (context: unknown, by: number) => object;
 
@@ -150,6 +156,11 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
   holder: (context, { nowMs = 0 }) => {
     const { sentTimelines: shown, litUntilMs, ...rest } = context as Holder;
     const isLit = litUntilMs > nowMs;
-    return { ...rest, ticket: 0, sentTimelines: isLit ? shown : null, litUntilMs: isLit ? litUntilMs : 0 };
+    return {
+      ...rest,
+      ticket: 0,
+      sentTimelines: isLit ? shown : null,
+      litUntilMs: isLit ? litUntilMs : 0,
+    };
   },
 };

@@ -11,7 +11,8 @@ import type { Entry } from '../../protocol/cluster/log-commands.ts';
 export type Disk = Readonly<Record<string, unknown>>;
 
 export const applyWrite = (disk: Disk, { puts, removes }: Batch): Disk => {
-  const isRetained = (key: string) => !removes.some(({ from, until }) => key >= from && key < until);
+  const isRetained = (key: string) =>
+    !removes.some(({ from, until }) => key >= from && key < until);
   const retained = Object.entries(disk).filter(([key]) => isRetained(key));
   const added = puts.map(({ key, value }) => [key, value] as const);
   return Object.fromEntries([...retained, ...added]);

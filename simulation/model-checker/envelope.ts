@@ -44,7 +44,10 @@ export class WireModel {
     }));
   }
 
-  #encodeAndDecode(message: Send['message'], { from: id, ...rest }: Omit<Sender, 'nodes'>): InboundMessage {
+  #encodeAndDecode(
+    message: Send['message'],
+    { from: id, ...rest }: Omit<Sender, 'nodes'>,
+  ): InboundMessage {
     const key = `${id} ${rest.group} ${rest.incarnation} ${canonicalText(message)}`;
     const cached = this.#decoded.get(key);
     if (cached) return cached;

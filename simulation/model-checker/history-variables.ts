@@ -73,10 +73,16 @@ const recordLeader = (history: History, view: NodeView, term: number): HistorySt
   const clusters = [...new Set([...history.clusters, group])].sort();
   const next = { ...history, leaders: { ...history.leaders, [term]: node }, clusters };
   if (clusters.length > 1) {
-    return { history: next, violation: `two clusters have elected a leader: ${clusters.join(' and ')}` };
+    return {
+      history: next,
+      violation: `two clusters have elected a leader: ${clusters.join(' and ')}`,
+    };
   }
   if (previousLeader !== undefined && previousLeader !== node) {
-    return { history: next, violation: `${previousLeader} and ${node} are both leaders in term ${term}` };
+    return {
+      history: next,
+      violation: `${previousLeader} and ${node} are both leaders in term ${term}`,
+    };
   }
   const missing = findMissingEntry(history, view, term);
   return missing === undefined
@@ -91,7 +97,11 @@ const recordLeader = (history: History, view: NodeView, term: number): HistorySt
  * Returns the index of the first entry that was committed in an earlier term and is missing from a
  * new leader's log (Leader Completeness, Raft figure 3).
  */
-const findMissingEntry = ({ committed }: History, view: NodeView, term: number): number | undefined => {
+const findMissingEntry = (
+  { committed }: History,
+  view: NodeView,
+  term: number,
+): number | undefined => {
   const replica = view.contextOf('replica') as Replica | undefined;
   if (!replica) return undefined;
   const at = committed.findIndex((entry, k) => {

@@ -6,7 +6,7 @@
 import type { AbstractLog } from './abstract-log.ts';
 import type { Envelope } from './envelope.ts';
 import { emptyHistory, extendHistory, type History } from './history-variables.ts';
-import type { Model, InitStep } from './model.ts';
+import type { InitStep, Model } from './model.ts';
 import { type NodeModel, type NodeState, NodeView, type Stimulus } from './node-model.ts';
 
 export interface InitialState {

@@ -50,7 +50,8 @@ export class MessageRelevance {
     const table = this.#tables[faultsLeft] as Table;
     const local = state[this.#transitions.receivers[envelope] as number] as number;
     const relevance =
-      table.cache[local]?.[envelope] ?? this.#computeRelevance(table, { local, envelope, faultsLeft });
+      table.cache[local]?.[envelope] ??
+      this.#computeRelevance(table, { local, envelope, faultsLeft });
     if (typeof relevance === 'boolean') return relevance;
     for (const reply of relevance) {
       const receiver = state[this.#transitions.receivers[reply] as number] as number;
@@ -108,7 +109,8 @@ export class MessageRelevance {
           const effect = this.#reachability.effectOf(local, envelope);
           if (!effect) continue;
           setBit(reacting, envelope);
-          const isChange = effect.next !== local || effect.affectsHistory || effect.violation !== undefined;
+          const isChange =
+            effect.next !== local || effect.affectsHistory || effect.violation !== undefined;
           if (isChange) setBit(changed, envelope);
         }
         changes.set(local, changed);
@@ -141,7 +143,11 @@ const findPredecessors = (edges: NodeGraph['edges'], faultsLeft: number): Predec
  * Propagates bit sets backwards along the edges, until each state has the bits of all states
  * reachable from it.
  */
-const propagateBackwards = (bits: Map<number, BitSet>, predecessors: Predecessors, all: Iterable<number>): void => {
+const propagateBackwards = (
+  bits: Map<number, BitSet>,
+  predecessors: Predecessors,
+  all: Iterable<number>,
+): void => {
   const worklist = [...all];
   for (let local = worklist.pop(); local !== undefined; local = worklist.pop()) {
     const localBits = bits.get(local) as BitSet;

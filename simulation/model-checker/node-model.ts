@@ -16,9 +16,9 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import {
   createQueue,
+  createRoutingTable,
   type RoutingTable,
   receiversOf,
-  createRoutingTable,
 } from '../../actors/bus/bus.ts';
 import { hasOpenScope } from '../../protocol/cluster/codec.ts';
 import type { BusEvent, Emitted, Send, Write } from '../../protocol/cluster/event.ts';
@@ -175,7 +175,11 @@ export class NodeModel {
     if (stimulus.kind === 'crash') {
       const disk = local.writes.slice(0, stimulus.durable).reduce(applyWrite, local.disk);
       const markedDisk = this.setup.markCrash?.(disk) ?? disk;
-      return { local: this.createDownState(local.node, markedDisk, local.environment), envelopes: [], events: [] };
+      return {
+        local: this.createDownState(local.node, markedDisk, local.environment),
+        envelopes: [],
+        events: [],
+      };
     }
     if (stimulus.kind === 'tick') {
       return { local: this.#advance(local, stimulus.by), envelopes: [], events: [] };
@@ -199,7 +203,8 @@ export class NodeModel {
     };
     if (!local.isUp) return advanced;
     const deadlines = advanceDeadlines(local.deadlines ?? {}, by, time);
-    if (time.hasAbsoluteClocks) return this.#normalise({ ...advanced, deadlines, nowMs: (local.nowMs ?? 0) + by });
+    if (time.hasAbsoluteClocks)
+      return this.#normalise({ ...advanced, deadlines, nowMs: (local.nowMs ?? 0) + by });
     const snapshots = local.snapshots.map((snapshot, k) => {
       const name = this.machineIds[k] as string;
       const shift = this.#isTimed(name) ? shifts[name] : undefined;
@@ -392,7 +397,9 @@ class NodeStep {
   #start(): void {
     const { setup, machineIds, machines } = this.#model;
     const inputs = setup.inputs(this.#node, this.#disk);
-    const initialSteps = machineIds.map((name) => (machines[name] as PureMachine).start(inputs[name]));
+    const initialSteps = machineIds.map((name) =>
+      (machines[name] as PureMachine).start(inputs[name]),
+    );
     initialSteps.forEach(({ snapshot }, k) => {
       this.#snapshots[k] = snapshot;
     });

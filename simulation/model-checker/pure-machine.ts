@@ -103,7 +103,11 @@ export class PureMachine {
     const cached = this.#normalisedIds.get(key);
     if (cached !== undefined) return cached;
     const context = this.contextOf(snapshot);
-    const normalContext = this.#normalise(context, { ticketOffset, state: this.stateOf(snapshot), nowMs });
+    const normalContext = this.#normalise(context, {
+      ticketOffset,
+      state: this.stateOf(snapshot),
+      nowMs,
+    });
     const normalId = this.withContext(snapshot, normalContext);
     this.#normalisedIds.set(key, normalId);
     return normalId;

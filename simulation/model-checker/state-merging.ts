@@ -57,7 +57,10 @@ interface Behaviour {
 const computeBehaviours = (
   locals: readonly number[],
   envelopes: readonly number[],
-  { transitions, summaryIdOf }: { transitions: NodeTransitions; summaryIdOf: (local: number) => number },
+  {
+    transitions,
+    summaryIdOf,
+  }: { transitions: NodeTransitions; summaryIdOf: (local: number) => number },
 ): Behaviour[] => {
   const positions = new Map(locals.map((local, position) => [local, position]));
   const observables = new Interner<string>();
@@ -75,7 +78,9 @@ const computeBehaviours = (
     return {
       observable: observables.intern(text, () => text),
       // All states outside the bounds are treated as a single state.
-      next: results.map(({ next, isWithinBounds }) => (isWithinBounds ? (positions.get(next) as number) : -1)),
+      next: results.map(({ next, isWithinBounds }) =>
+        isWithinBounds ? (positions.get(next) as number) : -1,
+      ),
     };
   });
 };

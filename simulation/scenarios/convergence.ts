@@ -25,9 +25,14 @@ export type Progress = ReadonlyMap<string, number>;
  * Returns the reason why a simulation has not converged, or undefined if it has. Every node must
  * have committed an entry after the index in `since`.
  */
-export const findConvergenceProblem = (simulation: Simulation, since: Progress = new Map()): string | undefined => {
+export const findConvergenceProblem = (
+  simulation: Simulation,
+  since: Progress = new Map(),
+): string | undefined => {
   const running = simulation.running();
-  const clusters = new Set(running.map((id) => contextOf<MembershipContext>(simulation, id, 'membership')?.group));
+  const clusters = new Set(
+    running.map((id) => contextOf<MembershipContext>(simulation, id, 'membership')?.group),
+  );
   const [cluster = ''] = clusters;
   if (clusters.size !== 1) return `expected one cluster, found: ${[...clusters].join(', ')}`;
   const sinceIndex = since.get(cluster) ?? 0;
@@ -57,10 +62,13 @@ export const findConvergenceProblem = (simulation: Simulation, since: Progress =
 };
 
 export const progressOf = (simulation: Simulation): Progress =>
-  new Map([...simulation.invariants.groups].map(([cluster, record]) => [cluster, record.lastCommitted]));
+  new Map(
+    [...simulation.invariants.groups].map(([cluster, record]) => [cluster, record.lastCommitted]),
+  );
 
 /** Returns the highest committed index of any cluster. */
-export const highestCommitIndex = (simulation: Simulation): number => Math.max(0, ...progressOf(simulation).values());
+export const highestCommitIndex = (simulation: Simulation): number =>
+  Math.max(0, ...progressOf(simulation).values());
 
 const contextOf = <Context>(
   simulation: Simulation,

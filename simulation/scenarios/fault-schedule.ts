@@ -4,7 +4,7 @@
  * lost disks, graceful stops, stalls, host suspensions, slow disks and clock drift.
  */
 import type { Faults as NetworkConditions } from '../../transport/memory.ts';
-import { type Random, createRandom } from '../district/random.ts';
+import { createRandom, type Random } from '../district/random.ts';
 import type { Fault, FaultAction } from './faults.ts';
 
 /** Long enough for each side of the partition to bootstrap a cluster and elect a leader. */

@@ -63,7 +63,9 @@ const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
       // Decide at restart whether to wipe the disk, because the cluster's ability to survive the
       // loss changes over time.
       return () =>
-        simulation.whenAwake(node, () => simulation.restart(node, { wipe: canLoseDisk(simulation, node) }));
+        simulation.whenAwake(node, () =>
+          simulation.restart(node, { wipe: canLoseDisk(simulation, node) }),
+        );
     }
     case 'leave':
       simulation.stop(fault.node);

@@ -7,18 +7,23 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Violation } from '../checks/invariants.ts';
-import { type Simulation, createSimulation } from '../district/simulation.ts';
-import { generateNodeCounts, createUniformNodeCounts, type NodesPerIntersection, createSharedDistrict } from '../district/shared-district.ts';
 import { createDistrict } from '../district/generated-district.ts';
-import { CONVERGENCE_MS_MAX, progressOf, findConvergenceProblem } from './convergence.ts';
+import {
+  createSharedDistrict,
+  createUniformNodeCounts,
+  generateNodeCounts,
+  type NodesPerIntersection,
+} from '../district/shared-district.ts';
+import { createSimulation, type Simulation } from '../district/simulation.ts';
+import { CONVERGENCE_MS_MAX, findConvergenceProblem, progressOf } from './convergence.ts';
 import {
   clockErrorsOf,
-  generateSchedule,
   type FaultLevel,
   generateInitialPartition,
+  generateSchedule,
 } from './fault-schedule.ts';
 import { type Fault, injectFaults } from './faults.ts';
-import { proposePreemptions, proposeOverrides, proposePlans, requestReads } from './workload.ts';
+import { proposeOverrides, proposePlans, proposePreemptions, requestReads } from './workload.ts';
 
 /** Options for {@link simulate}: the district to simulate and the faults to inject. */
 export interface SimulateOptions {
@@ -125,7 +130,11 @@ const CONVERGENCE_CHECK_INTERVAL_MS = 100;
 /** Generates the faults that a run with these options injects. */
 export const generateFaults = (options: SimulateOptions): Fault[] => {
   const { seed, durationMs, faults, apart, only } = options;
-  const { ids } = createSimulation({ seed, district: createRunDistrict(options), reference: options.reference });
+  const { ids } = createSimulation({
+    seed,
+    district: createRunDistrict(options),
+    reference: options.reference,
+  });
   const scheduleOptions = { seed, nodes: ids, untilMs: durationMs };
   const first = apart ? [generateInitialPartition(scheduleOptions)] : [];
   const schedule = [...first, ...generateSchedule({ ...scheduleOptions, level: faults })];
@@ -157,7 +166,10 @@ export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
   simulation.start();
   proposePlans(simulation, PLAN_INTERVAL_MS);
   requestReads(simulation, READ_INTERVAL_MS);
-  proposePreemptions(simulation, PREEMPTION_INTERVAL_MS / Math.max(1, simulation.district.intersections.length));
+  proposePreemptions(
+    simulation,
+    PREEMPTION_INTERVAL_MS / Math.max(1, simulation.district.intersections.length),
+  );
   if (options.orders) proposeOverrides(simulation, OVERRIDE_INTERVAL_MS);
   injectFaults(simulation, faults);
   for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0; ) {
@@ -172,7 +184,9 @@ export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
 const createBaseDistrict = ({ seed, nodes, shared, district }: SimulateOptions): District => {
   if (district) return district;
   if (!shared) return createDistrict(nodes);
-  return createSharedDistrict(shared === true ? generateNodeCounts(seed, nodes) : createUniformNodeCounts(nodes, shared));
+  return createSharedDistrict(
+    shared === true ? generateNodeCounts(seed, nodes) : createUniformNodeCounts(nodes, shared),
+  );
 };
 
 const createRunDistrict = (options: SimulateOptions): District => {

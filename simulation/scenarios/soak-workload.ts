@@ -4,7 +4,7 @@
  */
 import { concerns } from '../../machines/node.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import { type Simulation, createSimulation } from '../district/simulation.ts';
+import { createSimulation, type Simulation } from '../district/simulation.ts';
 import { proposePlans } from './workload.ts';
 
 const PREEMPTION_INTERVAL_MS = 60_000;
@@ -21,7 +21,12 @@ const RECORDS_MAX = 500;
  * Starts a simulation with an endless workload that proposes a new plan every `planMs`
  * milliseconds.
  */
-export const startSoakSimulation = (seed: number, nodes: number, planMs: number, seal?: MessageAuthenticator): Simulation => {
+export const startSoakSimulation = (
+  seed: number,
+  nodes: number,
+  planMs: number,
+  seal?: MessageAuthenticator,
+): Simulation => {
   const simulation = createSimulation({ seed, district: nodes, seal });
   const rng = simulation.random('everyday');
   simulation.start();

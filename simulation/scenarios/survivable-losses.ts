@@ -14,7 +14,9 @@ export const canLoseDisk = (simulation: Simulation, id: string): boolean => {
   const isLost = ({ node, store }: { node: string; store: string }) =>
     node === id || !simulation.ids.includes(node) || simulation.place(node).disk.storeId !== store;
   const storedClusterIds = new Set(
-    simulation.ids.map((node) => (simulation.place(node).disk.read('group') as StoredCluster)?.group),
+    simulation.ids.map(
+      (node) => (simulation.place(node).disk.read('group') as StoredCluster)?.group,
+    ),
   );
   // Ignore clusters that no disk refers to any more, because they have no data to lose.
   const clusters = [...simulation.invariants.groups].filter(([name]) => storedClusterIds.has(name));

@@ -97,7 +97,8 @@ export const requestReads = (simulation: Simulation, intervalMs: number): void =
     simulation.at(simulation.now() + intervalMs, read);
     const running = simulation.running();
     const readers = rng.shuffle(running).slice(0, READER_COUNT);
-    for (const id of new Set([leaderOf(simulation), ...readers])) if (id) simulation.place(id).read();
+    for (const id of new Set([leaderOf(simulation), ...readers]))
+      if (id) simulation.place(id).read();
   };
   simulation.at(simulation.now() + intervalMs, read);
 };

@@ -6,8 +6,14 @@
  * All other built-in actions are delegated to XState.
  */
 import { type AnyActorScope, assign, type EventObject, emit, enqueueActions } from 'xstate';
-import { type ActiveStates, type Chart, type Reference, type Snapshot, createNextSnapshot } from './chart.ts';
-import { Assignment, Emission, collectActions } from './enqueued-actions.ts';
+import {
+  type ActiveStates,
+  type Chart,
+  createNextSnapshot,
+  type Reference,
+  type Snapshot,
+} from './chart.ts';
+import { Assignment, collectActions, Emission } from './enqueued-actions.ts';
 import { compileGuard } from './guard.ts';
 
 /** A built-in XState action, with its internal `resolve` and `execute` functions. */
@@ -50,7 +56,8 @@ type Fields = Record<string, unknown>;
 
 /** Compiles an inline or named action. */
 export const compileAction = (chart: Chart, action: Reference): Action => {
-  if (typeof action === 'function') return compileImplementation(chart, action.name || '(anonymous)', action);
+  if (typeof action === 'function')
+    return compileImplementation(chart, action.name || '(anonymous)', action);
   const { type, params } = typeof action === 'string' ? { type: action } : action;
   const run = compileImplementation(chart, type, chart.implementations.actions[type]);
   if (params === undefined) return run;
@@ -155,7 +162,8 @@ const compileEnqueueActions =
 const delegateToXState =
   (chart: Chart, builtin: BuiltinAction): Action =>
   (step, params) => {
-    for (const action of resolveBuiltin(step, builtin, params) ?? []) compileAction(chart, action)(step);
+    for (const action of resolveBuiltin(step, builtin, params) ?? [])
+      compileAction(chart, action)(step);
   };
 
 /** Delegates a built-in action to XState. Returns any further actions that it produces. */
@@ -168,7 +176,14 @@ const resolveBuiltin = (
   const { type, execute } = builtin;
   const info = createActionArgs(step);
   const extra = { internalQueue: raised, deferredActorIds: undefined };
-  const [next, resolved, furtherActions] = builtin.resolve(scope, snapshot, info, params, builtin, extra);
+  const [next, resolved, furtherActions] = builtin.resolve(
+    scope,
+    snapshot,
+    info,
+    params,
+    builtin,
+    extra,
+  );
   step.snapshot = next;
   if (execute) {
     const exec = () => execute(scope, resolved);

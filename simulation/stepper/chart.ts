@@ -88,7 +88,8 @@ export interface StepArgs {
  */
 export const isDescendant = (state: ChartState, domain: ChartState | undefined): boolean => {
   if (domain === undefined) return true;
-  for (let ancestor = state.parent; ancestor; ancestor = ancestor.parent) if (ancestor === domain) return true;
+  for (let ancestor = state.parent; ancestor; ancestor = ancestor.parent)
+    if (ancestor === domain) return true;
   return false;
 };
 
@@ -110,7 +111,11 @@ export interface ActiveStates {
  * Creates the next snapshot, with its fields in XState's order. The fields are listed explicitly
  * because this function runs several times per step, and an object spread would dominate its cost.
  */
-export const createNextSnapshot = (previous: Snapshot, context: object, active: ActiveStates): Snapshot => ({
+export const createNextSnapshot = (
+  previous: Snapshot,
+  context: object,
+  active: ActiveStates,
+): Snapshot => ({
   status: previous.status,
   output: previous.output,
   error: previous.error,

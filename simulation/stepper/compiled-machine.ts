@@ -10,15 +10,24 @@ import type { Step } from './actions.ts';
 import {
   type Chart,
   type ChartState,
-  type StepArgs,
-  type Snapshot,
   createNextSnapshot,
+  type Snapshot,
+  type StepArgs,
   type Transition,
 } from './chart.ts';
 import { findIncompatibility } from './compatibility.ts';
-import { type Candidate, type CandidateTree, CompiledChart, type Configuration } from './configuration.ts';
+import {
+  type Candidate,
+  type CandidateTree,
+  CompiledChart,
+  type Configuration,
+} from './configuration.ts';
 
-type TransitionFunction = (snapshot: Snapshot, event: EventObject, scope: AnyActorScope) => Snapshot;
+type TransitionFunction = (
+  snapshot: Snapshot,
+  event: EventObject,
+  scope: AnyActorScope,
+) => Snapshot;
 
 /**
  * Returns true if XState's own `transition` must handle the event: init, stop and actor error
@@ -132,7 +141,9 @@ class Stepper {
     let shouldSelectEventless = true;
     for (let count = 1; ; count += 1) {
       if (count > this.#iterationsMax) throw createInfiniteLoopError(this.#iterationsMax);
-      let selected: readonly Transition[] = shouldSelectEventless ? selectEventlessTransitions(step) : NO_TRANSITIONS;
+      let selected: readonly Transition[] = shouldSelectEventless
+        ? selectEventlessTransitions(step)
+        : NO_TRANSITIONS;
       const last: Snapshot | undefined = selected === NO_TRANSITIONS ? undefined : step.snapshot;
       if (selected === NO_TRANSITIONS) {
         const next = step.raised.shift();
@@ -154,10 +165,16 @@ interface Macrostep extends Step {
 
 const selectTransitions = ({ active, snapshot, event }: Macrostep): readonly Transition[] => {
   const tree = active.getCandidates(event.type);
-  return tree ? selectEnabled(tree, { context: snapshot.context, event }, snapshot) : NO_TRANSITIONS;
+  return tree
+    ? selectEnabled(tree, { context: snapshot.context, event }, snapshot)
+    : NO_TRANSITIONS;
 };
 
-const selectEventlessTransitions = ({ active, snapshot, event }: Macrostep): readonly Transition[] => {
+const selectEventlessTransitions = ({
+  active,
+  snapshot,
+  event,
+}: Macrostep): readonly Transition[] => {
   if (active.eventless.length === 0) return NO_TRANSITIONS;
   const args = { context: snapshot.context, event };
   let selected = NO_TRANSITIONS;
@@ -196,14 +213,20 @@ const selectEnabled = (
   let selected = NO_TRANSITIONS;
   for (const region of inner) {
     const regionTransitions = selectEnabled(region, args, snapshot);
-    if (regionTransitions !== NO_TRANSITIONS) selected = selected === NO_TRANSITIONS ? regionTransitions : [...selected, ...regionTransitions];
+    if (regionTransitions !== NO_TRANSITIONS)
+      selected =
+        selected === NO_TRANSITIONS ? regionTransitions : [...selected, ...regionTransitions];
   }
   if (selected !== NO_TRANSITIONS) return selected;
   for (const candidate of own) if (isEnabled(candidate, args, snapshot)) return candidate.singleton;
   return NO_TRANSITIONS;
 };
 
-const isEnabled = ({ guard, transition }: Candidate, args: StepArgs, snapshot: Snapshot): boolean => {
+const isEnabled = (
+  { guard, transition }: Candidate,
+  args: StepArgs,
+  snapshot: Snapshot,
+): boolean => {
   if (!guard) return true;
   try {
     return guard(args, snapshot);

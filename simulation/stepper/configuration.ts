@@ -4,15 +4,15 @@
  */
 import { type Action, compileAction } from './actions.ts';
 import {
+  ancestorsOf,
   type Chart,
   type ChartState,
   isDescendant,
   type Reference,
   type Snapshot,
-  ancestorsOf,
   type Transition,
 } from './chart.ts';
-import { type Guard, compileGuard } from './guard.ts';
+import { compileGuard, type Guard } from './guard.ts';
 
 export interface Candidate {
   readonly transition: Transition;
@@ -78,7 +78,9 @@ export class Configuration {
     this.eventless = states
       .filter(isAtomic)
       .map((state) =>
-        [state, ...ancestorsOf(state)].flatMap(({ always = [] }) => chart.compileTransitions(always)),
+        [state, ...ancestorsOf(state)].flatMap(({ always = [] }) =>
+          chart.compileTransitions(always),
+        ),
       )
       .filter((candidates) => candidates.length > 0);
   }
@@ -114,7 +116,9 @@ export class Configuration {
     let filtered: Transition[] = [];
     for (const one of selected) {
       const exitSet = new Set(this.#computeExitSet(one));
-      const conflicting = filtered.filter((other) => this.#computeExitSet(other).some((state) => exitSet.has(state)));
+      const conflicting = filtered.filter((other) =>
+        this.#computeExitSet(other).some((state) => exitSet.has(state)),
+      );
       if (conflicting.some((other) => !isDescendant(one.source, other.source))) continue;
       filtered = [...filtered.filter((other) => !conflicting.includes(other)), one];
     }
@@ -122,7 +126,9 @@ export class Configuration {
   }
 
   #buildCandidateTree(state: ChartState, type: string): CandidateTree | null {
-    const inner = this.#activeChildrenOf(state).flatMap((child) => this.#buildCandidateTree(child, type) ?? []);
+    const inner = this.#activeChildrenOf(state).flatMap(
+      (child) => this.#buildCandidateTree(child, type) ?? [],
+    );
     const own = this.#chart.findCandidates(state, type);
     const [only] = inner;
     // Without parallel regions, the candidates of a state and its ancestors can be flattened into
@@ -179,7 +185,9 @@ const computeDomain = ({ source, target = [], reenter }: Transition): ChartState
   const isInner = target.every((one) => one === source || isDescendant(one, source));
   if (!reenter && isInner) return source;
   const [first = source, ...others] = [...target, source];
-  const common = ancestorsOf(first).find((state) => others.every((one) => isDescendant(one, state)));
+  const common = ancestorsOf(first).find((state) =>
+    others.every((one) => isDescendant(one, state)),
+  );
   if (common || reenter) return common;
   return [source, ...ancestorsOf(source)].at(-1);
 };
@@ -190,7 +198,8 @@ const computeDomain = ({ source, target = [], reenter }: Transition): ChartState
 const computeEntrySet = (transitions: readonly Transition[]) => {
   const entered = new Set<ChartState>();
   const byDefault = new Set<ChartState>();
-  const hasEnteredDescendant = (region: ChartState) => [...entered].some((state) => isDescendant(state, region));
+  const hasEnteredDescendant = (region: ChartState) =>
+    [...entered].some((state) => isDescendant(state, region));
   const enterDescendants = (state: ChartState): void => {
     if (state.type === 'compound') {
       for (const first of state.initial.target) {
@@ -199,7 +208,8 @@ const computeEntrySet = (transitions: readonly Transition[]) => {
       }
     }
     if (state.type === 'parallel') {
-      for (const region of Object.values(state.states)) if (!hasEnteredDescendant(region)) enter(region);
+      for (const region of Object.values(state.states))
+        if (!hasEnteredDescendant(region)) enter(region);
     }
   };
   const enter = (state: ChartState): void => {
@@ -285,7 +295,8 @@ export class CompiledChart {
     return transitions.map((transition) => ({
       transition,
       singleton: [transition],
-      guard: transition.guard === undefined ? undefined : compileGuard(this.#chart, transition.guard),
+      guard:
+        transition.guard === undefined ? undefined : compileGuard(this.#chart, transition.guard),
     }));
   }
 
@@ -297,7 +308,9 @@ export class CompiledChart {
     const wildcards = [...transitions.keys()]
       .filter((name) => name !== type && matchesWildcard(type, name))
       .sort((a, b) => b.length - a.length);
-    return [type, ...wildcards].flatMap((name) => this.compileTransitions(transitions.get(name) ?? []));
+    return [type, ...wildcards].flatMap((name) =>
+      this.compileTransitions(transitions.get(name) ?? []),
+    );
   }
 
   compileActions(references: readonly Reference[]): Action[] {

@@ -51,7 +51,9 @@ const enqueue = Object.assign(
 );
 
 /** Calls `collect` once with `enqueue`, and returns the actions that it enqueued. */
-export const collectActions = (collect: (enqueuer: typeof enqueue) => void): readonly EnqueuedAction[] => {
+export const collectActions = (
+  collect: (enqueuer: typeof enqueue) => void,
+): readonly EnqueuedAction[] => {
   const outer = enqueued;
   const collected: EnqueuedAction[] = [];
   enqueued = collected;

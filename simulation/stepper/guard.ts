@@ -1,6 +1,6 @@
 /** Compiles named, parameterised and higher-order guards into functions. */
 import { and, not, or } from 'xstate';
-import type { Chart, StepArgs, Reference, Snapshot } from './chart.ts';
+import type { Chart, Reference, Snapshot, StepArgs } from './chart.ts';
 
 /** A compiled guard. Returns true if the transition is enabled. */
 export type Guard = (args: StepArgs, snapshot: Snapshot) => boolean;
@@ -39,7 +39,8 @@ export const compileGuard = (chart: Chart, guard: Reference): Guard => {
     };
   }
   if (typeof implementation !== 'function') return compileGuard(chart, implementation);
-  if ('check' in implementation) return compileBuiltinGuard(chart, implementation as unknown as BuiltinGuard);
+  if ('check' in implementation)
+    return compileBuiltinGuard(chart, implementation as unknown as BuiltinGuard);
   const call = implementation as unknown as (args: StepArgs, params: unknown) => boolean;
   const params = typeof guard === 'object' ? guard.params : undefined;
   if (typeof params !== 'function') return (args) => call(args, params);

@@ -12,8 +12,8 @@ import { visitedElements } from './coverage.ts';
 import { EventNames } from './event-names.ts';
 import type { Exploration, ExploredStep } from './explore.ts';
 import type { MachineEvent, RunState } from './machine-run.ts';
-import { type Outcome, computeOutcome } from './outcome.ts';
-import { abbreviateMoves, formatMove, type Situation, renderTable, type Words } from './table.ts';
+import { computeOutcome, type Outcome } from './outcome.ts';
+import { abbreviateMoves, formatMove, renderTable, type Situation, type Words } from './table.ts';
 
 /**
  * The test cases generated for one machine. Pass a suite to `sourceOf` to get the source of its
@@ -31,7 +31,9 @@ export interface Suite {
 /** Classifies an event by its type and the values of its boolean fields. */
 const classifyEvent = (event: MachineEvent): string => {
   const { type, message } = event as MachineEvent & { readonly message?: MachineEvent };
-  const booleanFields = Object.entries(message ?? event).filter(([, value]) => typeof value === 'boolean');
+  const booleanFields = Object.entries(message ?? event).filter(
+    ([, value]) => typeof value === 'boolean',
+  );
   return `${message?.type ?? type}${canonicalText(Object.fromEntries(booleanFields))}`;
 };
 
@@ -39,13 +41,21 @@ const classifyEvent = (event: MachineEvent): string => {
  * Lists the behaviours that a step exercises. A step is selected if it exercises at least one
  * behaviour that no earlier step does.
  */
-const listBehaviours = (exploration: Exploration, step: ExploredStep, outcome: Outcome): string[] => {
+const listBehaviours = (
+  exploration: Exploration,
+  step: ExploredStep,
+  outcome: Outcome,
+): string[] => {
   const { entered, emitted, contextChanges } = outcome;
   const { after, when } = step;
   const varies = when.type === 'hear' ? (when.varies ?? []) : [];
-  const guardOutcomes = after.visited.filter((name) => !exploration.instrumented.transitionNames.has(name));
+  const guardOutcomes = after.visited.filter(
+    (name) => !exploration.instrumented.transitionNames.has(name),
+  );
   const elements = visitedElements(exploration, after);
-  const transitions = after.visited.filter((name) => exploration.instrumented.transitionNames.has(name));
+  const transitions = after.visited.filter((name) =>
+    exploration.instrumented.transitionNames.has(name),
+  );
   const emittedKinds = [...new Set(emitted.map(classifyEvent))].join();
   const changedFields = [...new Set(Object.keys(contextChanges).map((path) => path.split('.')[0]))]
     .sort()
@@ -57,7 +67,9 @@ const listBehaviours = (exploration: Exploration, step: ExploredStep, outcome: O
     ),
     // Treat each varied event field as its own behaviour, so that each condition of a composite
     // guard gets a test case.
-    ...(varies.length === 1 && guardOutcomes.length > 0 ? [`${guardOutcomes.join()} by ${varies}`] : []),
+    ...(varies.length === 1 && guardOutcomes.length > 0
+      ? [`${guardOutcomes.join()} by ${varies}`]
+      : []),
   ];
 };
 
@@ -80,7 +92,10 @@ const selectSteps = (exploration: Exploration): ExploredStep[] => {
   });
 };
 
-const countCoveredElements = (exploration: Exploration, runStates: readonly RunState[]): Suite['counts'] => {
+const countCoveredElements = (
+  exploration: Exploration,
+  runStates: readonly RunState[],
+): Suite['counts'] => {
   const counts: Record<string, number> = {};
   for (const runState of runStates) {
     for (const element of new Set(visitedElements(exploration, runState))) {

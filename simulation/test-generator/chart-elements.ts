@@ -92,7 +92,9 @@ export const listTransitions = ({ root }: AnyStateMachine): TransitionElement[] 
       const kind = type.startsWith('xstate.done.') ? ('done' as const) : ('event' as const);
       return definitions.map((definition, k) => toElement(kind, type, definition, k));
     });
-    const eventless = (node.always ?? []).map((definition, k) => toElement('always', 'always', definition, k));
+    const eventless = (node.always ?? []).map((definition, k) =>
+      toElement('always', 'always', definition, k),
+    );
     return [...eventless, ...delayed, ...byEvent];
   });
 

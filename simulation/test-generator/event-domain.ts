@@ -8,8 +8,8 @@
 import type { AnyStateMachine } from 'xstate';
 import { facts, messages } from '../../protocol/cluster/event.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import type { MachineEvent, RunState, Move } from './machine-run.ts';
-import { generateExamples, type Fields, type Schema } from './schema-examples.ts';
+import type { MachineEvent, Move, RunState } from './machine-run.ts';
+import { type Fields, generateExamples, type Schema } from './schema-examples.ts';
 
 export type Context = Readonly<Record<string, unknown>>;
 
@@ -17,7 +17,9 @@ export type Context = Readonly<Record<string, unknown>>;
  * Candidate values for an event field, with the default first. Either a fixed list, or a function
  * of the machine's context and the event's preceding fields.
  */
-export type Values = readonly unknown[] | ((context: Context, partialEvent: Fields) => readonly unknown[]);
+export type Values =
+  | readonly unknown[]
+  | ((context: Context, partialEvent: Fields) => readonly unknown[]);
 
 type EventMove = Move & { readonly type: 'hear' };
 

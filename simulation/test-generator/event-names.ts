@@ -40,7 +40,9 @@ export class EventNames {
     const fields = [...new Set([...Object.keys(event), ...Object.keys(first)])].sort();
     const parts = fields.flatMap((field) => {
       if (canonicalText(event[field]) === canonicalText(first[field])) return [];
-      return [event[field] === undefined ? `no ${field}` : `${field} ${summariseValue(event[field])}`];
+      return [
+        event[field] === undefined ? `no ${field}` : `${field} ${summariseValue(event[field])}`,
+      ];
     });
     const differences = parts.join(', ').replace(RESERVED_CHARACTERS, ' ');
     return `${event.type}, ${differences.slice(0, DIFFERENCES_CHARS_MAX).trim()}`;
@@ -60,7 +62,8 @@ export class EventNames {
  */
 const summariseValue = (value: unknown): string => {
   if (typeof value !== 'object' || value === null) return String(value);
-  if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(summariseValue).join(' ');
+  if (Array.isArray(value))
+    return value.length === 0 ? 'none' : value.map(summariseValue).join(' ');
   const { kind, id, node } = value as Readonly<Record<string, unknown>>;
   const name = [kind, id, node].filter((part) => part !== undefined).join(' ');
   return name === '' ? Object.values(value).map(summariseValue).join(' ') : name;

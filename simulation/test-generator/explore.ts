@@ -8,9 +8,9 @@
 import type { ActorLogic, AnyStateMachine, EventObject, Snapshot } from 'xstate';
 import { getAdjacencyMap } from 'xstate/graph';
 import { canonicalText } from '../canonical-text.ts';
-import { type EventDomain, createMoveGenerator } from './event-domain.ts';
+import { createMoveGenerator, type EventDomain } from './event-domain.ts';
 import type { InstrumentedMachine } from './instrumented-machine.ts';
-import { MachineRun, type RunState, type Move, serialiseRunState } from './machine-run.ts';
+import { MachineRun, type Move, type RunState, serialiseRunState } from './machine-run.ts';
 import { StateSelection } from './state-selection.ts';
 
 /** An explored step: a move applied to a run state, and the resulting run state. */

@@ -7,7 +7,7 @@
  * any machine. A change in behaviour then appears as a diff of table rows that a reviewer can read.
  */
 import type { AnyStateMachine } from 'xstate';
-import { type Suite, buildSuite } from './case-selection.ts';
+import { buildSuite, type Suite } from './case-selection.ts';
 import { type Coverage, computeCoverage } from './coverage.ts';
 import type { EventDomain } from './event-domain.ts';
 import { explore } from './explore.ts';

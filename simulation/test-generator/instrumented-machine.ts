@@ -14,7 +14,7 @@ import {
   type ExecutableActionObject,
 } from 'xstate';
 import { compiled, isCompiled } from '../stepper/compiled-machine.ts';
-import { formatGuard, type TransitionElement, listTransitions } from './chart-elements.ts';
+import { formatGuard, listTransitions, type TransitionElement } from './chart-elements.ts';
 
 /** A side effect that a step requests. */
 export type Effect =

@@ -13,6 +13,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns the path of a machine's source file, relative to the repository root. */
 export const fileOfMachine = (name: string): string => {
-  const [directory] = Object.entries(MACHINES_BY_DIRECTORY).find(([, names]) => names.includes(name)) ?? [];
+  const [directory] =
+    Object.entries(MACHINES_BY_DIRECTORY).find(([, names]) => names.includes(name)) ?? [];
   return `machines/${directory === undefined ? '' : `${directory}/`}${name}.ts`;
 };

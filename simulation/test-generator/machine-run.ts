@@ -105,7 +105,8 @@ export class MachineRun {
   }
 
   apply(runState: RunState, move: Move): RunState {
-    if (move.type === 'stall') return { ...withoutEffects(runState), nowMs: runState.nowMs + move.ms };
+    if (move.type === 'stall')
+      return { ...withoutEffects(runState), nowMs: runState.nowMs + move.ms };
     if (move.type === 'hear') return this.#step(runState, move.event);
     const next = nextTimer(runState);
     if (!next) return withoutEffects(runState);

@@ -50,10 +50,7 @@ const parseDelayName = (id: string): string | undefined => {
   return state ? `${delay} of ${state}` : delay;
 };
 
-const diffDelays = (
-  before: Pick<RunState, 'timers'>,
-  after: RunState,
-): Outcome['delayChanges'] => {
+const diffDelays = (before: Pick<RunState, 'timers'>, after: RunState): Outcome['delayChanges'] => {
   const started = after.timers.filter(({ id }) => after.startedTimers.includes(id));
   const ended = before.timers.filter(({ id }) => after.timers.every((other) => other.id !== id));
   const all = [

@@ -75,8 +75,12 @@ export const generateValues = (schema: Schema, choose: ChooseValues): readonly u
  * Generates example arrays: one of the minimum length (at least one element), and an empty one if
  * the schema allows it.
  */
-const generateArrays = ({ items, prefixItems, minItems = 0 }: Schema, choose: ChooseValues): unknown[] => {
-  const tupleItems = prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
+const generateArrays = (
+  { items, prefixItems, minItems = 0 }: Schema,
+  choose: ChooseValues,
+): unknown[] => {
+  const tupleItems =
+    prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
   if (tupleItems) return [tupleItems.map((item) => generateValues(item, choose)[0])];
   const values = generateValues((items ?? {}) as Schema, choose);
   const full = Array.from({ length: Math.max(1, minItems) }, () => values[0]);
@@ -132,7 +136,9 @@ export const generateExamples = (schema: Schema, choose: ChooseValues): Example[
 const listVariations = (candidates: FieldCandidates): Fields[] => {
   const count = candidates.reduce((product, [, { length }]) => product * length, 1);
   if (count > COMBINATIONS_MAX) {
-    return candidates.flatMap(([field, values]) => values.slice(1).map((value) => ({ [field]: value })));
+    return candidates.flatMap(([field, values]) =>
+      values.slice(1).map((value) => ({ [field]: value })),
+    );
   }
   const all = candidates.reduce<Fields[]>(
     (partial, [field, values]) =>

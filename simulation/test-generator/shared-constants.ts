@@ -29,7 +29,9 @@ const mapChildren = (value: unknown, visit: Visitor, key: string): unknown => {
     const fields = mapChildren(value.fields, visit, key) as Variation['fields'];
     return new Variation(value.of, fields);
   }
-  return Object.fromEntries(Object.entries(value).map(([name, child]) => [name, visit(name, child)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, child]) => [name, visit(name, child)]),
+  );
 };
 
 const canBeConstant = (key: string, value: unknown, text: string): boolean =>

@@ -93,7 +93,10 @@ const fillLines = (elements: Elements, indent: number): string[] => {
  * Formats an object literal with one property per line. The optional `firstLine` is inserted before
  * the properties.
  */
-export const formatTable = (values: Readonly<Record<string, unknown>>, firstLine?: string): string => {
+export const formatTable = (
+  values: Readonly<Record<string, unknown>>,
+  firstLine?: string,
+): string => {
   const lines = Object.entries(values).map(([key, value]) => {
     const isShorthand = value instanceof Reference && value.name === key;
     const prefix = isShorthand ? '' : `${formatKey(key)}: `;

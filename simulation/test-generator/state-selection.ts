@@ -71,12 +71,15 @@ const computeShape = (value: unknown, nowMs: number, depth = 0): string => {
   if (typeof value !== 'object') return String(value);
   if (depth === DEPTH_MAX) return '…';
   if (Array.isArray(value)) {
-    const itemShapes = value.slice(0, ARRAY_LENGTH_MAX).map((child) => computeShape(child, nowMs, depth + 1));
+    const itemShapes = value
+      .slice(0, ARRAY_LENGTH_MAX)
+      .map((child) => computeShape(child, nowMs, depth + 1));
     return `[${itemShapes}]${value.length > ARRAY_LENGTH_MAX ? '+' : ''}`;
   }
   const fields = Object.entries(value).filter(([key]) => depth > 0 || key !== 'timing');
   const shapes = fields.map(([key, child]) => {
-    const relative = typeof child === 'number' && TIMESTAMP_FIELD_PATTERN.test(key) ? child - nowMs : child;
+    const relative =
+      typeof child === 'number' && TIMESTAMP_FIELD_PATTERN.test(key) ? child - nowMs : child;
     return `${key}:${computeShape(relative, nowMs, depth + 1)}`;
   });
   return `{${shapes}}`;

@@ -18,7 +18,9 @@ const NON_STRING_LITERAL_PATTERN = /^(true|false|null|-?\d+(\.\d+)?)$/;
 
 const stringify = (value: unknown): string => {
   if (typeof value === 'string') {
-    return UNQUOTED_PATTERN.test(value) && !NON_STRING_LITERAL_PATTERN.test(value) ? value : JSON.stringify(value);
+    return UNQUOTED_PATTERN.test(value) && !NON_STRING_LITERAL_PATTERN.test(value)
+      ? value
+      : JSON.stringify(value);
   }
   if (typeof value !== 'object' || value === null) return String(value ?? null);
   if (Array.isArray(value)) return `[${value.map(stringify).join(', ')}]`;
@@ -72,12 +74,14 @@ const formatRow = (head: string, parts: readonly string[]): string => {
   return [`${ROW_INDENT}${head}`, ...parts.map(wrapText)].join('\n');
 };
 
-export const formatStates = (states: readonly string[]): string => states.join(' & ') || 'the state';
+export const formatStates = (states: readonly string[]): string =>
+  states.join(' & ') || 'the state';
 
 export const formatStartRow = (outcome: Outcome): string =>
   formatRow(`starts in ${formatStates(outcome.entered)}`, outcomeParts(outcome));
 
-export const formatGivenRow = (states: readonly string[]): string => `${ROW_INDENT}in ${formatStates(states)}`;
+export const formatGivenRow = (states: readonly string[]): string =>
+  `${ROW_INDENT}in ${formatStates(states)}`;
 
 const ARROW = ' → ';
 
@@ -90,6 +94,7 @@ export const formatOutcomeRow = (when: string, outcome: Outcome): string => {
 /** Extracts the move name from each row of a table, in order. */
 export const parseMoveNames = (table: string): string[] =>
   table.split('\n').flatMap((line) => {
-    const isRow = line.startsWith(ROW_INDENT) && line[ROW_INDENT.length] !== ' ' && line.includes(ARROW);
+    const isRow =
+      line.startsWith(ROW_INDENT) && line[ROW_INDENT.length] !== ' ' && line.includes(ARROW);
     return isRow ? [line.slice(ROW_INDENT.length, line.indexOf(ARROW))] : [];
   });

@@ -4,9 +4,9 @@
  * replays the table on the machine, renders it again, and expects identical text.
  */
 import type { AnyStateMachine } from 'xstate';
-import { type MachineEvent, MachineRun, type RunState, type Move } from './machine-run.ts';
+import { type MachineEvent, MachineRun, type Move, type RunState } from './machine-run.ts';
 import { computeOutcome, computeStartOutcome, statesOf } from './outcome.ts';
-import { formatGivenRow, parseMoveNames, formatOutcomeRow, formatStartRow } from './table-text.ts';
+import { formatGivenRow, formatOutcomeRow, formatStartRow, parseMoveNames } from './table-text.ts';
 
 /** The definitions of the names that the tables of a generated test use. */
 export interface Words {
@@ -80,8 +80,12 @@ export const renderTable = (
   rows: readonly TableRow[],
   started: { readonly input: unknown } | undefined,
 ): string => {
-  const head = started ? formatStartRow(computeStartOutcome(started.input, before)) : formatGivenRow(statesOf(before));
-  const lines = rows.map(({ when, after }) => formatOutcomeRow(when, computeOutcome(before, after)));
+  const head = started
+    ? formatStartRow(computeStartOutcome(started.input, before))
+    : formatGivenRow(statesOf(before));
+  const lines = rows.map(({ when, after }) =>
+    formatOutcomeRow(when, computeOutcome(before, after)),
+  );
   return `\n${[head, ...lines].join('\n')}\n`;
 };
 
@@ -108,7 +112,8 @@ export const retold = (
   const [start = '', ...moves] = given.split(SEPARATOR);
   const input = definitions.starts[start];
   const run = new MachineRun(machine, input, { isInstrumented: false });
-  const applyMove = (runState: RunState, name: string) => run.apply(runState, parseMove(name, definitions));
+  const applyMove = (runState: RunState, name: string) =>
+    run.apply(runState, parseMove(name, definitions));
   const before = expandMoves(moves).reduce(applyMove, run.start());
   const rows = parseMoveNames(table).map((when) => ({ when, after: applyMove(before, when) }));
   return renderTable(before, rows, moves.length === 0 ? { input } : undefined);

@@ -54,7 +54,10 @@ const formatImport = (bindings: string, from: string): string =>
  * writeFileSync('barrier.test.ts', source);
  * ```
  */
-export const sourceOf = ({ words: definitions, situations }: Suite, options: SourceOptions): string => {
+export const sourceOf = (
+  { words: definitions, situations }: Suite,
+  options: SourceOptions,
+): string => {
   const { machine, exported, from, library, by } = options;
   const all = Object.entries(definitions.events);
   const baseEvents = Object.fromEntries(all.filter(isFirstOfItsType));

@@ -66,7 +66,9 @@ export const findApproaches = (
   if (linkDirections.length > 0) return distinctDirections(linkDirections);
   const names = [...(group.movements?.map(({ from }) => from) ?? []), group.id];
   for (const name of names) {
-    const namedDirections = parseCompassLetters(name).map((towards) => snapToStreet(towards, streets));
+    const namedDirections = parseCompassLetters(name).map((towards) =>
+      snapToStreet(towards, streets),
+    );
     if (namedDirections.length > 0) return distinctDirections(namedDirections);
   }
   return [];

@@ -6,7 +6,7 @@
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import type { TurnDirection, Lane, Road, RoadNetwork } from './roads.ts';
+import type { Lane, Road, RoadNetwork, TurnDirection } from './roads.ts';
 import { SATURATION_PER_H } from './vehicle.ts';
 
 /** Relative frequency of each turn direction where a vehicle has a choice. */
@@ -30,12 +30,17 @@ export interface BaselineDemand {
   readonly shares: readonly number[];
 }
 
-export const estimateBaselineDemand = (roads: RoadNetwork, plan: Plan | undefined): BaselineDemand => {
+export const estimateBaselineDemand = (
+  roads: RoadNetwork,
+  plan: Plan | undefined,
+): BaselineDemand => {
   const capacities = new Map(
     roads.lanes.map((lane): [Lane, number] => [lane, computeCapacity(lane, roads, plan)]),
   );
   const entryCapacities = roads.entries.map((road) => {
-    const loads = [...computeLaneShares(road)].map(([lane, share]) => (capacities.get(lane) ?? 0) / share);
+    const loads = [...computeLaneShares(road)].map(
+      ([lane, share]) => (capacities.get(lane) ?? 0) / share,
+    );
     return Math.min(...loads);
   });
   const total = entryCapacities.reduce((sum, capacity) => sum + capacity, 0) || 1;
@@ -96,14 +101,19 @@ const computeCapacity = (lane: Lane, roads: RoadNetwork, plan: Plan | undefined)
  * Returns the effective green ratio of a signal group: its usable green time divided by the cycle
  * length.
  */
-const computeGreenRatio = (group: string, intersection: Intersection, plan: Plan | undefined): number => {
+const computeGreenRatio = (
+  group: string,
+  intersection: Intersection,
+  plan: Plan | undefined,
+): number => {
   const { stages, programs } = intersection;
   const plannedSplits = plan?.intersections.find(({ id }) => id === intersection.id)?.splits;
   const program = programs?.[0]?.steps.map(({ stage, greenS }) => ({
     stage,
     splitS: greenS + LOST_TIME_S,
   }));
-  const splits = plannedSplits ?? program ?? stages.map(({ id }) => ({ stage: id, splitS: 5 * LOST_TIME_S }));
+  const splits =
+    plannedSplits ?? program ?? stages.map(({ id }) => ({ stage: id, splitS: 5 * LOST_TIME_S }));
   const cycleS = splits.reduce((sum, { splitS }) => sum + splitS, 0);
   const greenS = splits.reduce((sum, { stage: id, splitS }) => {
     const stage = stages.find((candidate) => candidate.id === id);

@@ -13,7 +13,7 @@
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { SensorFrame, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Sensing, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { RoadsRecord, TrafficRecord } from '../../protocol/journal/traffic-lines.ts';

@@ -3,7 +3,7 @@
  * time to their delay.
  */
 
-import type { TurnChoice, Road } from './roads.ts';
+import type { Road, TurnChoice } from './roads.ts';
 import { STEP_MS, type Vehicle } from './vehicle.ts';
 
 interface WaitingVehicle {
@@ -31,7 +31,10 @@ export class Entrances {
    * Admits vehicles in arrival order. The first vehicle in a queue blocks the others until there is
    * space for it.
    */
-  admit(untilMs: number, enter: (vehicle: Vehicle, road: Road, choice?: TurnChoice) => boolean): void {
+  admit(
+    untilMs: number,
+    enter: (vehicle: Vehicle, road: Road, choice?: TurnChoice) => boolean,
+  ): void {
     for (const [road, waiting] of this.#waiting) {
       for (let first = waiting[0]; first; first = waiting[0]) {
         if (!enter(first.vehicle, road, first.choice)) break;

@@ -4,7 +4,7 @@
  */
 import type { Link } from '../../protocol/district/district.ts';
 import { direction, dot, SAME_STREET_COSINE, type Vector } from './approaches.ts';
-import type { TurnDirection, Road } from './roads.ts';
+import type { Road, TurnDirection } from './roads.ts';
 
 /**
  * Returns the road that traffic of signal group `group` takes when it approaches from `towards` and
@@ -21,7 +21,12 @@ interface ExitFinderOptions {
   readonly createExitRoad: (towards: Vector) => Road;
 }
 
-export const createExitFinder = ({ centre, positions, links, createExitRoad }: ExitFinderOptions): FindExit => {
+export const createExitFinder = ({
+  centre,
+  positions,
+  links,
+  createExitRoad,
+}: ExitFinderOptions): FindExit => {
   const outgoing = links.map(({ link, road }) => {
     const position = positions.get(link.to) ?? centre;
     return { link, road, towards: direction(centre, position) };
@@ -30,18 +35,23 @@ export const createExitFinder = ({ centre, positions, links, createExitRoad }: E
   return (group, from, turn) => {
     const exitDirection = computeExitDirection(from, turn);
     const alignment = (candidate: { towards: Vector }) => dot(candidate.towards, exitDirection);
-    const findBestAligned = <T extends { towards: Vector }>(candidates: readonly T[], minAlignment: number) =>
+    const findBestAligned = <T extends { towards: Vector }>(
+      candidates: readonly T[],
+      minAlignment: number,
+    ) =>
       candidates
         .filter((candidate) => alignment(candidate) > minAlignment)
         .reduce<T | undefined>(
-          (found, candidate) => (found && alignment(found) >= alignment(candidate) ? found : candidate),
+          (found, candidate) =>
+            found && alignment(found) >= alignment(candidate) ? found : candidate,
           undefined,
         );
     // A link that lists the signal group is preferred even if the street bends. A link without
     // `fromGroups` must match the direction of the turn.
     const linksForGroup = outgoing.filter(({ link }) => link.fromGroups?.includes(group));
     const unrestrictedLinks = outgoing.filter(({ link }) => link.fromGroups === undefined);
-    const match = findBestAligned(linksForGroup, 0) ?? findBestAligned(unrestrictedLinks, SAME_STREET_COSINE);
+    const match =
+      findBestAligned(linksForGroup, 0) ?? findBestAligned(unrestrictedLinks, SAME_STREET_COSINE);
     if (match) return match.road;
     const existing = findBestAligned(exitRoads, SAME_STREET_COSINE);
     if (existing) return existing.road;

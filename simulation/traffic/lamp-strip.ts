@@ -3,7 +3,10 @@
  * or the states that the plan prescribes. Planned strips use the same arithmetic as the nodes. All
  * times are journal times.
  */
-import { changeMs, findContinuingGroups } from '../../machines/intersection-model/stage-sequence.ts';
+import {
+  changeMs,
+  findContinuingGroups,
+} from '../../machines/intersection-model/stage-sequence.ts';
 import { splitsOf } from '../../machines/signal-control/splits.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
@@ -75,9 +78,13 @@ export const buildPlannedStrip = (
   const timing = plan.intersections.find(({ id }) => id === intersection.id);
   if (!timing || !(toMs > fromMs)) return [];
   const cycleMs = plan.cycleS * 1000;
-  const signalGroups = groups.flatMap((id) => intersection.groups.find((group) => group.id === id) ?? []);
+  const signalGroups = groups.flatMap(
+    (id) => intersection.groups.find((group) => group.id === id) ?? [],
+  );
   const cycles = signalGroups.map((group) => computeGroupCycle(intersection, group, plan));
-  const switchTimes = [...new Set(cycles.flat().flatMap((interval) => [interval.fromMs, interval.toMs]))];
+  const switchTimes = [
+    ...new Set(cycles.flat().flatMap((interval) => [interval.fromMs, interval.toMs])),
+  ];
   const boundaries = [...switchTimes, 0, cycleMs].filter((ms) => ms >= 0 && ms <= cycleMs);
   const sorted = [...new Set(boundaries)].sort((a, b) => a - b);
   const cycle = sorted.slice(1).flatMap((untilMs, k): LampInterval[] => {
@@ -93,7 +100,11 @@ export const buildPlannedStrip = (
     (_, k) => zeroMs + (first + k) * cycleMs,
   )
     .flatMap((startMs) =>
-      cycle.map((interval) => ({ ...interval, fromMs: startMs + interval.fromMs, toMs: startMs + interval.toMs })),
+      cycle.map((interval) => ({
+        ...interval,
+        fromMs: startMs + interval.fromMs,
+        toMs: startMs + interval.toMs,
+      })),
     )
     .map((interval) => ({
       ...interval,
@@ -107,7 +118,11 @@ export const buildPlannedStrip = (
  * Returns the green and amber intervals of a signal group in one cycle, measured from the start of
  * the first stage. The group is red at all other times.
  */
-const computeGroupCycle = (intersection: Intersection, group: Group, plan: Plan): LampInterval[] => {
+const computeGroupCycle = (
+  intersection: Intersection,
+  group: Group,
+  plan: Plan,
+): LampInterval[] => {
   const splits = splitsOf({ intersection, plan, offsetMs: 0, current: null, calls: [], walks: [] });
   const result: LampInterval[] = [];
   let startMs = 0;

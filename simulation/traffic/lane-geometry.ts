@@ -4,7 +4,7 @@
  * street are assigned to through traffic.
  */
 import type { Group, Link } from '../../protocol/district/district.ts';
-import { dot, computeLaneRank, type Vector } from './approaches.ts';
+import { computeLaneRank, dot, type Vector } from './approaches.ts';
 import type { TurnDirection } from './roads.ts';
 
 export interface GroupMovements {
@@ -31,7 +31,14 @@ interface Movement extends TurnDraft {
 
 /** The turns allowed if the district file lists no movements: all except U-turns. */
 const DEFAULT_TURNS: readonly TurnDirection[] = ['l', 's', 'r'];
-const DIRECTIONS: Record<string, TurnDirection> = { s: 's', l: 'l', L: 'l', r: 'r', R: 'r', t: 't' };
+const DIRECTIONS: Record<string, TurnDirection> = {
+  s: 's',
+  l: 'l',
+  L: 'l',
+  r: 'r',
+  R: 'r',
+  t: 't',
+};
 
 /**
  * Returns the movements on one approach. If a signal group has several approaches, its movements
@@ -74,12 +81,21 @@ interface Approach {
 
 /** Builds the lanes of an approach, ordered from the centre line to the kerb. */
 export const buildLanes = ({ movements, link, name }: Approach): LaneDraft[] => {
-  const isNamed = movements.every(({ from }) => from !== undefined && LANE_SUFFIX_PATTERN.test(from));
-  const lanes = isNamed ? buildNamedLanes(movements) : buildGroupLanes(movements, link?.lanes ?? 1, name);
-  return lanes.sort((a, b) => computeLaneRank(directionsOf(a)) - computeLaneRank(directionsOf(b)) || (a.name < b.name ? 1 : -1));
+  const isNamed = movements.every(
+    ({ from }) => from !== undefined && LANE_SUFFIX_PATTERN.test(from),
+  );
+  const lanes = isNamed
+    ? buildNamedLanes(movements)
+    : buildGroupLanes(movements, link?.lanes ?? 1, name);
+  return lanes.sort(
+    (a, b) =>
+      computeLaneRank(directionsOf(a)) - computeLaneRank(directionsOf(b)) ||
+      (a.name < b.name ? 1 : -1),
+  );
 };
 
-const directionsOf = ({ turns }: LaneDraft): string => turns.map(({ direction }) => direction).join('');
+const directionsOf = ({ turns }: LaneDraft): string =>
+  turns.map(({ direction }) => direction).join('');
 
 const buildNamedLanes = (movements: readonly Movement[]): LaneDraft[] => {
   const names = [...new Set(movements.map(({ from }) => from ?? ''))];
@@ -89,7 +105,11 @@ const buildNamedLanes = (movements: readonly Movement[]): LaneDraft[] => {
   }));
 };
 
-const buildGroupLanes = (movements: readonly Movement[], count: number, name: string): LaneDraft[] => {
+const buildGroupLanes = (
+  movements: readonly Movement[],
+  count: number,
+  name: string,
+): LaneDraft[] => {
   const groups = [...new Set(movements.map(({ group }) => group))];
   const turnsByGroup = groups.map((group) =>
     distinctTurns(movements.filter((movement) => movement.group === group)),
@@ -99,7 +119,9 @@ const buildGroupLanes = (movements: readonly Movement[], count: number, name: st
   const extraLaneCount = Math.max(0, count - turnsByGroup.length);
   const lanes = turnsByGroup.flatMap((turns) => {
     const rank = widenedGroups.indexOf(turns);
-    const share = Math.floor(extraLaneCount / widenedGroups.length) + (rank < extraLaneCount % widenedGroups.length ? 1 : 0);
+    const share =
+      Math.floor(extraLaneCount / widenedGroups.length) +
+      (rank < extraLaneCount % widenedGroups.length ? 1 : 0);
     return rank < 0 ? [turns] : distributeTurns(turns, 1 + share);
   });
   return lanes.map((turns, k) => ({ name: `${name}_${k}`, turns }));

@@ -3,7 +3,7 @@
  * constant within a step, so the times are exact for the model.
  */
 import type { DetectorEdge } from '../../protocol/cabinet/sensor-readings.ts';
-import { type StopLineCrossing, STEP_MS, type Vehicle } from './vehicle.ts';
+import { STEP_MS, type StopLineCrossing, type Vehicle } from './vehicle.ts';
 
 const STEP_S = STEP_MS / 1000;
 

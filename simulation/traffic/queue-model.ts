@@ -24,11 +24,24 @@ import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { DelayTracker, type TrafficStatistics } from './delays.ts';
-import { type RandomStreams, DemandGenerator } from './demand-generator.ts';
+import { DemandGenerator, type RandomStreams } from './demand-generator.ts';
 import { Entrances } from './entrances.ts';
-import { type TurnChoice, type Lane, type Road, type RoadNetwork, buildRoadNetwork } from './roads.ts';
+import {
+  buildRoadNetwork,
+  type Lane,
+  type Road,
+  type RoadNetwork,
+  type TurnChoice,
+} from './roads.ts';
 import { StopLine } from './stop-line.ts';
-import { JAM_SPACING_M, type StopLineCrossing, type Queue, STOPPED_SPEED_MPS, STEP_MS, type Vehicle } from './vehicle.ts';
+import {
+  JAM_SPACING_M,
+  type Queue,
+  STEP_MS,
+  STOPPED_SPEED_MPS,
+  type StopLineCrossing,
+  type Vehicle,
+} from './vehicle.ts';
 
 export interface QueueModelOptions {
   readonly intersections: readonly Intersection[];
@@ -180,11 +193,18 @@ export class QueueModel {
    * lane has space.
    */
   #chooseNextLane(vehicle: Vehicle, road: Road): LaneChoice | undefined {
-    if (!this.#plannedTurns.has(vehicle)) this.#plannedTurns.set(vehicle, this.#demand.sampleTurn(road));
-    return this.#findEmptiestLane(road, this.#plannedTurns.get(vehicle), (lane) => this.#tailPositionBeforeStepM(lane));
+    if (!this.#plannedTurns.has(vehicle))
+      this.#plannedTurns.set(vehicle, this.#demand.sampleTurn(road));
+    return this.#findEmptiestLane(road, this.#plannedTurns.get(vehicle), (lane) =>
+      this.#tailPositionBeforeStepM(lane),
+    );
   }
 
-  #findEmptiestLane(road: Road, choice: TurnChoice | undefined, tailPositionM: (lane: Lane) => number) {
+  #findEmptiestLane(
+    road: Road,
+    choice: TurnChoice | undefined,
+    tailPositionM: (lane: Lane) => number,
+  ) {
     const laneChoices: readonly LaneChoice[] =
       choice?.turns.map((turn) => ({ lane: turn.lane, turn })) ??
       road.lanes.map((lane) => ({ lane, turn: undefined }));
@@ -216,7 +236,11 @@ export class QueueModel {
     const { speedMps, lengthM } = laneChoice.lane.road;
     const beforeM = vehicle.m - vehicle.lane.road.lengthM;
     const remainingS = (this.#nowMs + STEP_MS - atMs) / 1000;
-    const m = Math.min(speedMps * remainingS, this.#tailPositionBeforeStepM(laneChoice.lane) - JAM_SPACING_M, lengthM);
+    const m = Math.min(
+      speedMps * remainingS,
+      this.#tailPositionBeforeStepM(laneChoice.lane) - JAM_SPACING_M,
+      lengthM,
+    );
     this.#plannedTurns.delete(vehicle);
     this.#join(vehicle, laneChoice, m);
     this.#drive(vehicle, m, m - beforeM);
@@ -242,7 +266,10 @@ export class QueueModel {
       if (vehicle.step === this.#steps) continue;
       const { m } = vehicle;
       const freeFlowM = m + speedMps * (STEP_MS / 1000);
-      const next = Math.max(m, Math.min(freeFlowM, aheadM - JAM_SPACING_M, isExitLane ? freeFlowM : lengthM));
+      const next = Math.max(
+        m,
+        Math.min(freeFlowM, aheadM - JAM_SPACING_M, isExitLane ? freeFlowM : lengthM),
+      );
       aheadM = m;
       this.#drive(vehicle, next, next - m);
     }
@@ -266,7 +293,15 @@ export class QueueModel {
     if (!lane) return;
     this.#arrivalCount += 1;
     const { speedMps } = road;
-    const vehicle = { id: this.#arrivalCount, lane, turn: undefined, m: 0, speedMps, delayS: 0, step: 0 };
+    const vehicle = {
+      id: this.#arrivalCount,
+      lane,
+      turn: undefined,
+      m: 0,
+      speedMps,
+      delayS: 0,
+      step: 0,
+    };
     this.#entrances.arrive(road, { atMs, vehicle, choice: this.#demand.sampleTurn(road) });
   }
 }

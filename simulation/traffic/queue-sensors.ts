@@ -6,15 +6,15 @@
 import {
   type DetectorEdge,
   type LoopReading,
-  type SensorFrame,
   type Reading,
   SENSOR_RANGE_M,
   type Sensing,
+  type SensorFrame,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import { LoopEdges } from './loop-edges.ts';
 import type { QueueModel } from './queue-model.ts';
 import type { Lane } from './roads.ts';
-import { type StopLineCrossing, STOPPED_SPEED_MPS, STEP_MS, type Vehicle } from './vehicle.ts';
+import { STEP_MS, STOPPED_SPEED_MPS, type StopLineCrossing, type Vehicle } from './vehicle.ts';
 
 /**
  * Distance of the stop line loop from the stop line, chosen so that the first queued vehicle
@@ -56,7 +56,9 @@ export class QueueSensors {
   #readLane(lane: Lane, crossings: readonly StopLineCrossing[]): Reading[] {
     const { lengthM } = lane.road;
     const reachM = Math.min(SENSOR_RANGE_M, lengthM);
-    const nearbyVehicles = this.#model.queueOf(lane).vehicles.filter(({ m }) => lengthM - m <= reachM);
+    const nearbyVehicles = this.#model
+      .queueOf(lane)
+      .vehicles.filter(({ m }) => lengthM - m <= reachM);
     switch (this.#sensing) {
       case 'loops':
         return this.#readLoops(lane, nearbyVehicles, crossings);
@@ -100,7 +102,11 @@ export class QueueSensors {
     ].flatMap((loop) => this.#edges.read(loop, step));
   }
 
-  #readLoops(lane: Lane, nearbyVehicles: readonly Vehicle[], crossings: readonly StopLineCrossing[]): LoopReading[] {
+  #readLoops(
+    lane: Lane,
+    nearbyVehicles: readonly Vehicle[],
+    crossings: readonly StopLineCrossing[],
+  ): LoopReading[] {
     const { lengthM } = lane.road;
     const advanceM = advanceLoopDistanceM(lane);
     const atM = lengthM - advanceM;
@@ -109,7 +115,9 @@ export class QueueSensors {
       (vehicle) => vehicle.m >= atM && vehicle.m - vehicle.speedMps * STEP_S < atM,
     ).length;
     const hasStoppedVehicle = (fromM: number, toM: number) =>
-      nearbyVehicles.some((vehicle) => vehicle.speedMps < STOPPED_SPEED_MPS && vehicle.m >= fromM && vehicle.m < toM);
+      nearbyVehicles.some(
+        (vehicle) => vehicle.speedMps < STOPPED_SPEED_MPS && vehicle.m >= fromM && vehicle.m < toM,
+      );
     return [
       this.#readLoop(lane, {
         place: 'stopLine',
@@ -131,7 +139,8 @@ export class QueueSensors {
     const { nowMs } = this.#model;
     if (site.passed > 0) this.#lastDepartureMs.set(loop, nowMs);
     const sinceMs = nowMs - (this.#lastDepartureMs.get(loop) ?? this.#startMs);
-    const occupiedFraction = (site.passed * (VEHICLE_LENGTH_M + STOP_LINE_LOOP_M)) / (lane.road.speedMps * STEP_S);
+    const occupiedFraction =
+      (site.passed * (VEHICLE_LENGTH_M + STOP_LINE_LOOP_M)) / (lane.road.speedMps * STEP_S);
     return {
       kind: 'loop',
       loop,
@@ -148,7 +157,8 @@ interface LoopSite extends Pick<LoopReading, 'place' | 'distanceM' | 'passed'> {
   readonly isOccupied: boolean;
 }
 
-const formatLoopName = (position: LoopReading['place'], lane: Lane): string => `${position}~${lane.name}`;
+const formatLoopName = (position: LoopReading['place'], lane: Lane): string =>
+  `${position}~${lane.name}`;
 
 /** Returns the distance from the advance loop to the stop line. */
 const advanceLoopDistanceM = ({ road: { lengthM, speedMps } }: Lane): number =>

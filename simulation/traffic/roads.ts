@@ -5,16 +5,16 @@
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import {
+  direction,
+  dot,
   findApproaches,
   findSurroundings,
   formatBearing,
-  direction,
-  dot,
   indexPositions,
   type Vector,
 } from './approaches.ts';
-import { type FindExit, createExitFinder } from './exits.ts';
-import { type GroupMovements, type LaneDraft, buildLanes, findMovements } from './lane-geometry.ts';
+import { createExitFinder, type FindExit } from './exits.ts';
+import { buildLanes, findMovements, type GroupMovements, type LaneDraft } from './lane-geometry.ts';
 
 /** A turn direction: `s` (straight), `l` (left), `r` (right) or `t` (U-turn). */
 export type TurnDirection = 's' | 'l' | 'r' | 't';
@@ -89,11 +89,16 @@ export interface StreetLayout {
 export const BOUNDARY_ROAD_LENGTH_M = 100;
 const BOUNDARY_ROAD_SPEED_MPS = 13.9;
 
-type RoadDraft = { -readonly [K in keyof Road]: Road[K] } & { lanes: Lane[]; choices: TurnChoice[] };
+type RoadDraft = { -readonly [K in keyof Road]: Road[K] } & {
+  lanes: Lane[];
+  choices: TurnChoice[];
+};
 
 export const buildRoadNetwork = ({ intersections, links }: StreetLayout): RoadNetwork => {
   const positions = indexPositions(intersections);
-  const validLinks = links.filter(({ from, to }) => positions.has(from) && positions.has(to) && from !== to);
+  const validLinks = links.filter(
+    ({ from, to }) => positions.has(from) && positions.has(to) && from !== to,
+  );
   const roads = validLinks.map((link, k): RoadDraft => createLinkRoad(link, k));
   const lanes: Lane[] = [];
   const approaching = new Map<string, Lane[]>(intersections.map(({ id }) => [id, []]));
@@ -110,16 +115,24 @@ export const buildRoadNetwork = ({ intersections, links }: StreetLayout): RoadNe
       const road = roads[k];
       return link.from === id && road ? [{ link, road }] : [];
     });
-    const findExit = createExitFinder({ centre: surroundings.centre, positions, links, createExitRoad });
+    const findExit = createExitFinder({
+      centre: surroundings.centre,
+      positions,
+      links,
+      createExitRoad,
+    });
     const byGroup = intersection.groups
       .filter(({ kind }) => kind === 'vehicle')
       .map((group) => ({ group, approaches: findApproaches(group, surroundings) }));
     for (const towards of distinctApproaches(byGroup)) {
       const linkIndex = validLinks.findIndex(
         ({ from, to }) =>
-          to === id && dot(direction(surroundings.centre, positions.get(from) as Vector), towards) > 0.999,
+          to === id &&
+          dot(direction(surroundings.centre, positions.get(from) as Vector), towards) > 0.999,
       );
-      const road = roads[linkIndex] ?? createBoundaryRoad({ id: `${id}<${formatBearing(towards)}`, to: id, towards });
+      const road =
+        roads[linkIndex] ??
+        createBoundaryRoad({ id: `${id}<${formatBearing(towards)}`, to: id, towards });
       if (linkIndex < 0) roads.push(road);
       const movements = findMovements(towards, byGroup);
       const drafts = buildLanes({ movements, link: validLinks[linkIndex], name: road.id });
@@ -166,7 +179,12 @@ interface LaneContext {
   readonly findExit: FindExit;
 }
 
-const addLane = (road: RoadDraft, draft: LaneDraft, lanes: Lane[], { towards, findExit }: LaneContext) => {
+const addLane = (
+  road: RoadDraft,
+  draft: LaneDraft,
+  lanes: Lane[],
+  { towards, findExit }: LaneContext,
+) => {
   const turns: Turn[] = [];
   const lane: Lane = { road, index: lanes.length, name: draft.name, towards, turns };
   for (const { group, direction: turn, isGuessed } of draft.turns) {

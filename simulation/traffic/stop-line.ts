@@ -13,8 +13,8 @@ import {
   ALL_WAY_HEADWAY_MS,
   CRITICAL_GAP_S,
   HEADWAY_MS,
-  START_UP_LOST_TIME_MS,
   type Queue,
+  START_UP_LOST_TIME_MS,
   STEP_MS,
   type Vehicle,
 } from './vehicle.ts';
@@ -88,7 +88,11 @@ export class StopLine {
     if (!first || !turn || !signal || !priority) return undefined;
     const { lengthM, speedMps } = turn.lane.road;
     const isStopped = first.speedMps === 0 && first.m >= lengthM;
-    const headwayFactor = priority.pedestrianGroups.some((id) => mayHavePedestrians(this.#signals.get(id)?.lamp)) ? 2 : 1;
+    const headwayFactor = priority.pedestrianGroups.some((id) =>
+      mayHavePedestrians(this.#signals.get(id)?.lamp),
+    )
+      ? 2
+      : 1;
     const atMs = Math.max(
       nowMs + ((lengthM - first.m) / speedMps) * 1000,
       queue.passedMs + HEADWAY_MS * headwayFactor,
@@ -109,20 +113,32 @@ export class StopLine {
    * Returns the earliest crossing time that the signal and the priority rules allow, or undefined
    * if the vehicle must wait.
    */
-  #earliestCrossingMs({ signal, turn, priority, isStopped, nowMs }: CrossingAttempt): number | undefined {
+  #earliestCrossingMs({
+    signal,
+    turn,
+    priority,
+    isStopped,
+    nowMs,
+  }: CrossingAttempt): number | undefined {
     const { lamp, sinceMs, wasPermissive } = signal;
     switch (lamp) {
       case 'green':
       case 'greenPermissive': {
-        if (lamp === 'greenPermissive' && this.#hasPriorityTraffic(priority.priorityTurns)) return undefined;
+        if (lamp === 'greenPermissive' && this.#hasPriorityTraffic(priority.priorityTurns))
+          return undefined;
         if (turn.isGuessed && this.#hasPriorityTraffic(priority.priorityTurns)) return undefined;
         const readyMs = isStopped ? sinceMs + START_UP_LOST_TIME_MS : nowMs;
         const mustYield = lamp === 'greenPermissive' || turn.isGuessed;
-        return mustYield ? Math.max(readyMs, this.#lastCrossingMs(priority.priorityTurns)) : readyMs;
+        return mustYield
+          ? Math.max(readyMs, this.#lastCrossingMs(priority.priorityTurns))
+          : readyMs;
       }
       case 'amber':
         // On amber, only a vehicle that was waiting in the intersection for a gap may still cross.
-        if (!isStopped || !(wasPermissive || (turn.isGuessed && priority.priorityTurns.length > 0))) {
+        if (
+          !isStopped ||
+          !(wasPermissive || (turn.isGuessed && priority.priorityTurns.length > 0))
+        ) {
           return undefined;
         }
         if (this.#hasPriorityTraffic(priority.priorityTurns)) return undefined;
@@ -130,10 +146,16 @@ export class StopLine {
       case 'flashingAmber':
       case 'flashingRed':
       case 'dark': {
-        const flashingAmberFoes = priority.conflicting.filter((foe) => this.#lampOf(foe) === 'flashingAmber');
+        const flashingAmberFoes = priority.conflicting.filter(
+          (foe) => this.#lampOf(foe) === 'flashingAmber',
+        );
         if (lamp === 'flashingAmber' && flashingAmberFoes.length === 0) return nowMs;
         if (!isStopped || this.#hasPriorityTraffic(priority.conflicting)) return undefined;
-        if (lamp !== 'flashingAmber' && flashingAmberFoes.some((foe) => this.#hasApproachingVehicle(foe))) return undefined;
+        if (
+          lamp !== 'flashingAmber' &&
+          flashingAmberFoes.some((foe) => this.#hasApproachingVehicle(foe))
+        )
+          return undefined;
         return Math.max(nowMs, this.#nextAllWayCrossingMs);
       }
       default:
@@ -217,7 +239,9 @@ const computePriorities = (
   lanes: readonly Lane[],
 ): Map<Turn, Priority> => {
   const turns = lanes.flatMap((lane) => lane.turns);
-  const pedestrianGroupIds = new Set(groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id));
+  const pedestrianGroupIds = new Set(
+    groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id),
+  );
   return new Map(
     turns.map((turn): [Turn, Priority] => {
       const yieldsTo = yields.flatMap(([from, to]) => (from === turn.group ? [to] : []));

@@ -13,7 +13,9 @@ const createInputs = () => {
   const set = (input: 'preempt' | 'call', active = true) =>
     inputs.set({ input, group: 'p', active });
   const order = (...forced: readonly (readonly [string, boolean])[]) =>
-    inputs.setOverrides(forced.map(([of, on]): Order => ({ intersection: 'x', order: 'input', of, on })));
+    inputs.setOverrides(
+      forced.map(([of, on]): Order => ({ intersection: 'x', order: 'input', of, on })),
+    );
   /** Returns and clears the input changes emitted since the previous call. */
   const takeChanges = () => changes.splice(0);
   return { inputs, set, order, takeChanges };

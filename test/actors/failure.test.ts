@@ -5,7 +5,7 @@ import { createNode } from '../../actors/node.ts';
 import { storageActor, volatileStore } from '../../actors/storage.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { TestDistrict, createDistrictConfig } from './test-district.ts';
+import { createDistrictConfig, TestDistrict } from './test-district.ts';
 
 describe('component failures', () => {
   test('if the store fails, the node enters fail-safe, reports the reason and sends nothing more', async () => {

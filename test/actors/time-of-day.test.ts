@@ -10,7 +10,7 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../transport/memory.ts';
 import { seeded } from '../transport/seeded-random.ts';
-import { settle, createDistrictConfig } from './test-district.ts';
+import { createDistrictConfig, settle } from './test-district.ts';
 
 const MINUTE_MS = 60_000;
 const SPRING = '2026-03-29';
@@ -25,7 +25,9 @@ describe('the local time', () => {
       const instants = [SPRING, AUTUMN].flatMap((day) =>
         ['00:59', '01:00', '23:30'].map((time) => Date.parse(`${day}T${time}Z`)),
       );
-      expect(instants.map(createLocalTimeConverter())).toEqual(instants.map(createLocalTimeConverter(zone)));
+      expect(instants.map(createLocalTimeConverter())).toEqual(
+        instants.map(createLocalTimeConverter(zone)),
+      );
     },
   );
 
@@ -112,12 +114,18 @@ const collectAdoptedPlans = async (
 
 describe('a scheduled plan in the district’s time zone', () => {
   test('is adopted twice if a clock change repeats its hour', async () => {
-    const adopted = await collectAdoptedPlans(`${AUTUMN}T00:03:00Z`, 65, { from: '02:00', to: '02:05' });
+    const adopted = await collectAdoptedPlans(`${AUTUMN}T00:03:00Z`, 65, {
+      from: '02:00',
+      to: '02:05',
+    });
     expect(adopted).toEqual(['night 0', 'day 2', 'night 57', 'day 62']);
   });
 
   test('is adopted late if a clock change skips its start time', async () => {
-    const adopted = await collectAdoptedPlans(`${SPRING}T00:58:00Z`, 5, { from: '02:30', to: '04:00' });
+    const adopted = await collectAdoptedPlans(`${SPRING}T00:58:00Z`, 5, {
+      from: '02:30',
+      to: '04:00',
+    });
     expect(adopted).toEqual(['day 0', 'night 2']);
   });
 });

@@ -6,14 +6,14 @@
  * @module-tag long
  */
 import { expect, test } from 'vitest';
-import { getDayNames, createLocalTimeConverter } from '../../actors/bus/clock.ts';
+import { createLocalTimeConverter, getDayNames } from '../../actors/bus/clock.ts';
 import { coordinationMachine } from '../../machines/coordination/coordination.ts';
 import { selectNextPlan } from '../../machines/coordination/plan-selection.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import { only, MachineRunner } from '../machines/machine-runner.ts';
+import { MachineRunner, only } from '../machines/machine-runner.ts';
 import { crossroads } from '../machines/signal-control/two-stage-intersection.ts';
 
 const MINUTE_MS = 60_000;

@@ -9,7 +9,7 @@ import { type Driver, SUSPENSION_THRESHOLD_MS } from '../../cabinet/driver.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { setUpDriver, crossing, sharedCrossing } from './crossing.ts';
+import { crossing, setUpDriver, sharedCrossing } from './crossing.ts';
 
 const SEEDS = 60;
 const SEQUENCES_PER_SEED = 250;

@@ -81,8 +81,12 @@ describe('switching the bulbs of three signal groups', () => {
     for (const [before, after] of changes) {
       const on = new Set(names(bulbs(before ?? [])));
       const wanted = bulbs(after ?? []);
-      const begins = heads.filter(({ id }) => !releasesTraffic(on, id) && wanted[id]?.join() !== 'red');
-      const ends = heads.filter(({ id }) => releasesTraffic(on, id) && wanted[id]?.join() === 'red');
+      const begins = heads.filter(
+        ({ id }) => !releasesTraffic(on, id) && wanted[id]?.join() !== 'red',
+      );
+      const ends = heads.filter(
+        ({ id }) => releasesTraffic(on, id) && wanted[id]?.join() === 'red',
+      );
       for (const { group, bulb, isOn } of switchesFor(heads, wanted)) {
         if (isOn) on.add(`${group} ${bulb}`);
         else on.delete(`${group} ${bulb}`);

@@ -3,12 +3,16 @@
  * yields to south, and east conflicts with all three. Also provides a fixture that runs a driver on
  * a virtual clock and passes its lamp states to a safety checker.
  */
-import { readClock } from '../../cabinet/driver-timer.ts';
+
 import { createDriver } from '../../cabinet/driver.ts';
+import { readClock } from '../../cabinet/driver-timer.ts';
 import { type Latch, memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import {
+  createSafetyChecker,
+  type LampObservation,
+} from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
@@ -65,7 +69,10 @@ export const timeline = (short: CompactTimeline): Timeline =>
 /**
  * Builds timelines for `groups`. Groups missing from `shorts` stay red until the longest one ends.
  */
-export const timelines = (shorts: Record<string, CompactTimeline>, groups?: readonly string[]): Timelines => {
+export const timelines = (
+  shorts: Record<string, CompactTimeline>,
+  groups?: readonly string[],
+): Timelines => {
   const endS = Math.max(...Object.values(shorts).map((short) => Number(short.at(-1))));
   return Object.fromEntries(
     (groups ?? ['north', 'south', 'left', 'east']).map((id) => [

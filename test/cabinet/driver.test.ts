@@ -2,7 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import { computeMaxShutdownMs } from '../../cabinet/conflict-table.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { setUpDriver, crossing, type CompactTimeline, sharedCrossing, timelines } from './crossing.ts';
+import {
+  type CompactTimeline,
+  crossing,
+  setUpDriver,
+  sharedCrossing,
+  timelines,
+} from './crossing.ts';
 
 /** A green from second 6 to 16, followed by amber and red clearance. */
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
@@ -109,7 +115,18 @@ describe('a sequence', () => {
 
   test('turns a permissive green into a protected one when the opposing groups are red', () => {
     const { clock, send, history, checker } = setUpDriver();
-    const left: CompactTimeline = ['red', 6, 'greenPermissive', 21, 'green', 27, 'amber', 30, 'red', 32];
+    const left: CompactTimeline = [
+      'red',
+      6,
+      'greenPermissive',
+      21,
+      'green',
+      27,
+      'amber',
+      30,
+      'red',
+      32,
+    ];
     expect(send({ south: green, left })).toBeUndefined();
     clock.run(31_000);
     expect(history('left')).toBe('red 0, greenPermissive 6, green 21, amber 27, red 30');
@@ -193,7 +210,9 @@ describe('after a host suspension that stopped the clock, the driver', () => {
   });
 
   test('flashes red immediately at a shared intersection, because conflicting groups may have turned green', () => {
-    const { clock, driver, send, history, reports } = setUpDriver({ intersection: sharedCrossing() });
+    const { clock, driver, send, history, reports } = setUpDriver({
+      intersection: sharedCrossing(),
+    });
     send({ north: green }, n1);
     clock.run(7_000);
     driver.handleSuspension(500);
@@ -388,7 +407,12 @@ describe('latching', () => {
 
   test('sensed lamps without a conflict do not latch the driver', () => {
     const { driver, latch } = setUpDriver();
-    driver.checkSensedLamps({ north: 'green', south: 'green', left: 'greenPermissive', east: 'red' });
+    driver.checkSensedLamps({
+      north: 'green',
+      south: 'green',
+      left: 'greenPermissive',
+      east: 'red',
+    });
     expect(latch.read()).toBeUndefined();
   });
 });

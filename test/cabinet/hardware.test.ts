@@ -11,7 +11,7 @@ import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { ROOT } from '../source-text.ts';
-import { crossing, type CompactTimeline, timelines } from './crossing.ts';
+import { type CompactTimeline, crossing, timelines } from './crossing.ts';
 import { temporaryFolder } from './quick-district.ts';
 
 interface Board {
@@ -51,7 +51,10 @@ const createBoard = () => {
 const kinds: [string, (intersection: Intersection) => Hardware][] = [
   ['in memory', memoryHardware],
   ['in files', (intersection) => fileHardware(temporaryFolder(), intersection)],
-  ['on the relays of examples/project', (intersection) => relays(intersection, createBoard().board)],
+  [
+    'on the relays of examples/project',
+    (intersection) => relays(intersection, createBoard().board),
+  ],
 ];
 
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
@@ -140,7 +143,11 @@ describe('during a lamp change, relays', () => {
           const [was, next] = [from[group] ?? [], to[group] ?? []];
           for (const bulb of bulbs) expect([...was, ...next]).toContain(bulb);
           // Green never directly follows amber.
-          const isValidChange = !(was.includes('amber') && !was.includes('red') && next[0] === 'green');
+          const isValidChange = !(
+            was.includes('amber') &&
+            !was.includes('red') &&
+            next[0] === 'green'
+          );
           if (was.length > 0 && next.length > 0 && isValidChange) expect(bulbs).not.toEqual([]);
         }
         const lit = hardware.sense();

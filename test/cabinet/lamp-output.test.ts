@@ -3,12 +3,17 @@ import { describe, expect, test } from 'vitest';
 import type { Bulb, Bulbs } from '../../cabinet/bulbs.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
-import { FAULT_THRESHOLD_MS, FLASH_HALF_PERIOD_MS, LampOutput, BULB_POLL_INTERVAL_MS } from '../../cabinet/lamp-output.ts';
+import {
+  BULB_POLL_INTERVAL_MS,
+  FAULT_THRESHOLD_MS,
+  FLASH_HALF_PERIOD_MS,
+  LampOutput,
+} from '../../cabinet/lamp-output.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { crossing, type CompactTimeline, timelines } from './crossing.ts';
+import { type CompactTimeline, crossing, timelines } from './crossing.ts';
 
 /** In-memory hardware with fault injection. */
 const faulty = (intersection: Intersection) => {

@@ -1,7 +1,7 @@
 /** Tests the lamp test (`checkHardware`) with working and faulty bulbs. */
 import { expect, test } from 'vitest';
-import type { DriverClock } from '../../cabinet/driver-timer.ts';
 import type { Bulbs } from '../../cabinet/bulbs.ts';
+import type { DriverClock } from '../../cabinet/driver-timer.ts';
 import { fileHardware } from '../../cabinet/file-hardware.ts';
 import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
 import { checkHardware } from '../../cabinet/lamp-test.ts';

@@ -7,7 +7,10 @@ import { build } from 'vite';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { createSafetyChecker, type LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import {
+  createSafetyChecker,
+  type LampObservation,
+} from '../../protocol/cabinet/lamp-safety-checker.ts';
 import {
   quickCrossing,
   quickDistrictFile,

@@ -5,7 +5,11 @@ import type { LitInterval } from './crossing.ts';
 /**
  * Returns the uninterrupted intervals, as [from, until], in which `group` showed one of `lamps`.
  */
-export const litIntervals = (lit: readonly LitInterval[], group: string, lamps: readonly Lamp[]) => {
+export const litIntervals = (
+  lit: readonly LitInterval[],
+  group: string,
+  lamps: readonly Lamp[],
+) => {
   const found: [number, number][] = [];
   let isOn = false;
   for (const { lamps: all, fromMs, untilMs } of lit) {

@@ -1,7 +1,7 @@
 /** Tests how the driver enters and leaves operator overrides for flashing and dark lamps. */
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { setUpDriver, crossing, type CompactTimeline, sharedCrossing } from './crossing.ts';
+import { type CompactTimeline, crossing, setUpDriver, sharedCrossing } from './crossing.ts';
 
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
@@ -15,7 +15,9 @@ const withoutFlashSettings = (intersection = crossing()): Intersection => ({
 
 describe('a flash override', () => {
   test('starts after the current green has completed its minimum, amber and red clearance', () => {
-    const { clock, send, order, history, checker } = setUpDriver({ intersection: withoutFlashSettings() });
+    const { clock, send, order, history, checker } = setUpDriver({
+      intersection: withoutFlashSettings(),
+    });
     send({ north: green });
     clock.run(7_000);
     expect(order('amber', 100)).toBeUndefined();
@@ -35,7 +37,9 @@ describe('a flash override', () => {
   });
 
   test('ends with the next sequence, after a steady start-up red', () => {
-    const { clock, send, order, history, checker } = setUpDriver({ intersection: withoutFlashSettings() });
+    const { clock, send, order, history, checker } = setUpDriver({
+      intersection: withoutFlashSettings(),
+    });
     order('amber', 100);
     clock.run(50_000);
     send({ north: ['green', 70, 'amber', 73, 'red', 75] });

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { setUpDriver, crossing, type CompactTimeline, timelines } from './crossing.ts';
+import { type CompactTimeline, crossing, setUpDriver, timelines } from './crossing.ts';
 
 /**
  * North and the protected left turn are green from second 6 to 16. Then south turns green too, and

@@ -1,6 +1,6 @@
 /** Tests which sequences a lamp driver rejects. Each reason states the group, lamps and times. */
 import { describe, expect, test } from 'vitest';
-import { setUpDriver, type CompactTimeline, timelines } from './crossing.ts';
+import { type CompactTimeline, setUpDriver, timelines } from './crossing.ts';
 
 /** A green from second 6 to 16, followed by amber and red clearance. */
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];

@@ -12,8 +12,8 @@ import {
   original,
   type Sabotage,
 } from '../simulation/model-checker/sabotaged-copy.ts';
-import { setUpDriver, type CompactTimeline } from './crossing.ts';
-import { shortest, litIntervals } from './lit-intervals.ts';
+import { type CompactTimeline, setUpDriver } from './crossing.ts';
+import { litIntervals, shortest } from './lit-intervals.ts';
 
 /**
  * Number of slow-or-fast choices that are tried in every combination. Later choices repeat them.

@@ -22,7 +22,11 @@ import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { Keyring } from '../../transport/keyring.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';
 
-const openAt = async (address: SocketAddress, reports: Report[] = [], more: Partial<CabinetOptions> = {}) => {
+const openAt = async (
+  address: SocketAddress,
+  reports: Report[] = [],
+  more: Partial<CabinetOptions> = {},
+) => {
   const cabinet = await openCabinet(address, {
     intersections: [quickSharedCrossing()],
     clock: hostClock,
@@ -98,7 +102,10 @@ test('every lamp change is reported', async () => {
   const { send, waitForLine } = connectClient(address);
   send(enter);
   await waitForLine({ type: 'lamps.showing', lamps: expect.objectContaining({ east: 'red' }) });
-  await waitForLine({ type: 'lamps.showing', lamps: expect.objectContaining({ east: 'flashingRed' }) });
+  await waitForLine({
+    type: 'lamps.showing',
+    lamps: expect.objectContaining({ east: 'flashingRed' }),
+  });
 });
 
 test('a node can command only its own groups, after registering, and as the registered incarnation', async () => {
@@ -165,7 +172,10 @@ test('a node cannot clear a latch', async () => {
   driver?.fail('a relay');
   send(enter);
   send({ type: 'lamps.clear', intersection: 'crossing' });
-  await waitForLine({ type: 'lamps.cleared', refused: 'only an operator can clear a latch, not a node' });
+  await waitForLine({
+    type: 'lamps.cleared',
+    refused: 'only an operator can clear a latch, not a node',
+  });
   expect(lamps()).toMatchObject({ east: 'flashingRed' });
 });
 
@@ -199,7 +209,9 @@ test('if an operator key is configured, clearing a latch requires it and signatu
   await expectRejected(operator.signText(challenge));
   await expectRejected(operator.signText(formatClearChallenge('crossing', 'a'.repeat(22))));
   await expectRejected(operator.signText(formatClearChallenge('elsewhere', await nonce())));
-  await expectRejected(new Keyring('village', both).signText(formatClearChallenge('crossing', await nonce())));
+  await expectRejected(
+    new Keyring('village', both).signText(formatClearChallenge('crossing', await nonce())),
+  );
   expect(await nonce()).not.toBe(await nonce());
   const proof = operator.signText(formatClearChallenge('crossing', await nonce()));
   send({ ...clear, proof });
@@ -252,7 +264,9 @@ test('the line being processed is discarded if reading the clock reveals a host 
   reconnected.send(enter);
   reconnected.send(sequence(['east']));
   await reconnected.waitForLine({ type: 'lamps.answer', counter: 1 });
-  expect(reconnected.received.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('refused');
+  expect(reconnected.received.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty(
+    'refused',
+  );
   expect(reports).toHaveLength(1);
 });
 
@@ -270,12 +284,18 @@ test('a newer incarnation fences off the older one on any connection, but accept
   later.send(sequence(['east'], { incarnation: 4, counter: 1 }));
   await later.waitForLine({ type: 'lamps.answer', incarnation: 4, counter: 1 });
   former.send(sequence(['east'], { counter: 10 }));
-  await former.waitForLine({ counter: 10, refused: 'stale command from n2: 3.10 is not newer than 4.1' });
+  await former.waitForLine({
+    counter: 10,
+    refused: 'stale command from n2: 3.10 is not newer than 4.1',
+  });
   former.socket.destroy();
   const reconnected = connectClient(address);
   reconnected.send(enter);
   reconnected.send(sequence(['east'], { counter: 11 }));
-  await reconnected.waitForLine({ counter: 11, refused: 'stale command from n2: 3.11 is not newer than 4.1' });
+  await reconnected.waitForLine({
+    counter: 11,
+    refused: 'stale command from n2: 3.11 is not newer than 4.1',
+  });
   expect(reports.map(({ kind }) => kind)).toEqual(['refused', 'refused']);
 });
 
@@ -292,7 +312,11 @@ test('a node receives the last accepted command for its id when it registers or 
   later.send({ ...enter, incarnation: 2 });
   await later.waitForLine({ type: 'lamps.entered', last: { incarnation: 3, counter: 8 } });
   later.send(sequence(['east'], { incarnation: 2, counter: 1 }));
-  await later.waitForLine({ type: 'lamps.answer', counter: 1, last: { incarnation: 3, counter: 8 } });
+  await later.waitForLine({
+    type: 'lamps.answer',
+    counter: 1,
+    last: { incarnation: 3, counter: 8 },
+  });
   former.send({ type: 'lamps.leave', intersection: 'crossing', incarnation: 3 });
   later.send(enter);
   const left = { incarnation: 3, counter: Number.MAX_SAFE_INTEGER };
@@ -420,7 +444,11 @@ const input = { type: 'lamps.input', intersection: 'crossing', input: 'preempt',
 test('an active input is reported to connected nodes, and to nodes that register before it ends', async () => {
   const address = { path: join(temporaryFolder(), 's') };
   await openAt(address);
-  const [node, operator, late] = [connectClient(address), connectClient(address), connectClient(address)];
+  const [node, operator, late] = [
+    connectClient(address),
+    connectClient(address),
+    connectClient(address),
+  ];
   node.send(enter);
   await node.waitForLine({ type: 'lamps.entered' });
   operator.send({ ...input, active: true });

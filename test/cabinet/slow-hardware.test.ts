@@ -4,11 +4,11 @@
  * switching a bulb.
  */
 import { describe, expect, test } from 'vitest';
-import { type Green, buildSequence } from '../../machines/intersection-model/stage-sequence.ts';
+import { buildSequence, type Green } from '../../machines/intersection-model/stage-sequence.ts';
 import type { Stage } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { setUpDriver, crossing, sharedCrossing } from './crossing.ts';
-import { shortest, litIntervals } from './lit-intervals.ts';
+import { crossing, setUpDriver, sharedCrossing } from './crossing.ts';
+import { litIntervals, shortest } from './lit-intervals.ts';
 
 /** Runs two alternating stages whose greens last one second longer than their minimum of 5 s. */
 const run = (switchMs: () => number) => {
@@ -23,7 +23,11 @@ const run = (switchMs: () => number) => {
   let now: Green | null = null;
   for (let k = 0; k < 40; k += 1) {
     const next = greenAt(k, now ? now.untilMs + 5_000 : 6_000);
-    const command = { incarnation: 1, counter: k, ...buildSequence(intersection, { current: now, next }) };
+    const command = {
+      incarnation: 1,
+      counter: k,
+      ...buildSequence(intersection, { current: now, next }),
+    };
     expect(driver.accept(command)).toEqual({});
     now = next;
     clock.run(next.untilMs - 1_000);
@@ -59,7 +63,10 @@ describe('with hardware that switches', () => {
 });
 
 test('at a shared intersection, a green that was lit late still ends with its right of way', () => {
-  const { clock, driver, lit } = setUpDriver({ intersection: sharedCrossing(), switchMs: () => 170 });
+  const { clock, driver, lit } = setUpDriver({
+    intersection: sharedCrossing(),
+    switchMs: () => 170,
+  });
   const east = [
     { lamp: 'red' as const, untilMs: 6_000 },
     { lamp: 'green' as const, untilMs: 11_000 },

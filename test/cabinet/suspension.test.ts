@@ -118,7 +118,9 @@ describe('no suspension is reported', () => {
 
   test('for the real clocks of this host', () => {
     const reported: number[] = [];
-    const { look: check, stop } = watchSuspension(hostClock, hostUptimeMs, (byMs) => reported.push(byMs));
+    const { look: check, stop } = watchSuspension(hostClock, hostUptimeMs, (byMs) =>
+      reported.push(byMs),
+    );
     for (let times = 0; times < 1_000; times += 1) check();
     stop();
     expect(reported).toEqual([]);

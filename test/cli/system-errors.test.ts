@@ -19,8 +19,8 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import {
   assertWritableFile,
   checkWritableFolder,
-  makeFolder,
   formatSystemError,
+  makeFolder,
 } from '../../runtime/files/system-errors.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-errors-'));

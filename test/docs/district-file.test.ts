@@ -39,6 +39,8 @@ test('the first example is a complete district file', () => {
 test.each(additions)(
   'the first example stays valid when this fragment is merged into it: %s',
   (text) => {
-    expect(checkDistrict(deepMerge(JSON.parse(first), JSON.parse(text)))).toHaveProperty('district');
+    expect(checkDistrict(deepMerge(JSON.parse(first), JSON.parse(text)))).toHaveProperty(
+      'district',
+    );
   },
 );

@@ -1,7 +1,10 @@
 /** Checks that the generated parts of docs/ are up to date. */
 import { expect, test } from 'vitest';
-import { regenerateFile, GENERATED_FILES } from '../../tools/docs/docs.ts';
+import { GENERATED_FILES, regenerateFile } from '../../tools/docs/docs.ts';
 
-test.each(GENERATED_FILES)('%s is up to date with the schemas and machines (npm run docs)', (file) => {
-  expect(regenerateFile(file).isUpToDate).toBe(true);
-});
+test.each(GENERATED_FILES)(
+  '%s is up to date with the schemas and machines (npm run docs)',
+  (file) => {
+    expect(regenerateFile(file).isUpToDate).toBe(true);
+  },
+);

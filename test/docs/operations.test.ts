@@ -10,7 +10,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
-import { UNEXPECTED_MAC_TEXT, AUTHENTICATION_FAULT_TEXTS } from '../../protocol/cluster/message-authentication.ts';
+import {
+  AUTHENTICATION_FAULT_TEXTS,
+  UNEXPECTED_MAC_TEXT,
+} from '../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { INSECURE_WARNING } from '../../runtime/keys/keyring.ts';
 import { commands } from '../cli/all-commands.ts';

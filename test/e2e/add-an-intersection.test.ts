@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { blocksOf } from '../docs/blocks.ts';
-import { Sandbox, discoveryPort } from './processes.ts';
+import { discoveryPort, Sandbox } from './processes.ts';
 
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());
@@ -39,7 +39,10 @@ test('a seventh node joins six running nodes, and all seven appear in one member
     JSON.stringify({ ...JSON.parse(text), discovery: { port: discoveryPort(11) } });
   mkdirSync(sandbox.path('districts'), { recursive: true });
   sandbox.file(join('districts', 'arterial.json'), withTestPort(six));
-  sandbox.file('seventh.json', withTestPort(blocksOf('docs/add-an-intersection.md', 'json')[0] ?? ''));
+  sandbox.file(
+    'seventh.json',
+    withTestPort(blocksOf('docs/add-an-intersection.md', 'json')[0] ?? ''),
+  );
   const running = sandbox.start(...up, '--no-page', '--no-traffic', '--json');
   await running.fact('election.elected');
   const seventh = sandbox.start(...node, '--json');

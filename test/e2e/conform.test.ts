@@ -11,11 +11,14 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import {
+  type ConformanceReport,
+  runConformanceTest,
+} from '../../simulation/conformance/conformance-run.ts';
 import type { RequirementId } from '../../simulation/conformance/requirements.ts';
-import { type ConformanceReport, runConformanceTest } from '../../simulation/conformance/conformance-run.ts';
 import { udpTcp } from '../../transport/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';
-import { Sandbox, discoveryPort } from './processes.ts';
+import { discoveryPort, Sandbox } from './processes.ts';
 
 const HOST = '127.0.0.1';
 const python = fileURLToPath(new URL('../interop/node.py', import.meta.url));

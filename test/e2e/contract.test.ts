@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
-import { waitForPeers, type RunningDistrict, startDistrict } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { type RunningDistrict, startDistrict, waitForPeers } from './district.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const { beatMs, retryMs } = lan();
 const sandbox = new Sandbox();
@@ -41,7 +41,9 @@ describe('greenwave contract', () => {
     const unsafeChange = await greenwave(raised, run.file);
     expect(unsafeChange.code).toBe(2);
     expect(unsafeChange.stderr).toContain('nothing was proposed');
-    expect(unsafeChange.stderr).toMatch(/timing\.json:1:\d+ timing\.rightHorizonMs: cannot be raised/);
+    expect(unsafeChange.stderr).toMatch(
+      /timing\.json:1:\d+ timing\.rightHorizonMs: cannot be raised/,
+    );
     expect(unsafeChange.stderr).toMatch(/timing\.leaseMs: must not exceed leaderSilenceMs/);
     const moved = { ...run.district, discovery: { port: discoveryPort(12) } };
     const other = await greenwave(sandbox.file('moved.json', moved), run.file);

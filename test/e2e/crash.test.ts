@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { crossroads } from './crossroads.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -116,7 +116,9 @@ test('a lamp driver that crashes leaves its lamps red, and stays latched until a
   const hasLogged = (text: string) =>
     next.lines.some((line) => line.kind === 'error' && line.message.includes(text));
   await next.until('still latched', () => hasLogged('the process crashed: thrown for a test'));
-  expect(await sandbox.start('clear', 'x1', file, '--latch', sandbox.path('latches')).ended()).toBe(0);
+  expect(await sandbox.start('clear', 'x1', file, '--latch', sandbox.path('latches')).ended()).toBe(
+    0,
+  );
   await next.until('green', () => isGreen(next), 60_000);
 }, 120_000);
 

@@ -2,7 +2,7 @@
 
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import type { Sandbox, Process } from './processes.ts';
+import type { Process, Sandbox } from './processes.ts';
 
 export interface RunningDistrict {
   readonly district: DistrictFile;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { blocksOf } from '../docs/blocks.ts';
 import { ROOT } from '../source-text.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const sandbox = new Sandbox();
 let up: Process;
@@ -17,7 +17,9 @@ let district: string;
 /** Returns the `npx greenwave` commands in a document, without the program name and comments. */
 const commandsOf = (page: string): string[] =>
   blocksOf(page, 'sh').flatMap((block) =>
-    [...block.matchAll(/^npx greenwave (.*?)(?: *#.*)?$/gm)].map(([, commandLine = '']) => commandLine),
+    [...block.matchAll(/^npx greenwave (.*?)(?: *#.*)?$/gm)].map(
+      ([, commandLine = '']) => commandLine,
+    ),
   );
 const nameOf = (commandLine: string): string => commandLine.split(' ')[0] ?? '';
 /**

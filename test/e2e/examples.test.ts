@@ -12,7 +12,7 @@ import type { Example } from '../../cli/options/documented-command.ts';
 import { commandGroups } from '../cli/all-commands.ts';
 import { isInstalled, makeSmallTown, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
-import { Sandbox, discoveryPort } from './processes.ts';
+import { discoveryPort, Sandbox } from './processes.ts';
 
 /** Timeout for every wait. It is generous because test hosts are often busy. */
 const WAIT_MS = 120_000;
@@ -74,7 +74,8 @@ const checkExample = async ({ run, prints, isEndless }: Example) => {
   const shell = runInShell(isEndless ? `exec ${run}` : run);
   const expected = outputPattern(prints ?? '');
   if (isEndless) {
-    const isDone = () => (shell.out !== '' && expected.test(shell.out)) || !running.has(shell.child);
+    const isDone = () =>
+      (shell.out !== '' && expected.test(shell.out)) || !running.has(shell.child);
     await until(isDone, `${run}:\n${shell.out}`);
     shell.child.kill('SIGINT');
   }
@@ -95,7 +96,9 @@ const examples = Object.entries(commandGroups).flatMap(([group, commands]) =>
     });
   }),
 );
-const selfContained = examples.filter(({ name, needs }) => needs === undefined && !TESTED_ELSEWHERE.includes(name));
+const selfContained = examples.filter(
+  ({ name, needs }) => needs === undefined && !TESTED_ELSEWHERE.includes(name),
+);
 const withSumo = examples.filter(({ needs }) => needs === 'SUMO');
 const others = examples.filter(({ needs }) => needs !== undefined && needs !== 'SUMO');
 
@@ -141,11 +144,19 @@ describe('on a running district', () => {
     await up.ended;
   }, WAIT_MS);
 
-  test.each(selfContained.filter(({ needsDistrict }) => needsDistrict))('$run', checkExample, 2 * WAIT_MS);
+  test.each(selfContained.filter(({ needsDistrict }) => needsDistrict))(
+    '$run',
+    checkExample,
+    2 * WAIT_MS,
+  );
 });
 
 describe('without a running district', () => {
-  test.each(selfContained.filter(({ needsDistrict }) => !needsDistrict))('$run', checkExample, 2 * WAIT_MS);
+  test.each(selfContained.filter(({ needsDistrict }) => !needsDistrict))(
+    '$run',
+    checkExample,
+    2 * WAIT_MS,
+  );
 });
 
 describe.skipIf(!isInstalled)('with a SUMO scenario', () => {

@@ -2,8 +2,14 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { crossroads } from './crossroads.ts';
-import { waitForPeers, isPlan, opensTerm, type RunningDistrict, startDistrict } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import {
+  isPlan,
+  opensTerm,
+  type RunningDistrict,
+  startDistrict,
+  waitForPeers,
+} from './district.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {

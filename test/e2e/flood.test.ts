@@ -13,7 +13,7 @@ import type { Fact } from '../../protocol/cluster/event.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());
@@ -35,7 +35,11 @@ interface FloodResult {
   readonly seconds: number;
 }
 
-const runFlooder = async (port: number, rate: number, tcpPorts: readonly string[]): Promise<FloodResult> => {
+const runFlooder = async (
+  port: number,
+  rate: number,
+  tcpPorts: readonly string[],
+): Promise<FloodResult> => {
   const args = [flooder, port, discoveryDefault.address, rate, SECONDS].map(String);
   const child = spawn(process.execPath, [...args, ...tcpPorts], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -109,7 +113,11 @@ describe.skipIf(process.platform !== 'linux').each([
       const lampsSince = run.lamps.lines.length;
       const before = nodes.map(({ pid }) => cpuMsOf(pid));
       const startedMs = performance.now();
-      const result = await runFlooder(port, RATES[floodType], floodType === 'datagrams' ? [] : tcpPorts);
+      const result = await runFlooder(
+        port,
+        RATES[floodType],
+        floodType === 'datagrams' ? [] : tcpPorts,
+      );
       const passedMs = performance.now() - startedMs;
       const shares = nodes.map(
         ({ pid }, k) => ((cpuMsOf(pid) - (before[k] ?? 0)) / passedMs) * 100,

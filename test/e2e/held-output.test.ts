@@ -14,8 +14,8 @@ import { readSocketLines } from '../../cabinet/lines.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import {
   type LineFromNode,
-  serialiseLampLine,
   parseLineFromDriver,
+  serialiseLampLine,
   type Timeline,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { summariseSamples } from '../../tools/bench/statistics.ts';

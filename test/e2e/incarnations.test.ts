@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from './crossroads.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const wallClock = fileURLToPath(new URL('../network/wall-clock.mjs', import.meta.url));
 const BACK_MS = 600_000;
@@ -38,9 +38,12 @@ const startIntersection = async (portIndex: number) => {
   const lamps = sandbox.start('lamps', file, 'x1', '--socket', socket, '--json');
   await lamps.until('the initial lamp state', () => lamps.lines.length > 0);
   const node = (data: string, flags: readonly string[] = []) =>
-    sandbox.launch(['node', file, 'n1', '--json', '--lamps', socket, '--data', sandbox.path(data)], {
-      flags,
-    });
+    sandbox.launch(
+      ['node', file, 'n1', '--json', '--lamps', socket, '--data', sandbox.path(data)],
+      {
+        flags,
+      },
+    );
   return { lamps, node };
 };
 

@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
-import { waitForPeers, opensTerm, startDistrict, viewOf } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { opensTerm, startDistrict, viewOf, waitForPeers } from './district.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const python = fileURLToPath(new URL('../interop/node.py', import.meta.url));
 const STAY_MS = Number(process.env['INTEROP_STAY_S'] ?? 8) * 1000;

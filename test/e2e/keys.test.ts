@@ -12,7 +12,7 @@ import { discoveryDefault } from '../../protocol/district/timing.ts';
 import type { KeyFile } from '../../runtime/keys/key-file.ts';
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const sandbox = new Sandbox();
 const port = discoveryPort(3);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {

@@ -6,7 +6,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from './crossroads.ts';
 import { waitForPeers } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -14,7 +14,8 @@ beforeEach(() => {
 });
 afterEach(() => sandbox.clear());
 
-const waitForEnrolment = (node: Process, from = 0) => node.fact('enrolment.enrolled', () => true, from);
+const waitForEnrolment = (node: Process, from = 0) =>
+  node.fact('enrolment.enrolled', () => true, from);
 const group = async (node: Process, is: RegExp, from = 0) =>
   (await node.fact('genesis.formed', (event) => is.test(event.group), from)).group;
 
@@ -52,7 +53,8 @@ test('a node that bootstrapped its own cluster merges into the larger cluster wi
 
 test('other nodes join the cluster of a recovered store', async () => {
   const file = sandbox.file('town.json', crossroads(3, discoveryPort(0)));
-  const start = (id: string) => sandbox.start('node', file, id, '--json', '--data', sandbox.path(id));
+  const start = (id: string) =>
+    sandbox.start('node', file, id, '--json', '--data', sandbox.path(id));
   const [n1, n2] = ['n1', 'n2'].map(start) as [Process, Process];
   for (const node of [n1, n2]) await waitForEnrolment(node);
   const busy = sandbox.start('recover', file, 'n2', '--data', sandbox.path('n2'));
@@ -61,7 +63,15 @@ test('other nodes join the cluster of a recovered store', async () => {
   for (const node of [n1, n2]) node.signal('SIGKILL');
   for (const node of [n1, n2]) await node.ended();
 
-  const recover = sandbox.start('recover', file, 'n2', '--data', sandbox.path('n2'), '--yes', '--json');
+  const recover = sandbox.start(
+    'recover',
+    file,
+    'n2',
+    '--data',
+    sandbox.path('n2'),
+    '--yes',
+    '--json',
+  );
   expect(await recover.ended()).toBe(0);
   const result = JSON.parse(recover.stdout) as { recovered: { group: string } };
   const restarted = ['n2', 'n1'].map(start) as [Process, Process];

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const sandbox = new Sandbox();
 let run: RunningDistrict;

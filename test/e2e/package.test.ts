@@ -43,7 +43,9 @@ beforeAll(() => {
   ];
   cpSync(join(ROOT, 'examples/project'), project, { recursive: true });
   const localModule = (name: string) => join(ROOT, 'node_modules', name);
-  const dependencies = [...Object.keys(manifest.dependencies), 'typescript', '@types/node'].map(localModule);
+  const dependencies = [...Object.keys(manifest.dependencies), 'typescript', '@types/node'].map(
+    localModule,
+  );
   const install = ['install', '--offline', '--ignore-scripts', '--no-audit', '--no-fund'];
   run('npm', [...install, `./${packed.filename}`, ...dependencies]);
   const [readme = ''] = blocksOf('README.md', 'ts');

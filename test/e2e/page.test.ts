@@ -15,7 +15,7 @@ import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { crossroads } from './crossroads.ts';
 import { beatsOf, expectBeats } from './heartbeats.ts';
 import { commitManyPlans } from './many-plans.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -43,15 +43,18 @@ const sendRequest = (url: URL, path: string, options: { method?: string; headers
     (resolve, reject) => {
       const { method = 'GET', headers = {} } = options;
       const { hostname: host, port } = url;
-      const outgoing = request({ host, port, path, method, headers: { ...headers } }, (response) => {
-        let body = '';
-        response.on('data', (data) => {
-          body += String(data);
-        });
-        response.on('end', () =>
-          resolve({ status: response.statusCode ?? 0, headers: response.headers, body }),
-        );
-      });
+      const outgoing = request(
+        { host, port, path, method, headers: { ...headers } },
+        (response) => {
+          let body = '';
+          response.on('data', (data) => {
+            body += String(data);
+          });
+          response.on('end', () =>
+            resolve({ status: response.statusCode ?? 0, headers: response.headers, body }),
+          );
+        },
+      );
       outgoing.on('error', reject).end();
     },
   );
@@ -139,7 +142,10 @@ test('an action requires the token, an existing node and a valid process state',
   const act = async (action: object, by: string) => {
     const ticket = ++tickets;
     socket.send(JSON.stringify({ kind: 'act', ticket, token: by, action }));
-    const message = await waitForMessage(socket, (one) => one.kind === 'acted' && one.ticket === ticket);
+    const message = await waitForMessage(
+      socket,
+      (one) => one.kind === 'acted' && one.ticket === ticket,
+    );
     return (message as { problem?: string }).problem;
   };
   const kill = { kind: 'kill', node: 'n1' };
@@ -225,7 +231,10 @@ test('heartbeats stay on schedule while connected clients do not read', async ()
   const { up, url } = await startUp(6, 5);
   const { up: other } = await startUp(8, 3, 'unwatched');
   await up.fact('replica.committed', ({ command }) => command.kind === 'plan.adopt');
-  const stalled = await Promise.all([connectWithoutReading(Number(url.port)), connectWithoutReading(Number(url.port))]);
+  const stalled = await Promise.all([
+    connectWithoutReading(Number(url.port)),
+    connectWithoutReading(Number(url.port)),
+  ]);
   await commitManyPlans(crossroads(5, discoveryPort(6)), 300);
   const [from, otherFrom] = [up.lines.length, other.lines.length];
   const peers = ['n1', 'n2', 'n3', 'n4'];
@@ -261,7 +270,10 @@ test('a client can request preemption along a route, and gets an error for an un
   const act = async (route: object[], ticket: number) => {
     const action = { kind: 'preempt', route, forS: 10 };
     socket.send(JSON.stringify({ kind: 'act', ticket, token, action }));
-    const message = await waitForMessage(socket, (one) => one.kind === 'acted' && one.ticket === ticket);
+    const message = await waitForMessage(
+      socket,
+      (one) => one.kind === 'acted' && one.ticket === ticket,
+    );
     return (message as { problem?: string }).problem;
   };
   const stop = (intersection: string) => ({ intersection, group: 'NS' });

@@ -99,7 +99,11 @@ export class Process {
   }
 
   /** Resolves with the first result of `check` that is neither undefined nor false. */
-  async until<T>(description: string, check: () => T | undefined | false, limitMs = WAIT_MS): Promise<T> {
+  async until<T>(
+    description: string,
+    check: () => T | undefined | false,
+    limitMs = WAIT_MS,
+  ): Promise<T> {
     const deadline = AbortSignal.timeout(limitMs);
     for (;;) {
       const found = check();

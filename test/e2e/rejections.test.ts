@@ -8,8 +8,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import { crossroad, crossroads } from './crossroads.ts';
-import { waitForPeers, startDistrict, viewOf } from './district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { startDistrict, viewOf, waitForPeers } from './district.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -32,7 +32,10 @@ test('a node with a different cluster configuration is rejected, and both sides 
     timing: { beatMs: beatMs + 1 },
   };
   const mismatchedNode = sandbox.start('node', sandbox.file('other.json', other), 'n7', '--json');
-  await waitForRejection(mismatchedNode, new RegExp(`timing.beatMs: ${beatMs + 1} here, ${beatMs} there`));
+  await waitForRejection(
+    mismatchedNode,
+    new RegExp(`timing.beatMs: ${beatMs + 1} here, ${beatMs} there`),
+  );
   for (const node of run.nodes.values()) {
     await waitForRejection(node, new RegExp(`timing.beatMs: ${beatMs} here, ${beatMs + 1} there`));
     expect([...viewOf(node)]).not.toContain('n7');

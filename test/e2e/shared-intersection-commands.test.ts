@@ -8,13 +8,18 @@ import { formatPreemptionCall } from '../../cli/output/preemption-text.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { resolveLegs } from '../../runtime/operator/command-targets.ts';
-import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { withObserver } from '../../runtime/operator/observer.ts';
+import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { createLampDistrict } from '../../tools/bench/lamp-district.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const sandbox = new Sandbox();
-const described = createLampDistrict({ name: 'shared', port: discoveryPort(16), shared: 1, singleNode: 0 });
+const described = createLampDistrict({
+  name: 'shared',
+  port: discoveryPort(16),
+  shared: 1,
+  singleNode: 0,
+});
 /** Signal group `c`, which shares a stage with `a`, is served only on call. */
 const district = {
   ...described,

@@ -18,7 +18,7 @@ import { blocksOf } from '../docs/blocks.ts';
 import { isSkipped, python } from '../network/prerequisites.ts';
 import { ROOT } from '../source-text.ts';
 import { httpRequest } from './metrics/http-client.ts';
-import { Sandbox, discoveryPort, type Process } from './processes.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const program = join(ROOT, 'dist/bin/greenwave.js');
 const filter = fileURLToPath(new URL('./system-call-filter.py', import.meta.url));
@@ -145,7 +145,10 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       await controller.fact('wire.opened');
       await waitForLamp(driver, 'green');
       const exporter = launch(metrics, values, '--port', '0');
-      const url = await exporter.until('the metrics URL', () => /^http:\S+/.exec(exporter.stdout)?.[0]);
+      const url = await exporter.until(
+        'the metrics URL',
+        () => /^http:\S+/.exec(exporter.stdout)?.[0],
+      );
       expect(await httpRequest(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
       controller.signal('SIGTERM');
       expect(await controller.ended()).toBe(0);
@@ -192,7 +195,10 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       const command = printed
         .replace('sudo -u greenwave', 'env')
         .replace('/run/greenwave', sandbox.folder)
-        .replace(' greenwave clear x1 /etc/greenwave', ` "$0" "$1" clear crossing ${sandbox.folder}`);
+        .replace(
+          ' greenwave clear x1 /etc/greenwave',
+          ` "$0" "$1" clear crossing ${sandbox.folder}`,
+        );
       // Retry, because the driver rejects the request for one flash period after the repair.
       await vi.waitFor(() => {
         const args = ['-c', command, process.execPath, program];

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { isFlashing, isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { isInstalled, makeSmallTown, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
-import { Sandbox, discoveryPort, type Process, processesWith } from './processes.ts';
+import { discoveryPort, type Process, processesWith, Sandbox } from './processes.ts';
 
 warnIfSumoMissing('real processes controlling SUMO traffic in real time');
 

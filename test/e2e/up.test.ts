@@ -6,8 +6,8 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroad, crossroads } from './crossroads.ts';
-import { waitForPeers, startDistrict, viewOf } from './district.ts';
-import { Sandbox, discoveryPort, type Process, processesWith } from './processes.ts';
+import { startDistrict, viewOf, waitForPeers } from './district.ts';
+import { discoveryPort, type Process, processesWith, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {

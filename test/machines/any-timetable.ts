@@ -2,7 +2,11 @@
  * Generates random timetables for random intersections. The signal groups of a stage can start and
  * end their greens at different times.
  */
-import { changeMs, findContinuingGroups, minGreenMs } from '../../machines/intersection-model/stage-sequence.ts';
+import {
+  changeMs,
+  findContinuingGroups,
+  minGreenMs,
+} from '../../machines/intersection-model/stage-sequence.ts';
 import type { Intersection, Stage, Timetable } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { checkTimetable } from '../../protocol/district/timetable.ts';

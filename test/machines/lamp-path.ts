@@ -12,7 +12,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import type { Random } from './any-intersection.ts';
-import { only, MachineRunner } from './machine-runner.ts';
+import { MachineRunner, only } from './machine-runner.ts';
 
 /** Creates a lamp driver and a safety checker that observes all of its lamp changes. */
 export const createCabinet = (intersection: Intersection, lateMs: () => number = () => 0) => {

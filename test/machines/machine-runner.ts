@@ -47,7 +47,11 @@ export class MachineRunner<M extends AnyStateMachine> {
   #timers: Timer[] = [];
   #batch: Emitted[] = [];
 
-  constructor(machine: M, input: InputFrom<M>, { nowMs = 0, lateMs = () => 0 }: RunnerOptions = {}) {
+  constructor(
+    machine: M,
+    input: InputFrom<M>,
+    { nowMs = 0, lateMs = () => 0 }: RunnerOptions = {},
+  ) {
     this.#machine = machine;
     this.#lateMs = lateMs;
     this.nowMs = nowMs;
@@ -72,7 +76,8 @@ export class MachineRunner<M extends AnyStateMachine> {
       const { atMs, event } = next;
       this.#timers = this.#timers.filter((timer) => timer !== next);
       firedAtInstant = atMs > this.nowMs ? 1 : firedAtInstant + 1;
-      if (firedAtInstant > TIMERS_PER_INSTANT_MAX) throw new Error(`timer loop at ${this.nowMs} ms: ${event.type}`);
+      if (firedAtInstant > TIMERS_PER_INSTANT_MAX)
+        throw new Error(`timer loop at ${this.nowMs} ms: ${event.type}`);
       this.nowMs = Math.max(this.nowMs, atMs);
       this.#step(event);
     }

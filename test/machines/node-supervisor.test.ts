@@ -77,7 +77,8 @@ const startNode = (actors: Partial<typeof effects> = effects, from = input) => {
     input: from,
     clock: new VirtualClock(),
     inspect: (event) => {
-      if (event.type === '@xstate.event' && event.actorRef === actor) eventTypes.push(event.event.type);
+      if (event.type === '@xstate.event' && event.actorRef === actor)
+        eventTypes.push(event.event.type);
     },
   });
   actor.start();

@@ -21,8 +21,10 @@ export interface Row<M extends AnyStateMachine> {
 }
 
 /** Runs one step, and returns the events that the machine emits. */
-export const runStep = <M extends AnyStateMachine>(runner: MachineRunner<M>, step: Step<M>): Emitted[] =>
-  typeof step === 'number' ? runner.pass(step) : runner.send(step);
+export const runStep = <M extends AnyStateMachine>(
+  runner: MachineRunner<M>,
+  step: Step<M>,
+): Emitted[] => (typeof step === 'number' ? runner.pass(step) : runner.send(step));
 
 /** Runs several steps, and returns the events that the machine emits in the last step. */
 export const runSteps = <M extends AnyStateMachine>(

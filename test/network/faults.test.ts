@@ -106,7 +106,12 @@ scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
     await cluster.network.block(majority, minority);
     // The other nodes still receive the old leader's messages, so it stays in their membership
     // view.
-    await testbed.expectRecovery('leader’s inbound traffic blocked', majority, sinceMs, cluster.nodes);
+    await testbed.expectRecovery(
+      'leader’s inbound traffic blocked',
+      majority,
+      sinceMs,
+      cluster.nodes,
+    );
     await testbed.heal('… and healed');
   });
 

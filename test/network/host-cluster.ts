@@ -252,7 +252,11 @@ export class HostCluster {
   }
 
   /** Waits for a condition, which is re-evaluated whenever a process writes a journal line. */
-  async until(condition: () => boolean, describeCondition: () => string, limitMs = WAIT_MS_MAX): Promise<void> {
+  async until(
+    condition: () => boolean,
+    describeCondition: () => string,
+    limitMs = WAIT_MS_MAX,
+  ): Promise<void> {
     const deadline = AbortSignal.timeout(limitMs);
     while (!condition()) {
       try {

@@ -57,7 +57,8 @@ const findMissing = (): string[] => {
   if (!hasPython) missing.push('python3 (apt-get install python3)');
   if (!canAccess('/dev/net/tun')) missing.push('/dev/net/tun (modprobe tun)');
   if (missing.length > 0) return missing;
-  if (!canCreateNamespaces()) missing.push('permission to create network namespaces (ip netns add)');
+  if (!canCreateNamespaces())
+    missing.push('permission to create network namespaces (ip netns add)');
   if (!canRun('unshare', '--time', '--monotonic', '1', 'true')) {
     missing.push('time namespaces (unshare --time; Linux 5.6 and util-linux 2.36)');
   }

@@ -8,7 +8,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import { ownIntersections, sharedIntersection } from './districts.ts';
-import { type DriverRecord, runRecorder, type RecordFile, type ServiceInterval } from './lamp-record.ts';
+import {
+  type DriverRecord,
+  type RecordFile,
+  runRecorder,
+  type ServiceInterval,
+} from './lamp-record.ts';
 import { isSkipped, missingForRecorder } from './prerequisites.ts';
 
 type Change = readonly [atMs: number, lamps: Readonly<Record<string, Lamp>>];
@@ -65,7 +70,11 @@ const green = (group: string, fromMs: number, untilMs: number): Change[] => [
 
 describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', () => {
   test('reports nothing if greens are separated by amber and red clearance', async () => {
-    writeDriverJournal('n1', 'x1', [[0, {}], ...green('NS', 1000, 4000), ...green('EW', 5500, 8500)]);
+    writeDriverJournal('n1', 'x1', [
+      [0, {}],
+      ...green('NS', 1000, 4000),
+      ...green('EW', 5500, 8500),
+    ]);
     const { conflicts, cuts, gaps, lines, greens } = await checkRecord(ownIntersections, {
       serving: [{ node: 'n1', fromMs: 0, untilMs: 12_000 }],
       nowMs: 12_000,
@@ -96,7 +105,9 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
   );
 
   test('detects a green during a conflicting red clearance, across hosts with different clocks', async () => {
-    writeDriverJournal('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)], { clockMs: 86_400_000 });
+    writeDriverJournal('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)], {
+      clockMs: 86_400_000,
+    });
     writeDriverJournal('n3', 'five-roads', [[0, {}], ...green('E', 5200, 9000)]);
     const { conflicts } = await checkRecord(sharedIntersection);
     expect(texts(conflicts)).toEqual([
@@ -233,7 +244,11 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
   });
 
   test('detects a green that exceeds its maximum at an intersection that is not shared', async () => {
-    writeDriverJournal('n1', 'x1', [[0, {}], ...green('NS', 1000, 6000), ...green('EW', 8000, 14_000)]);
+    writeDriverJournal('n1', 'x1', [
+      [0, {}],
+      ...green('NS', 1000, 6000),
+      ...green('EW', 8000, 14_000),
+    ]);
     const { overruns } = await checkRecord(ownIntersections);
     expect(texts(overruns)).toEqual(['x1: EW was green for 6000 ms, more than its maximum']);
   });
@@ -328,7 +343,11 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     const delayReceipt = (command: { term?: number }) =>
       command.term === 1 ? {} : { heardMs: AHEAD_MS + LATE_MS };
     const all = ['n1', 'n3', 'n5'].map((node) => ({ node, fromMs: 0, untilMs: 30_000 }));
-    const three = [createGrant('N', 1000, 4000), createGrant('E', 6500, 9000), createGrant('F', 12_000, 15_000)];
+    const three = [
+      createGrant('N', 1000, 4000),
+      createGrant('E', 6500, 9000),
+      createGrant('F', 12_000, 15_000),
+    ];
     const showGreens = (eUntilMs: number, fUntilMs = 15_000) => {
       writeDriverJournal('n1', 'five-roads', [[0, {}], ...green('N', 1000, 4000)]);
       writeDriverJournal('n3', 'five-roads', [[0, {}], ...green('E', 6500, eUntilMs)]);
@@ -381,7 +400,11 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
     const [first, , third] = three as [object, object, object];
 
     test.each([
-      ['after its right of way has ended', createGrant('E', 6500, 8200), 'for 280 ms past its right'],
+      [
+        'after its right of way has ended',
+        createGrant('E', 6500, 8200),
+        'for 280 ms past its right',
+      ],
       ['before its right of way has started', createGrant('E', 8000, 12_000), 'without a right'],
       [
         'during the right of way of another signal group',

@@ -9,7 +9,7 @@ import type { DistrictVariant } from './districts.ts';
 import { HostCluster } from './host-cluster.ts';
 import { machineMs, type RecorderResult } from './lamp-record.ts';
 import { type Recovery, waitForRecovery } from './recovery.ts';
-import { type Row, formatRecoveryTable } from './recovery-table.ts';
+import { formatRecoveryTable, type Row } from './recovery-table.ts';
 
 interface Status {
   readonly groups: readonly { readonly view: readonly string[]; readonly leader: string | null }[];
@@ -134,7 +134,9 @@ export class Testbed {
       );
       throw error;
     }
-    expect(cluster.nodes.filter((node) => cluster.watch(node).errors.some(isInternalError))).toEqual([]);
+    expect(
+      cluster.nodes.filter((node) => cluster.watch(node).errors.some(isInternalError)),
+    ).toEqual([]);
   }
 
   /**
@@ -169,7 +171,8 @@ export class Testbed {
   async close(): Promise<void> {
     const { kind } = this.cluster;
     const title = `${kind.name}, seed ${this.#seed}`;
-    if (this.rows.length > 0) console.log(`${formatRecoveryTable(title, this.rows)}\n${this.#summary()}`);
+    if (this.rows.length > 0)
+      console.log(`${formatRecoveryTable(title, this.rows)}\n${this.#summary()}`);
     await this.cluster.close();
     rmSync(this.cluster.folder, { recursive: true, force: true });
   }

@@ -17,7 +17,9 @@ test.each([
 });
 
 test('a digest is the 64-bit FNV-1a hash of the canonical JSON', () => {
-  const generated = Array.from({ length: 100 }, (_, seed) => example(seeded(seed), intersectionSchema));
+  const generated = Array.from({ length: 100 }, (_, seed) =>
+    example(seeded(seed), intersectionSchema),
+  );
   for (const value of [1, 'é☃', ...generated]) {
     const expected = new TextEncoder()
       .encode(canonicalJson(value))

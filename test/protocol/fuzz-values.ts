@@ -46,7 +46,8 @@ export const example = (random: Random, given: unknown): unknown => {
 
 const list = (random: Random, schema: Schema): unknown[] => {
   const { items, prefixItems, minItems = 0, maxItems = 3 } = schema;
-  const itemSchemas = prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
+  const itemSchemas =
+    prefixItems ?? (Array.isArray(items) ? (items as readonly Schema[]) : undefined);
   if (itemSchemas) return itemSchemas.map((itemSchema) => example(random, itemSchema));
   const length = Math.max(minItems, Math.min(maxItems, Math.floor(random() * 4)));
   return Array.from({ length }, () => example(random, items));

@@ -54,7 +54,11 @@ const findIncompatibilities = (current: Command, { name, ...old }: Released): st
     return found ? findIncompatibilities(found, one) : [`${name} ${one.name}`];
   });
   const aliases = old.aliases.filter((alias) => !current.aliases().includes(alias));
-  const problems = [...options, ...aliases, ...(acceptsArguments ? [] : ['incompatible arguments'])];
+  const problems = [
+    ...options,
+    ...aliases,
+    ...(acceptsArguments ? [] : ['incompatible arguments']),
+  ];
   return [...problems.map((problem) => `${name}: ${problem}`), ...inner];
 };
 

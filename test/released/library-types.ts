@@ -103,7 +103,16 @@ export type AskRead = {
 export type LeaveLamps = {
   type: 'lamps.leave';
 };
-export type Request = Send | Write | Reset | Wake | AskHour | ShowLampsRequest | Ask | AskRead | LeaveLamps;
+export type Request =
+  | Send
+  | Write
+  | Reset
+  | Wake
+  | AskHour
+  | ShowLampsRequest
+  | Ask
+  | AskRead
+  | LeaveLamps;
 export type BusEvent = Heard | Stamped<Fact> | Stamped<Request>;
 export type Only<
   E extends {

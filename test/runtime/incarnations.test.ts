@@ -10,7 +10,7 @@ import type { OpenLamps } from '../../actors/lamps.ts';
 import { createNode } from '../../actors/node.ts';
 import type { Store } from '../../actors/storage.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { runIncarnations, createStoreOpener } from '../../runtime/incarnations.ts';
+import { createStoreOpener, runIncarnations } from '../../runtime/incarnations.ts';
 import { TestDistrict } from '../actors/test-district.ts';
 
 let folder: string;

@@ -22,7 +22,10 @@ test('rejecting a message costs less than twice as much as accepting one, or six
   }));
   for (const { description: what, isRejected, hasKeys, median, ratioMax } of costs) {
     if (!isRejected) continue;
-    const acceptedMedian = costs.find((one) => !one.isRejected && one.hasKeys === hasKeys)?.median ?? 0;
-    expect(median / acceptedMedian, `${what}, ${hasKeys ? 'with' : 'without'} keys`).toBeLessThan(ratioMax);
+    const acceptedMedian =
+      costs.find((one) => !one.isRejected && one.hasKeys === hasKeys)?.median ?? 0;
+    expect(median / acceptedMedian, `${what}, ${hasKeys ? 'with' : 'without'} keys`).toBeLessThan(
+      ratioMax,
+    );
   }
 });

@@ -7,12 +7,12 @@
 import { describe, expect, test } from 'vitest';
 import { CONTROLS, type Control } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { createSharedDistrict } from '../../simulation/district/shared-district.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
+import { createSharedDistrict } from '../../simulation/district/shared-district.ts';
 import {
-  isWithinBounds,
-  type ForecastOutcome,
   evaluateForecasts,
+  type ForecastOutcome,
+  isWithinBounds,
 } from '../../tools/bench/forecasts/forecast-evaluation.ts';
 
 const createDistrictWith = (control: Control): District => {
@@ -33,7 +33,11 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
   const run = { seed: 21, minutes: 3, isTroubled: true };
 
   test.each(CONTROLS)('under %s control with sensors', async (control) => {
-    const forecasts = await evaluateForecasts({ ...run, district: createDistrictWith(control), isSensing: true });
+    const forecasts = await evaluateForecasts({
+      ...run,
+      district: createDistrictWith(control),
+      isSensing: true,
+    });
     const { known, wrong } = classifyForecasts(forecasts);
     expect(wrong).toEqual([]);
     expect(known.length).toBeGreaterThan(200);
@@ -41,7 +45,11 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
 
   test('under a plan without sensors, where the bounds are at most 300 ms apart', async () => {
     const calm = { ...run, isTroubled: false };
-    const forecasts = await evaluateForecasts({ ...calm, district: createDistrictWith('coordinated'), isSensing: false });
+    const forecasts = await evaluateForecasts({
+      ...calm,
+      district: createDistrictWith('coordinated'),
+      isSensing: false,
+    });
     const { known, wrong } = classifyForecasts(forecasts);
     expect(wrong).toEqual([]);
     const widths = known.map(
@@ -52,7 +60,11 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
   });
 
   test('at an intersection that two nodes share', async () => {
-    const forecasts = await evaluateForecasts({ ...run, district: createSharedDistrict([2]), isSensing: false });
+    const forecasts = await evaluateForecasts({
+      ...run,
+      district: createSharedDistrict([2]),
+      isSensing: false,
+    });
     const { known, wrong } = classifyForecasts(forecasts);
     expect(wrong).toEqual([]);
     expect(known.length).toBeGreaterThan(50);

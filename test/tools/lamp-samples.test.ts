@@ -5,14 +5,14 @@
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { checkTiming } from '../../protocol/district/timing.ts';
-import { fastTiming, createLampDistrict } from '../../tools/bench/lamp-district.ts';
+import { createLampDistrict, fastTiming } from '../../tools/bench/lamp-district.ts';
 import {
   callSamples,
-  LATENCY_KINDS,
-  planSamples,
-  type LatencySample,
-  selectLatencies,
   chooseVictim,
+  LATENCY_KINDS,
+  type LatencySample,
+  planSamples,
+  selectLatencies,
 } from '../../tools/bench/lamp-samples.ts';
 import { summariseSamples } from '../../tools/bench/statistics.ts';
 
@@ -78,6 +78,8 @@ test('a timeout is counted separately and excluded from the percentiles', () => 
 
 test('the benchmark’s district and cluster configuration are valid', () => {
   expect(checkTiming(fastTiming)).toEqual([]);
-  const checked = checkDistrict(createLampDistrict({ name: 'd', port: 40_000, shared: 2, singleNode: 2 }));
+  const checked = checkDistrict(
+    createLampDistrict({ name: 'd', port: 40_000, shared: 2, singleNode: 2 }),
+  );
   expect('district' in checked ? checked.district.intersections : checked.problems).toHaveLength(4);
 });

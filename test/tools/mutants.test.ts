@@ -6,8 +6,13 @@
  */
 import { describe, expect, test } from 'vitest';
 import { findSurvivors } from '../../tools/mutation/batch-runner.ts';
-import { TEST_SUITES, generateMutations, roundsOf, SUBJECTS } from '../../tools/mutation/subjects.ts';
-import { survivors, listSurvivors } from '../../tools/mutation/survivors.ts';
+import {
+  generateMutations,
+  roundsOf,
+  SUBJECTS,
+  TEST_SUITES,
+} from '../../tools/mutation/subjects.ts';
+import { listSurvivors, survivors } from '../../tools/mutation/survivors.ts';
 
 /** The generated tests run against every nth mutant. */
 const MUTANT_SAMPLE_INTERVAL = 25;
@@ -41,7 +46,9 @@ describe.each(SUBJECTS)('the %s machine', (machine) => {
 
   test('has listed survivors that the first round of independent tests does not kill', async () => {
     const { alive } = listSurvivors(survivors[machine].byHand);
-    const sample = mutations.filter(({ name }) => alive.indexOf(name) % SURVIVOR_SAMPLE_INTERVAL === 0);
+    const sample = mutations.filter(
+      ({ name }) => alive.indexOf(name) % SURVIVOR_SAMPLE_INTERVAL === 0,
+    );
     const [tests = []] = roundsOf('byHand', machine);
     const survived = await findSurvivors({ machine, mutations: sample, tests, jobs: 1 });
     expect(survived.map(({ name }) => name)).toEqual(sample.map(({ name }) => name));

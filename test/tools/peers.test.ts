@@ -8,7 +8,7 @@ import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { FigureTable } from '../../tools/bench/figure-table.ts';
 import { parseEtcdBytesSent } from '../../tools/bench/peers/etcd.ts';
-import { isInstalled, formatInstallHint } from '../../tools/bench/peers/installed-peers.ts';
+import { formatInstallHint, isInstalled } from '../../tools/bench/peers/installed-peers.ts';
 import { parseSerfBytesSent } from '../../tools/bench/peers/serf.ts';
 import { parseCpuMs, parseResidentMB } from '../../tools/bench/processes/measured-process.ts';
 

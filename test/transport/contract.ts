@@ -59,10 +59,14 @@ export const transportContract = (name: string, networkOf: () => Network) => {
     test('unicast messages reach only their recipient, in order', async () => {
       const [sender, receiver, other] = await nodes(3);
       const messages = Array.from({ length: 200 }, (_, index) => `word ${index}`);
-      for (const content of messages) sender!.port.sendOne(receiver!.port.address, bytesOf(content));
+      for (const content of messages)
+        sender!.port.sendOne(receiver!.port.address, bytesOf(content));
       await receiver!.recorder.untilReceived('word 199');
       expect(receiver!.recorder.texts).toEqual(messages);
-      expect(receiver!.recorder.all[0]).toMatchObject({ via: 'one', host: sender!.port.address.host });
+      expect(receiver!.recorder.all[0]).toMatchObject({
+        via: 'one',
+        host: sender!.port.address.host,
+      });
       sender!.port.sendOne(other!.port.address, bytesOf('end'));
       await other!.recorder.untilReceived('end');
       expect(other!.recorder.texts).toEqual(['end']);
@@ -72,7 +76,10 @@ export const transportContract = (name: string, networkOf: () => Network) => {
       const { one, other } = await pair();
       one.port.sendOne(other.port.address, bytesOf('from one'));
       other.port.sendOne(one.port.address, bytesOf('from the other'));
-      await Promise.all([other.recorder.untilReceived('from one'), one.recorder.untilReceived('from the other')]);
+      await Promise.all([
+        other.recorder.untilReceived('from one'),
+        one.recorder.untilReceived('from the other'),
+      ]);
     });
 
     test('a node can send to itself', async () => {

@@ -1,6 +1,6 @@
 /** Tests that frames are reassembled from a stream, however it is split into chunks. */
 import { expect, test } from 'vitest';
-import { FrameReader, encodeFrame } from '../../transport/frames.ts';
+import { encodeFrame, FrameReader } from '../../transport/frames.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
 import { bytesOf } from './recording-handlers.ts';
 

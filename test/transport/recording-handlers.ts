@@ -74,7 +74,12 @@ export class RecordingHandlers implements Handlers {
   #summary(): string {
     const { losses, errors } = this;
     const texts = this.texts.map((text) => text.slice(0, 40));
-    return JSON.stringify({ texts: texts.slice(-5), count: texts.length, losses, troubles: errors });
+    return JSON.stringify({
+      texts: texts.slice(-5),
+      count: texts.length,
+      losses,
+      troubles: errors,
+    });
   }
 }
 

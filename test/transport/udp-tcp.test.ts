@@ -69,7 +69,9 @@ test('nodes on different addresses of one machine can use the same TCP port', as
 });
 
 test('an unknown interface is rejected with a list of the available addresses', async () => {
-  const opening = udpTcp({ discovery: ownDiscovery(), interface: '192.0.2.1' }).open(new RecordingHandlers());
+  const opening = udpTcp({ discovery: ownDiscovery(), interface: '192.0.2.1' }).open(
+    new RecordingHandlers(),
+  );
   await expect(opening).rejects.toThrow(
     /no interface .* 192\.0\.2\.1; available addresses: .*127\.0\.0\.1/,
   );

@@ -7,9 +7,9 @@ import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
 import {
   type CoverageReport,
   computeChartCoverage,
-  machineCoverage,
   countCoverage,
   findWorstStatus,
+  machineCoverage,
 } from '../../visualizer/views/statecharts/coverage.ts';
 
 const chart = charts.find(({ name }) => name === 'election');

@@ -11,7 +11,12 @@ import { type Chart, flattenStates } from '../../visualizer/views/statecharts/ch
 import { buildChartGraph, idOf, LAYOUT_OPTIONS } from '../../visualizer/views/statecharts/graph.ts';
 import { buildRoundedPath } from '../../visualizer/views/statecharts/path.ts';
 import { wrapText } from '../../visualizer/views/statecharts/text-size.ts';
-import { fitViewport, panViewport, computeInitialViewport, zoomViewport } from '../../visualizer/views/statecharts/viewport.ts';
+import {
+  computeInitialViewport,
+  fitViewport,
+  panViewport,
+  zoomViewport,
+} from '../../visualizer/views/statecharts/viewport.ts';
 
 const descendantsOf = (node: ElkNode): ElkNode[] =>
   (node.children ?? []).flatMap((child) => [child, ...descendantsOf(child)]);

@@ -6,9 +6,13 @@ import { describe, expect, test } from 'vitest';
 import { and, assign, emit, not, setup, stateIn } from 'xstate';
 import { concerns } from '../../machines/node.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { listActiveStates, inferTransitions } from '../../visualizer/views/statecharts/activity.ts';
+import { inferTransitions, listActiveStates } from '../../visualizer/views/statecharts/activity.ts';
 import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
-import { type Chart, listHandledEvents, flattenStates } from '../../visualizer/views/statecharts/chart.ts';
+import {
+  type Chart,
+  flattenStates,
+  listHandledEvents,
+} from '../../visualizer/views/statecharts/chart.ts';
 import { formatStateValue } from '../../visualizer/views/statecharts/implementation-names.ts';
 import { findTriggeringEvent } from '../../visualizer/views/statecharts/last-step.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
@@ -66,7 +70,11 @@ describe('a statechart', () => {
   });
 
   test('nests each state in its parent, and records the initial states', () => {
-    const rows = flattenStates(chart.root).map(({ path, kind, initial = '' }) => [path, kind, initial]);
+    const rows = flattenStates(chart.root).map(({ path, kind, initial = '' }) => [
+      path,
+      kind,
+      initial,
+    ]);
     expect(rows).toEqual([
       ['', 'compound', 'first'],
       ['first', 'atomic', ''],

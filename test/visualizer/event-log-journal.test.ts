@@ -5,7 +5,7 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
-import { findGreenPeriods, buildShownStrip } from '../../simulation/traffic/lamp-strip.ts';
+import { buildShownStrip, findGreenPeriods } from '../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { computeApproachMeasures } from '../../visualizer/model/measures/approach-measures.ts';
 import type { JournalSnapshot } from '../../visualizer/model/snapshot.ts';
@@ -36,7 +36,11 @@ test('the web UI computes the same arrivals on green as greenwave measures', asy
   const changes = new LampRecording().read(history, span).get('12') ?? [];
   const arrivals = source.logged?.get('12')?.get('2')?.arrivals ?? [];
   const passages = arrivals.map((arrivalMs) => ({ arrivalMs, leftMs: undefined }));
-  const measures = computeApproachMeasures(findGreenPeriods(buildShownStrip(changes, ['2'], span)), passages, span);
+  const measures = computeApproachMeasures(
+    findGreenPeriods(buildShownStrip(changes, ['2'], span)),
+    passages,
+    span,
+  );
   const inQuarter = measures.arrivals.filter(({ atMs }) => atMs >= fromMs && atMs <= span.toMs);
   expect(inQuarter).toHaveLength(81);
   expect(inQuarter.filter(({ isOnGreen }) => isOnGreen).length / 81).toBeCloseTo(0.877, 3);

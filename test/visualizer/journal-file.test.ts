@@ -6,8 +6,12 @@ import { expect, test } from 'vitest';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { roleOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
+import {
+  decodeJournal,
+  parseJournal,
+  serialiseJournal,
+} from '../../visualizer/sources/file-source.ts';
 import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
-import { decodeJournal, serialiseJournal, parseJournal } from '../../visualizer/sources/file-source.ts';
 import { simulateJournal } from './simulated-journal.ts';
 
 const journal = await simulateJournal(3, 5_000);

@@ -3,8 +3,16 @@ import { expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import { createEmptyView } from '../../visualizer/model/district-view.ts';
-import { findDirectEffects, findCausalChain, indexEffects } from '../../visualizer/views/messages/chain.ts';
-import { countMessagesByType, type Exchange, collectExchanges } from '../../visualizer/views/messages/exchange.ts';
+import {
+  findCausalChain,
+  findDirectEffects,
+  indexEffects,
+} from '../../visualizer/views/messages/chain.ts';
+import {
+  collectExchanges,
+  countMessagesByType,
+  type Exchange,
+} from '../../visualizer/views/messages/exchange.ts';
 import { deliveryKey, layOutRows } from '../../visualizer/views/messages/rows.ts';
 import { type SimulatedJournal, simulateJournal, viewAt } from './simulated-journal.ts';
 
@@ -48,7 +56,12 @@ test('each message appears once, with all its receivers', () => {
 test('a message is reconstructed identically if its receivers’ lines precede its sender’s line', () => {
   const receiversFirst = journal.lines.toSorted((a, b) => rankOf(a) - rankOf(b));
   const district = viewAt(journal, 0);
-  const exchanges = collectExchanges({ district, lines: receiversFirst, untilMs: UNTIL_MS, includesType: () => true });
+  const exchanges = collectExchanges({
+    district,
+    lines: receiversFirst,
+    untilMs: UNTIL_MS,
+    includesType: () => true,
+  });
   const byKey = new Map(all.map((exchange) => [exchange.key, exchange]));
   expect(exchanges.length).toBe(all.length);
   for (const { key, hasSendLine: isTold, sentAtMs: saidMs, deliveries: taken } of exchanges) {
@@ -102,9 +115,18 @@ test('an observer’s journal shows the messages that it received', () => {
     line.kind === 'heard' && line.node === 'n1' ? [{ ...line, node: 'watch' }] : [],
   );
   const district = createEmptyView(journal.opening.name, journal.opening.streets);
-  const received = collectExchanges({ district, lines, untilMs: UNTIL_MS, includesType: () => true });
+  const received = collectExchanges({
+    district,
+    lines,
+    untilMs: UNTIL_MS,
+    includesType: () => true,
+  });
   expect(received).toHaveLength(lines.length);
-  expect(received.every(({ deliveries: taken, hasSendLine: isTold }) => taken[0]?.node === 'watch' && !isTold)).toBe(true);
+  expect(
+    received.every(
+      ({ deliveries: taken, hasSendLine: isTold }) => taken[0]?.node === 'watch' && !isTold,
+    ),
+  ).toBe(true);
   expect(countMessagesByType(lines).get('detector.beat')).toBeGreaterThan(10);
 });
 
@@ -155,5 +177,7 @@ test('a journal from an earlier version without message ids can be opened', () =
   });
   const district = createEmptyView(journal.opening.name, journal.opening.streets);
   for (const line of lines) applyLine(district, line);
-  expect(collectExchanges({ district, lines, untilMs: UNTIL_MS, includesType: () => true })).toEqual([]);
+  expect(
+    collectExchanges({ district, lines, untilMs: UNTIL_MS, includesType: () => true }),
+  ).toEqual([]);
 });

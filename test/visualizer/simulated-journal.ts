@@ -1,9 +1,9 @@
 /** Generates simulation journals for tests of the journal model and the views. */
 
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type Simulation, createSimulation } from '../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../simulation/district/simulation.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
-import { type DistrictView, createEmptyView } from '../../visualizer/model/district-view.ts';
+import { createEmptyView, type DistrictView } from '../../visualizer/model/district-view.ts';
 import type { JournalSnapshot } from '../../visualizer/model/snapshot.ts';
 
 export interface SimulatedJournal {

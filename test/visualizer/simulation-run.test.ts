@@ -8,9 +8,16 @@ import type { Action, ActionKind } from '../../visualizer/model/actions.ts';
 import { actionTable } from '../../visualizer/model/actions.ts';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { parseSimulationQuery, formatSimulationQuery } from '../../visualizer/sources/simulation-link.ts';
+import {
+  createDemoDistrict,
+  districts,
+  isDistrictName,
+} from '../../visualizer/sources/districts.ts';
+import {
+  formatSimulationQuery,
+  parseSimulationQuery,
+} from '../../visualizer/sources/simulation-link.ts';
 import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
-import { createDemoDistrict, districts, isDistrictName } from '../../visualizer/sources/districts.ts';
 
 const plan = { seed: 11, district: createDistrict(9) };
 
@@ -99,7 +106,9 @@ test('every web UI action appears in the journal of the simulation', async () =>
 });
 
 test('an action on an unknown node is rejected', () => {
-  expect(() => new SimulationRun(plan).act({ kind: 'kill', node: 'n77' })).toThrow('unknown node n77');
+  expect(() => new SimulationRun(plan).act({ kind: 'kill', node: 'n77' })).toThrow(
+    'unknown node n77',
+  );
 });
 
 test.each(Object.keys(districts).filter((name) => !/\d\d/.test(name)))(

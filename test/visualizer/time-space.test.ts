@@ -10,29 +10,33 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import {
+  buildPlannedStrip,
+  buildShownStrip,
   findGreenPeriods,
   type LampInterval,
-  buildPlannedStrip,
   type TimeRange,
-  buildShownStrip,
   type Timetable,
 } from '../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../visualizer/model/history.ts';
 import {
   type Corridor,
-  findCorridors,
   type CorridorDirection,
+  findCorridors,
 } from '../../visualizer/model/time-space/corridor.ts';
-import { computeBands, computePlannedBand, findLongestBands } from '../../visualizer/model/time-space/green-band.ts';
-import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
+import {
+  computeBands,
+  computePlannedBand,
+  findLongestBands,
+} from '../../visualizer/model/time-space/green-band.ts';
 import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
+import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';
 import {
-  computeRecordingStartMs,
-  type TimeSpaceScene,
   buildTimeSpaceScene,
-  findSchedule,
   computeDisplaySpan,
+  computeRecordingStartMs,
+  findSchedule,
+  type TimeSpaceScene,
 } from '../../visualizer/views/time-space/scene.ts';
 
 const spans = (...pairs: [number, number][]): TimeRange[] =>
@@ -249,7 +253,11 @@ test('lamp durations in the diagram are not distorted by a correction of the hos
   ];
   const span = { fromMs: 0, toMs: 100_000 };
   const history = new History({ name: 'town', streets: { intersections: [], links: [] }, lines });
-  const strip = buildShownStrip(new LampRecording().read(history, span).get('j') ?? [], ['main'], span);
+  const strip = buildShownStrip(
+    new LampRecording().read(history, span).get('j') ?? [],
+    ['main'],
+    span,
+  );
   const lasted = strip.map(({ lamp, fromMs, toMs }) => `${lamp} ${toMs - fromMs}`);
   expect(lasted.slice(0, 5)).toEqual([
     'red 5000',
@@ -282,7 +290,14 @@ describe('the bundled arterial district', () => {
     const span = computeDisplaySpan(nowMs, 3, findSchedule(district)?.plan);
     const known = { fromMs: computeRecordingStartMs(span, corridor), toMs: nowMs };
     const changes = recording.read(history, known);
-    return buildTimeSpaceScene({ corridor, changes, district, nowMs, lastMs: history.lastMs, cycles: 3 });
+    return buildTimeSpaceScene({
+      corridor,
+      changes,
+      district,
+      nowMs,
+      lastMs: history.lastMs,
+      cycles: 3,
+    });
   };
 
   test('forms one corridor, whose through groups are the signal groups of the straight lanes', () => {

@@ -8,8 +8,8 @@ import { findCorridors } from '../../visualizer/model/time-space/corridor.ts';
 import { TrajectoryReader } from '../../visualizer/model/time-space/trajectories.ts';
 import type { TrafficView } from '../../visualizer/model/traffic-view.ts';
 import { applyTraffic, interpolateVehicles } from '../../visualizer/model/traffic-view.ts';
-import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
+import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 
 const roads: JournalLine = {
   t: 0,
@@ -87,7 +87,9 @@ describe('in a simulation', () => {
   test('vehicles enter and leave the network, and demand can be increased', async () => {
     const { traffic } = history.at(150_000);
     expect(traffic?.figures?.left).toBeGreaterThan(20);
-    expect(interpolateVehicles(traffic as TrafficView, 150_000).length).toBe(traffic?.figures?.inside);
+    expect(interpolateVehicles(traffic as TrafficView, 150_000).length).toBe(
+      traffic?.figures?.inside,
+    );
     const perHour = (traffic?.ordinaryPerHour ?? 0) * 2;
     run.act({ kind: 'demand', perHour });
     await run.run(156_000);

@@ -138,7 +138,12 @@ const kinds: readonly DatagramKind[] = [
     hasKeys: false,
     generate: () => encodeAck({ term: 2 ** 50 }),
   },
-  { description: 'accepted', isRejected: false, hasKeys: true, generate: () => keyring.seal(encodeAck(), 'node') },
+  {
+    description: 'accepted',
+    isRejected: false,
+    hasKeys: true,
+    generate: () => keyring.seal(encodeAck(), 'node'),
+  },
   { description: 'unauthenticated', isRejected: true, hasKeys: true, generate: () => encodeAck() },
   {
     description: 'unknown key',
@@ -164,7 +169,15 @@ const createAdmission = (hasKeys: boolean): Admission => {
   const repeated = () => {};
   const { now } = clock;
   const logEnd = () => 0;
-  const admission = new Admission({ node: input, decode, rejections, keyed, now, getLastLogIndex: logEnd, onDuplicate: repeated });
+  const admission = new Admission({
+    node: input,
+    decode,
+    rejections,
+    keyed,
+    now,
+    getLastLogIndex: logEnd,
+    onDuplicate: repeated,
+  });
   admission.group = 'g';
   // Registers the sender first, because multicast messages are accepted only from known peers.
   admission.admit(hasKeys ? keyring.seal(encodeAck(), 'node') : encodeAck(), tcpOrigin);
@@ -185,7 +198,8 @@ export const measureAdmissionCosts = (rounds = ROUNDS): AdmissionCost[] => {
       const batch = Array.from({ length: BATCH_SIZE }, generate);
       const startMs = performance.now();
       for (const bytes of batch) admission.admit(bytes, multicastOrigin);
-      if (round >= WARM_UP_ROUNDS) values[k]?.push(((performance.now() - startMs) * 1000) / BATCH_SIZE);
+      if (round >= WARM_UP_ROUNDS)
+        values[k]?.push(((performance.now() - startMs) * 1000) / BATCH_SIZE);
     }
   }
   return kinds.map(({ generate: _, ...kind }, k) => ({

@@ -155,7 +155,8 @@ const runLoad = (plan: Plan, count: number, inFlight: number) => {
   let sent = 0;
   const propose = (id: string) => void node.propose({ kind: 'plan.adopt', plan: { ...plan, id } });
   const retryTimer = setInterval(() => {
-    for (const [id, proposedMs] of pendingSinceMs) if (performance.now() - proposedMs > RETRY_DELAY_MS) propose(id);
+    for (const [id, proposedMs] of pendingSinceMs)
+      if (performance.now() - proposedMs > RETRY_DELAY_MS) propose(id);
   }, RETRY_DELAY_MS);
   const proposeMore = () => {
     while (sent < count && pendingSinceMs.size < inFlight) {

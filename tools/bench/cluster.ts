@@ -8,9 +8,14 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import type { BenchNodeOptions, BenchRequest, BenchReport } from './bench-node.ts';
+import type { BenchNodeOptions, BenchReport, BenchRequest } from './bench-node.ts';
 import { createBenchDistrict } from './processes/bench-district.ts';
-import type { LoadResult, MeasuredCluster, IdleUsage, IdleCluster } from './processes/measured-cluster.ts';
+import type {
+  IdleCluster,
+  IdleUsage,
+  LoadResult,
+  MeasuredCluster,
+} from './processes/measured-cluster.ts';
 import { createTempFolder, removeTempFolder } from './processes/scratch.ts';
 import type { Revision } from './revision.ts';
 

@@ -1,6 +1,6 @@
 /** Formats the results of `npm run bench`: one row for each measurement and system. */
 import Table from 'cli-table3';
-import { percentile, summariseSamples, formatTwoDigits } from './statistics.ts';
+import { formatTwoDigits, percentile, summariseSamples } from './statistics.ts';
 
 /** Samples, keyed by the name of the revision or comparison system that produced them. */
 export type Samples<T> = ReadonlyMap<string, readonly T[]>;

@@ -77,7 +77,8 @@ const fitLine = (points: readonly { readonly hour: number; readonly mib: number 
     points.reduce((sum, point) => sum + select(point), 0) / count;
   const [hourMean, mibMean] = [mean(({ hour }) => hour), mean(({ mib }) => mib)];
   const sumOfSquares = mean(({ hour }) => (hour - hourMean) ** 2) * count;
-  const slope = (mean(({ hour, mib }) => (hour - hourMean) * (mib - mibMean)) * count) / sumOfSquares;
+  const slope =
+    (mean(({ hour, mib }) => (hour - hourMean) * (mib - mibMean)) * count) / sumOfSquares;
   const squaredResidual = ({ hour, mib }: (typeof points)[number]) =>
     (mib - mibMean - slope * (hour - hourMean)) ** 2;
   const error = Math.sqrt((mean(squaredResidual) * count) / Math.max(1, count - 2) / sumOfSquares);

@@ -63,10 +63,17 @@ interface LampDistrictOptions {
   readonly singleNode: number;
 }
 
-export const createLampDistrict = ({ name, port, ...count }: LampDistrictOptions): DistrictFile => ({
+export const createLampDistrict = ({
+  name,
+  port,
+  ...count
+}: LampDistrictOptions): DistrictFile => ({
   name,
   expect: count.shared * 3 + count.singleNode,
-  intersections: [...range(count.shared).map(createSharedIntersection), ...range(count.singleNode).map(createSingleNodeIntersection)],
+  intersections: [
+    ...range(count.shared).map(createSharedIntersection),
+    ...range(count.singleNode).map(createSingleNodeIntersection),
+  ],
   timing: fastTiming,
   discovery: { port },
 });

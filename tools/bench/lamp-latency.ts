@@ -12,12 +12,12 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { resolveLegs } from '../../runtime/operator/command-targets.ts';
-import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
 import { adoptPlan } from '../../runtime/operator/plan-adoption.ts';
+import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { createLampDistrict } from './lamp-district.ts';
 import { LampProcesses } from './lamp-processes.ts';
-import { callSamples, planSamples, type LatencySample, chooseVictim } from './lamp-samples.ts';
+import { callSamples, chooseVictim, type LatencySample, planSamples } from './lamp-samples.ts';
 
 /**
  * Number of single-node intersections, and also of shared intersections. Every command applies to
@@ -46,12 +46,18 @@ export const measureLampLatency = async ({
   count,
   log,
 }: LatencyOptions): Promise<LatencySample[]> => {
-  const size = { name: `lamps-${port}`, port, shared: INTERSECTIONS_PER_KIND, singleNode: INTERSECTIONS_PER_KIND };
+  const size = {
+    name: `lamps-${port}`,
+    port,
+    shared: INTERSECTIONS_PER_KIND,
+    singleNode: INTERSECTIONS_PER_KIND,
+  };
   const processes = new LampProcesses(createLampDistrict(size));
   try {
     const district = readDistrict(processes.file);
     // Waits for the lamp drivers first, because a node that finds no driver starts its own.
-    const areDriversReady = () => district.intersections.every(({ id }) => processes.hasLampState(id));
+    const areDriversReady = () =>
+      district.intersections.every(({ id }) => processes.hasLampState(id));
     await processes.waitUntil(() => 'the lamp drivers', areDriversReady, START_TIMEOUT_MS);
     for (const node of processes.nodes) processes.start(node);
     log(
@@ -60,9 +66,15 @@ export const measureLampLatency = async ({
     const isGreen = ({ id: intersection }: { id: string }) =>
       ['a', 'b'].every((group) => processes.wasGreen({ intersection, group }, 0));
     const haveAllBeenGreen = () => district.intersections.every(isGreen);
-    await processes.waitUntil(() => 'green at every intersection', haveAllBeenGreen, START_TIMEOUT_MS);
+    await processes.waitUntil(
+      () => 'green at every intersection',
+      haveAllBeenGreen,
+      START_TIMEOUT_MS,
+    );
     return await withObserver(district, { interface: '127.0.0.1' }, (observer) =>
-      new LatencyRounds({ processes, district, observer, log }).run(Math.ceil(count / INTERSECTIONS_PER_KIND)),
+      new LatencyRounds({ processes, district, observer, log }).run(
+        Math.ceil(count / INTERSECTIONS_PER_KIND),
+      ),
     );
   } finally {
     processes.close();
@@ -180,7 +192,9 @@ class LatencyRounds {
     const { observer } = this.#environment;
     // Submits each stop as a separate call instead of as a route, so that all intersections are
     // preempted at the same time.
-    const legs = stops.flatMap((stop) => resolveLegs(observer.state(), [stop], PREEMPTION_DURATION_S));
+    const legs = stops.flatMap((stop) =>
+      resolveLegs(observer.state(), [stop], PREEMPTION_DURATION_S),
+    );
     const calls = await trackCalls(observer, legs, onStop);
     const activeCalls = calls.filter(({ isCleared }) => !isCleared);
     await Promise.all(activeCalls.map(({ id }) => observer.commit({ kind: 'preempt.clear', id })));

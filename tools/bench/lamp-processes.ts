@@ -60,12 +60,22 @@ export class LampProcesses {
 
   /** True if the signal group has been green since `sinceMs`, a `performance.now()` timestamp. */
   wasGreen({ intersection, group }: Stop, sinceMs: number): boolean {
-    return (this.#lastGreenMs.get(`${intersection}/${group}`) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
+    return (
+      (this.#lastGreenMs.get(`${intersection}/${group}`) ?? Number.NEGATIVE_INFINITY) >= sinceMs
+    );
   }
 
   /** Polls until the condition is true. Throws after `timeoutMs`. */
-  async waitUntil(describe: () => string, condition: () => boolean, timeoutMs: number): Promise<void> {
-    for (const deadlineMs = performance.now() + timeoutMs; !condition(); await wait(POLL_INTERVAL_MS)) {
+  async waitUntil(
+    describe: () => string,
+    condition: () => boolean,
+    timeoutMs: number,
+  ): Promise<void> {
+    for (
+      const deadlineMs = performance.now() + timeoutMs;
+      !condition();
+      await wait(POLL_INTERVAL_MS)
+    ) {
       if (performance.now() > deadlineMs)
         throw new Error(`timed out after ${timeoutMs} ms waiting for ${describe()}`);
     }
@@ -89,7 +99,8 @@ export class LampProcesses {
     if (line.kind !== 'lamps') return;
     this.#shown.set(line.intersection, line.lamps);
     for (const [group, lamp] of Object.entries(line.lamps)) {
-      if (lamp === 'green') this.#lastGreenMs.set(`${line.intersection}/${group}`, performance.now());
+      if (lamp === 'green')
+        this.#lastGreenMs.set(`${line.intersection}/${group}`, performance.now());
     }
   }
 }

@@ -20,7 +20,8 @@ export interface LatencySample {
   readonly ms: number | null;
 }
 
-const [PLAN_SINGLE_NODE, PLAN_SHARED, CALL_SINGLE_NODE, CALL_REACHABLE, CALL_KILLED] = LATENCY_KINDS;
+const [PLAN_SINGLE_NODE, PLAN_SHARED, CALL_SINGLE_NODE, CALL_REACHABLE, CALL_KILLED] =
+  LATENCY_KINDS;
 
 interface PlanResult {
   readonly intersection: string;

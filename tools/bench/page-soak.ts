@@ -11,8 +11,8 @@ import Table from 'cli-table3';
 import type { Page } from 'playwright-core';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createSimulation } from '../../simulation/district/simulation.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
+import { createSimulation } from '../../simulation/district/simulation.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { launchBrowser, serveStatic } from './browser.ts';
@@ -216,7 +216,10 @@ export const hasGrown = (samples: readonly Pick<MemorySample, 'pageMb'>[]): bool
   const third = Math.max(1, Math.floor(samples.length / 3));
   const largest = (subset: readonly Pick<MemorySample, 'pageMb'>[]) =>
     Math.max(...subset.map(({ pageMb }) => pageMb));
-  return largest(samples.slice(-third)) > largest(samples.slice(-2 * third, -third)) * (1 + MEMORY_TOLERANCE);
+  return (
+    largest(samples.slice(-third)) >
+    largest(samples.slice(-2 * third, -third)) * (1 + MEMORY_TOLERANCE)
+  );
 };
 
 /**

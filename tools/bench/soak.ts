@@ -62,11 +62,21 @@ const options = new Command('soak')
   .option('--minutes <n>', 'many: virtual minutes per run', parsePositiveNumber, 10)
   .option('--long-seeds <n>', 'long: number of nine-node runs', parsePositiveInteger, 4)
   .option('--hours <n>', 'long: virtual hours per run', parsePositiveNumber, 1)
-  .option('--shared-hours <n>', 'shared: approximate total of intersection-hours', parsePositiveNumber, 1_000)
+  .option(
+    '--shared-hours <n>',
+    'shared: approximate total of intersection-hours',
+    parsePositiveNumber,
+    1_000,
+  )
   .option('--large-nodes <n>', 'large: number of nodes', parsePositiveInteger, 500)
   .option('--large-hours <n>', 'large: virtual hours', parsePositiveNumber, 1)
   .option('--heap-hours <n>', 'heap: virtual hours, with six nodes', parsePositiveInteger, 168)
-  .option('--page-minutes <n>', 'page, live: minutes of streaming to a browser', parsePositiveInteger, 10)
+  .option(
+    '--page-minutes <n>',
+    'page, live: minutes of streaming to a browser',
+    parsePositiveInteger,
+    10,
+  )
   .option('--first <seed>', 'first seed', parsePositiveInteger, 1)
   .option('--only <parts>', `comma-separated list of: ${PARTS.join(', ')}`, parseParts, [...PARTS])
   .parse()
@@ -85,8 +95,26 @@ const sharedSeeds = Math.ceil(sharedHours / SHARED_HOURS_PER_SEED);
 
 /** The arguments of `greenwave simulate` for each part. */
 const simulateArgs: Record<SimulatedPart, readonly string[]> = {
-  many: ['--seeds', seedRange(seeds), '--nodes', '9', '--minutes', `${minutes}`, '--faults', 'heavy'],
-  long: ['--seeds', seedRange(longSeeds), '--nodes', '9', '--hours', `${hours}`, '--faults', 'heavy'],
+  many: [
+    '--seeds',
+    seedRange(seeds),
+    '--nodes',
+    '9',
+    '--minutes',
+    `${minutes}`,
+    '--faults',
+    'heavy',
+  ],
+  long: [
+    '--seeds',
+    seedRange(longSeeds),
+    '--nodes',
+    '9',
+    '--hours',
+    `${hours}`,
+    '--faults',
+    'heavy',
+  ],
   shared: [
     '--shared',
     '--seeds',

@@ -46,7 +46,10 @@ const recordSteps = async (machines: readonly AnyStateMachine[]): Promise<Record
   return steps;
 };
 
-const timeSteps = (transitionFunction: TransitionFunction, steps: readonly RecordedStep[]): number => {
+const timeSteps = (
+  transitionFunction: TransitionFunction,
+  steps: readonly RecordedStep[],
+): number => {
   const startMs = performance.now();
   for (const [snapshot, event, scope] of steps) transitionFunction(snapshot, event, scope);
   return performance.now() - startMs;
@@ -57,7 +60,8 @@ export const measureStepCosts = async (): Promise<StepCost[]> => {
   const compiled = machines.map((machine) => machine.transition as unknown as TransitionFunction);
   const steps = await recordSteps(machines);
   return machines.map((machine, k) => {
-    const interpreted = (Object.getPrototypeOf(machine) as { transition: TransitionFunction }).transition;
+    const interpreted = (Object.getPrototypeOf(machine) as { transition: TransitionFunction })
+      .transition;
     const ratios: number[] = [];
     for (let round = 0; round < WARM_UP_ROUNDS + ROUNDS; round += 1) {
       const interpretedMs = timeSteps(interpreted.bind(machine), steps[k] ?? []);

@@ -7,13 +7,13 @@
 import { execFileSync } from 'node:child_process';
 import Table from 'cli-table3';
 import { Command, InvalidArgumentError } from 'commander';
-import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
 import { findSumo } from '../../integrations/sumo/executables.ts';
+import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
 import { startScenario } from '../../integrations/sumo/running-scenario.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
 import { startSumo } from '../../integrations/sumo/sumo.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
-import { summariseSamples, formatTwoDigits } from './statistics.ts';
+import { formatTwoDigits, summariseSamples } from './statistics.ts';
 
 const parsePositiveInteger = (text: string): number => {
   const value = Number(text);

@@ -1,7 +1,10 @@
 /** Generates the command reference in docs/commands.md from the CLI's command definitions. */
 import type { Command } from 'commander';
 import { loadCommands } from '../../cli/commands.ts';
-import { type DocumentedCommand, EXIT_CODE_DESCRIPTIONS } from '../../cli/options/documented-command.ts';
+import {
+  type DocumentedCommand,
+  EXIT_CODE_DESCRIPTIONS,
+} from '../../cli/options/documented-command.ts';
 
 const commandGroups = await loadCommands();
 
@@ -24,10 +27,17 @@ export const commandList = (): string => {
   const rows = Object.entries(commandGroups).flatMap(([group, commands]) =>
     commands.map((command, index) => {
       const name = command.name();
-      return [index === 0 ? `**${group}**` : '', `[${name}](#greenwave-${name})`, formatDescription(command)];
+      return [
+        index === 0 ? `**${group}**` : '',
+        `[${name}](#greenwave-${name})`,
+        formatDescription(command),
+      ];
     }),
   );
-  const codes = Object.entries(EXIT_CODE_DESCRIPTIONS).map(([code, meaning]) => [code, escapeCell(meaning)]);
+  const codes = Object.entries(EXIT_CODE_DESCRIPTIONS).map(([code, meaning]) => [
+    code,
+    escapeCell(meaning),
+  ]);
   return [
     formatTable(['Category', 'Command', 'Description'], rows),
     formatTable(['Exit code', 'Meaning'], codes),

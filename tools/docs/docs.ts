@@ -41,9 +41,9 @@ import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
 import { commandList, commandReference } from './command-pages.ts';
 import {
-  groupByTopic,
   commandTables,
   factTables,
+  groupByTopic,
   journalCommands,
   journalFields,
   journalKinds,
@@ -133,9 +133,11 @@ const fieldTable = (schema: object): string =>
   [
     '| Field | Type | Description |\n|---|---|---|',
     ...fieldsOf(schema).map(({ name, isOptional, schema: field }) => {
-      const description = LINK_DESCRIPTIONS[name] ?? field.description ?? DISTRICT_DESCRIPTIONS[name] ?? '';
+      const description =
+        LINK_DESCRIPTIONS[name] ?? field.description ?? DISTRICT_DESCRIPTIONS[name] ?? '';
       const type =
-        DISTRICT_TYPES[name] ?? formatType(field, name).replace(/string, [^|,]* characters/g, 'string');
+        DISTRICT_TYPES[name] ??
+        formatType(field, name).replace(/string, [^|,]* characters/g, 'string');
       return `| \`${name}\`${isOptional ? '?' : ''} | ${type} | ${description} |`;
     }),
   ].join('\n');
@@ -243,7 +245,9 @@ export const GENERATED_FILES: readonly string[] = [
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */
-export const regenerateFile = (file: string): { readonly text: string; readonly isUpToDate: boolean } => {
+export const regenerateFile = (
+  file: string,
+): { readonly text: string; readonly isUpToDate: boolean } => {
   const current = readFileSync(`${ROOT}${file}`, 'utf8');
   const text = file === CHARTS_FILE ? chartData() : replaceSections(current, file);
   return { text, isUpToDate: text === current };

@@ -47,7 +47,9 @@ const formatArrows = (transitions: readonly ChartTransition[]): string[] => {
 
 export const formatMermaid = ({ root, transitions }: Chart): string => {
   const targetless = transitions.filter(({ to }) => to === undefined);
-  const events = [...new Set(targetless.map((transition) => `\`${formatTrigger(transition)}\``))].sort();
+  const events = [
+    ...new Set(targetless.map((transition) => `\`${formatTrigger(transition)}\``)),
+  ].sort();
   const chart = [
     '```mermaid',
     'stateDiagram-v2',

@@ -42,7 +42,8 @@ const isRefused = (row: Row): boolean => 'isRefused' in row;
 
 export const rsmpStatuses = (): string => formatTable('Status', statuses, isRefused);
 export const rsmpCommands = (): string => formatTable('Command', commands, isRefused);
-export const rsmpAlarms = (): string => formatTable('Alarm', alarms, (row) => 'isNeverRaised' in row);
+export const rsmpAlarms = (): string =>
+  formatTable('Alarm', alarms, (row) => 'isNeverRaised' in row);
 
 export const rsmpCharts = (): string =>
   [

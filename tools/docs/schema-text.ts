@@ -71,7 +71,10 @@ const formatObject = (schema: Schema): string => {
   return `{ ${inner.join('; ')} }`;
 };
 
-const formatNumber = ({ type, minimum, exclusiveMinimum, maximum }: Schema, name: string): string => {
+const formatNumber = (
+  { type, minimum, exclusiveMinimum, maximum }: Schema,
+  name: string,
+): string => {
   const unit = UNITS.find(([suffix]) => suffix.test(name))?.[1];
   const max = maximum === Number.MAX_SAFE_INTEGER ? undefined : maximum;
   const min = minimum === -Number.MAX_SAFE_INTEGER ? undefined : minimum;

@@ -92,7 +92,9 @@ const folder = resolvePackagePath('docs/pictures/');
 mkdirSync(folder, { recursive: true });
 /** Names of the screenshots to take. If none are given, all are taken. */
 const requestedNames = process.argv.slice(2);
-const selected = SCREENSHOTS.filter(({ name }) => requestedNames.length === 0 || requestedNames.includes(name));
+const selected = SCREENSHOTS.filter(
+  ({ name }) => requestedNames.length === 0 || requestedNames.includes(name),
+);
 const [browser, site] = await Promise.all([launchBrowser(), serveStatic()]);
 try {
   for (const { name, district, seed, atMs, view, height, actions = [], prepare } of selected) {

@@ -51,7 +51,12 @@ const DICTIONARY = [
 
 const randomBelow = (random: Random, limit: number): number => Math.floor(random() * limit);
 
-const splice = (bytes: Uint8Array, at: number, deleteCount: number, inserted: Uint8Array): Uint8Array => {
+const splice = (
+  bytes: Uint8Array,
+  at: number,
+  deleteCount: number,
+  inserted: Uint8Array,
+): Uint8Array => {
   const after = bytes.subarray(Math.min(bytes.length, at + deleteCount));
   const result = new Uint8Array(at + inserted.length + after.length);
   result.set(bytes.subarray(0, at));
@@ -66,7 +71,11 @@ const randomSlice = (random: Random, bytes: Uint8Array): Uint8Array => {
 };
 
 /** Applies one random mutation to a copy of `bytes`. */
-const mutateOnce = (random: Random, bytes: Uint8Array, corpus: readonly Uint8Array[]): Uint8Array => {
+const mutateOnce = (
+  random: Random,
+  bytes: Uint8Array,
+  corpus: readonly Uint8Array[],
+): Uint8Array => {
   const at = randomBelow(random, bytes.length + 1);
   const empty = new Uint8Array();
   switch (randomBelow(random, 7)) {
@@ -89,7 +98,12 @@ const mutateOnce = (random: Random, bytes: Uint8Array, corpus: readonly Uint8Arr
     case 4:
       return splice(bytes, at, 0, DICTIONARY[randomBelow(random, DICTIONARY.length)] ?? empty);
     case 5:
-      return splice(bytes, at, randomBelow(random, 12), DICTIONARY[randomBelow(random, DICTIONARY.length)] ?? empty);
+      return splice(
+        bytes,
+        at,
+        randomBelow(random, 12),
+        DICTIONARY[randomBelow(random, DICTIONARY.length)] ?? empty,
+      );
     default: {
       const other = corpus[randomBelow(random, corpus.length)] ?? empty;
       return splice(bytes, at, randomBelow(random, 20), randomSlice(random, other));

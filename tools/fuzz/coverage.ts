@@ -19,7 +19,9 @@ export class Coverage {
    * new before.
    */
   takeNewBlocks(): string[] {
-    const newBlocks = [...this.takeExecutedBlocks()].filter((block) => !this.#seenBlocks.has(block));
+    const newBlocks = [...this.takeExecutedBlocks()].filter(
+      (block) => !this.#seenBlocks.has(block),
+    );
     for (const block of newBlocks) this.#seenBlocks.add(block);
     return newBlocks;
   }

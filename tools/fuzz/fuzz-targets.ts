@@ -6,11 +6,14 @@
 import { readSumoConfig } from '../../integrations/sumo/config.ts';
 import { SumoError } from '../../integrations/sumo/error.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
-import { NetworkError, createNetworkReader } from '../../integrations/sumo/sumo-network.ts';
+import { createNetworkReader, NetworkError } from '../../integrations/sumo/sumo-network.ts';
 import { getVersion, parseResponses, stepTo } from '../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../integrations/sumo/traci/error.ts';
 import { assert } from '../../protocol/assert.ts';
-import { parseLineFromDriver, parseLineFromNode } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import {
+  parseLineFromDriver,
+  parseLineFromNode,
+} from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
@@ -158,7 +161,10 @@ const fullDistrict = {
 
 const district: FuzzTarget = {
   name: 'district',
-  corpus: [utf8.encode(JSON.stringify(smallDistrict)), utf8.encode(JSON.stringify(fullDistrict, null, 1))],
+  corpus: [
+    utf8.encode(JSON.stringify(smallDistrict)),
+    utf8.encode(JSON.stringify(fullDistrict, null, 1)),
+  ],
   run: (bytes) => {
     try {
       const { value, list } = parseBytes('file', bytes, 'district');
@@ -255,4 +261,12 @@ const sumo: FuzzTarget = {
   },
 };
 
-export const fuzzTargets: readonly FuzzTarget[] = [codec, envelope, frames, district, journal, traci, sumo];
+export const fuzzTargets: readonly FuzzTarget[] = [
+  codec,
+  envelope,
+  frames,
+  district,
+  journal,
+  traci,
+  sumo,
+];

@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { parseSeconds } from '../../cli/options/options.ts';
-import { mutateInput, createRandom } from './byte-mutator.ts';
+import { createRandom, mutateInput } from './byte-mutator.ts';
 import { Coverage } from './coverage.ts';
 import { type FuzzTarget, fuzzTargets } from './fuzz-targets.ts';
 
@@ -76,7 +76,9 @@ const findCoveringInput = (
     coverage.takeExecutedBlocks();
     for (const bytes of half) runInput(target, bytes);
     const executed = coverage.takeExecutedBlocks();
-    candidates = newBlocks.some((block) => executed.has(block)) ? half : candidates.slice(half.length);
+    candidates = newBlocks.some((block) => executed.has(block))
+      ? half
+      : candidates.slice(half.length);
   }
   return candidates[0] as Uint8Array;
 };
@@ -115,6 +117,8 @@ const fuzz = (target: FuzzTarget): boolean => {
   return true;
 };
 
-const chosen = fuzzTargets.filter(({ name }) => options.only === undefined || name === options.only);
+const chosen = fuzzTargets.filter(
+  ({ name }) => options.only === undefined || name === options.only,
+);
 process.stdout.write(`seed ${options.seed}\n`);
 if (!chosen.map(fuzz).every(Boolean)) process.exitCode = 1;

@@ -123,7 +123,9 @@ const parseResults = (journal: string, batch: readonly Mutation[]) => {
     .split('\n')
     .map((line) => line.split(' '));
   const idsWithStatus = (status: string) =>
-    new Set(lines.flatMap(([lineStatus, id]) => (lineStatus === status && id !== undefined ? [id] : [])));
+    new Set(
+      lines.flatMap(([lineStatus, id]) => (lineStatus === status && id !== undefined ? [id] : [])),
+    );
   const [killed, survived] = [idsWithStatus('killed'), idsWithStatus('lives')];
   const last = lines.findLast(([lineStatus]) => lineStatus === 'begun')?.[1];
   if (last === undefined) throw new Error('the mutation test runner failed to start');

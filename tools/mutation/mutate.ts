@@ -8,8 +8,15 @@ import { integerInRange } from '../../cli/options/options.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { findSurvivors } from './batch-runner.ts';
 import type { Mutation } from './mutations.ts';
-import { TEST_SUITES, type TestSuite, generateMutations, roundsOf, SUBJECTS, type Subject } from './subjects.ts';
-import { survivors, listSurvivors } from './survivors.ts';
+import {
+  generateMutations,
+  roundsOf,
+  SUBJECTS,
+  type Subject,
+  TEST_SUITES,
+  type TestSuite,
+} from './subjects.ts';
+import { listSurvivors, survivors } from './survivors.ts';
 
 interface Options {
   readonly jobs: number;

@@ -110,7 +110,9 @@ export class Mutations {
       return isGuardFunction(ancestors.slice(0, -2));
     }
     return (
-      node.type !== 'BlockStatement' && ancestors.at(-1)?.['body'] === node && isGuardFunction(ancestors)
+      node.type !== 'BlockStatement' &&
+      ancestors.at(-1)?.['body'] === node &&
+      isGuardFunction(ancestors)
     );
   }
 
@@ -167,7 +169,8 @@ export class Mutations {
     const description = `action ${node['value']} removed`;
     if (parent && isActionProperty(parent) && parent['value'] === node)
       this.#add('assignment', node, '[]', description);
-    if (parent?.type === 'ArrayExpression' && isActionProperty(outer)) this.#remove('assignment', node, description);
+    if (parent?.type === 'ArrayExpression' && isActionProperty(outer))
+      this.#remove('assignment', node, description);
   }
 
   /**
@@ -229,7 +232,8 @@ export class Mutations {
  * True for the value of a `next: { … }` property, which holds the complete context after a log
  * operation.
  */
-const isNextState = (ancestors: readonly Node[]): boolean => propertyName(ancestors.at(-1)) === 'next';
+const isNextState = (ancestors: readonly Node[]): boolean =>
+  propertyName(ancestors.at(-1)) === 'next';
 
 /**
  * Returns the label for a source position: the name of the last preceding property that starts a

@@ -2,8 +2,8 @@
  * Generates the mutation scores in docs/testing.md and the list of surviving mutants with their
  * reasons.
  */
-import { TEST_SUITES, type TestSuite, generateMutations, SUBJECTS } from './subjects.ts';
-import { survivors, listSurvivors } from './survivors.ts';
+import { generateMutations, SUBJECTS, TEST_SUITES, type TestSuite } from './subjects.ts';
+import { listSurvivors, survivors } from './survivors.ts';
 
 const TITLES: Readonly<Record<TestSuite, string>> = {
   generated: 'by the generated tests',

@@ -4,7 +4,7 @@
  * handle a new survivor, kill it with a new test table row or event domain example, or list it here
  * with a reason.
  */
-import type { TestSuite, Subject } from './subjects.ts';
+import type { Subject, TestSuite } from './subjects.ts';
 import { election } from './survivors/election.ts';
 import { phases } from './survivors/phases.ts';
 import { replica } from './survivors/replica.ts';

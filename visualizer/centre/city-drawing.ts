@@ -28,7 +28,11 @@ export interface Box {
 }
 
 /** Returns a district's frame in canvas pixels. */
-export const computeBox = (map: DistrictMap, [dx, dy]: DistrictOffset, { camera, size }: Scene): Box => {
+export const computeBox = (
+  map: DistrictMap,
+  [dx, dy]: DistrictOffset,
+  { camera, size }: Scene,
+): Box => {
   const { left, high, right, low } = computeFrame(map);
   const { x, y } = toPane(camera, size, { x: left + dx, y: high + dy });
   return { x, y, width: (right - left) * camera.scale, height: (high - low) * camera.scale };
@@ -70,7 +74,12 @@ export const drawCity = (context: CanvasRenderingContext2D, scene: Scene): void 
  */
 export const buildRedrawKey = (district: ShownDistrict): string => {
   const { name, condition, summary } = district;
-  return JSON.stringify([name, condition, captionOf(district), summary && findAbnormalGroups(summary)]);
+  return JSON.stringify([
+    name,
+    condition,
+    captionOf(district),
+    summary && findAbnormalGroups(summary),
+  ]);
 };
 
 const captionOf = ({ condition, ageMs, summary }: ShownDistrict): string =>
@@ -183,7 +192,11 @@ const drawLabel = (
   if (height < 6 * LABEL_PX) return;
   context.font = font(11);
   context.fillStyle = condition === 'silent' ? paint.warn : paint.faint;
-  context.fillText(truncateMiddle(context, captionOf(district), availableWidth), x + LABEL_X, y + height - 9);
+  context.fillText(
+    truncateMiddle(context, captionOf(district), availableWidth),
+    x + LABEL_X,
+    y + height - 9,
+  );
 };
 
 /** Truncates a text in the middle to fit a width, because names often differ only at the end. */

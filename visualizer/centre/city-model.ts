@@ -10,9 +10,16 @@ import {
   type Condition,
   classifyCondition,
 } from '../../integrations/nats/centre/condition.ts';
-import { type TimelineEvent, insertTimelineEvent } from '../../integrations/nats/centre/timeline.ts';
-import { compareNames, layOutDistricts, type DistrictOffset } from '../../integrations/nats/centre/layout.ts';
+import {
+  compareNames,
+  type DistrictOffset,
+  layOutDistricts,
+} from '../../integrations/nats/centre/layout.ts';
 import type { CentreMessage } from '../../integrations/nats/centre/page-messages.ts';
+import {
+  insertTimelineEvent,
+  type TimelineEvent,
+} from '../../integrations/nats/centre/timeline.ts';
 import type { DistrictMap } from '../../integrations/nats/messages.ts';
 import { STREAM_PATH } from '../model/stream-messages.ts';
 
@@ -43,7 +50,9 @@ export class CityModel {
   #latest = new Map<string, DistrictUpdate>();
 
   /** The offset of each district on the map. */
-  readonly offsets = computed(() => layOutDistricts(this.#maps.value, this.#configuredOffsets.value));
+  readonly offsets = computed(() =>
+    layOutDistricts(this.#maps.value, this.#configuredOffsets.value),
+  );
 
   /** All districts, worst condition first. */
   readonly shown = computed((): readonly ShownDistrict[] =>
@@ -93,7 +102,10 @@ export class CityModel {
     });
   }
 
-  #handleMessage({ nowMs, districts, places: offsets, refused, trouble: serverError }: CentreMessage, isFirst: boolean): void {
+  #handleMessage(
+    { nowMs, districts, places: offsets, refused, trouble: serverError }: CentreMessage,
+    isFirst: boolean,
+  ): void {
     this.#clockOffsetMs = nowMs - Date.now();
     if (isFirst) this.#latest = new Map();
     for (const update of districts) {
@@ -110,7 +122,10 @@ export class CityModel {
 
 const rankOf = ({ condition }: ShownDistrict): number => CONDITIONS.indexOf(condition);
 
-const applyUpdate = (previous: DistrictUpdate | undefined, update: DistrictUpdate): DistrictUpdate => ({
+const applyUpdate = (
+  previous: DistrictUpdate | undefined,
+  update: DistrictUpdate,
+): DistrictUpdate => ({
   ...previous,
   ...update,
   happenings: (update.happenings ?? []).reduce<readonly TimelineEvent[]>(

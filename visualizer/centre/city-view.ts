@@ -5,7 +5,7 @@ import { Gestures } from '../elements/gestures.ts';
 import { type Paint, readPaint } from '../elements/paint.ts';
 import type { Camera, Size, Vector } from '../model/geometry.ts';
 import { fitCamera, panCamera, zoomCamera } from '../views/map/camera.ts';
-import { computeBox, drawCity, buildRedrawKey, type Scene } from './city-drawing.ts';
+import { buildRedrawKey, computeBox, drawCity, type Scene } from './city-drawing.ts';
 import type { CityModel } from './city-model.ts';
 
 const PAN_PX = 60;

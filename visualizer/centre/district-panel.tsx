@@ -5,7 +5,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
 import type { TimelineEvent } from '../../integrations/nats/centre/timeline.ts';
 import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
-import { mergeAlarms, formatAlarm, isUrgent } from '../../protocol/alarm-rows.ts';
+import { formatAlarm, isUrgent, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { Icon } from '../elements/icon.tsx';
 import type { CityModel, ShownDistrict } from './city-model.ts';
 import { formatAge, formatTimestamp } from './city-text.ts';
@@ -132,7 +132,13 @@ const EVENT_LABELS: Record<TimelineEvent['kind'], string> = {
   logMissing: 'Log gap',
 };
 
-const Timeline = ({ happenings, nowMs }: { happenings: readonly TimelineEvent[]; nowMs: number }) => (
+const Timeline = ({
+  happenings,
+  nowMs,
+}: {
+  happenings: readonly TimelineEvent[];
+  nowMs: number;
+}) => (
   <section aria-label="Latest events">
     <h3>Latest events</h3>
     {happenings.length === 0 && <p class="faint">None yet.</p>}
@@ -143,9 +149,12 @@ const Timeline = ({ happenings, nowMs }: { happenings: readonly TimelineEvent[];
             {isEarlier && 'before '}
             {formatTimestamp(atMs, nowMs)}
           </time>
-          <strong>{EVENT_LABELS[kind]}</strong> {node !== undefined && kind !== 'led' && `${node}: `}
+          <strong>{EVENT_LABELS[kind]}</strong>{' '}
+          {node !== undefined && kind !== 'led' && `${node}: `}
           {text}
-          {sinceMs !== undefined && <span class="faint"> since {formatTimestamp(sinceMs, nowMs)}</span>}
+          {sinceMs !== undefined && (
+            <span class="faint"> since {formatTimestamp(sinceMs, nowMs)}</span>
+          )}
         </li>
       ))}
     </ul>

@@ -5,7 +5,7 @@
 import { render } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { Icon } from '../elements/icon.tsx';
-import { applyTheme, theme, cycleTheme } from '../shell/theme.ts';
+import { applyTheme, cycleTheme, theme } from '../shell/theme.ts';
 import '../style.css';
 import './centre.css';
 import { CityMap } from './city-map.tsx';

@@ -9,7 +9,11 @@ const BEFORE_FAULT_S = 120;
  * Returns a ten-minute period around the first fault, or in the middle of the run if it has no
  * faults.
  */
-export const selectDefaultSpan = ({ scenario: { beginS }, endS, faults = [] }: DriveSetup): TimeRange => {
+export const selectDefaultSpan = ({
+  scenario: { beginS },
+  endS,
+  faults = [],
+}: DriveSetup): TimeRange => {
   const [fault] = faults;
   const durationS = Math.max(SPAN_S, (endS ?? beginS + 2 * SPAN_S) - beginS);
   const startS = fault ? fault.atS - BEFORE_FAULT_S : (durationS - SPAN_S) / 2;

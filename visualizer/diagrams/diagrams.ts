@@ -5,16 +5,32 @@
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type VehicleSnapshot, computePercentOnGreen, type Recording } from '../../integrations/sumo/drive/recording.ts';
+import {
+  computePercentOnGreen,
+  type Recording,
+  type VehicleSnapshot,
+} from '../../integrations/sumo/drive/recording.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { findGreenPeriods, type TimeRange, buildShownStrip } from '../../simulation/traffic/lamp-strip.ts';
-import { type Corridor, findCorridors, type CorridorDirection } from '../model/time-space/corridor.ts';
+import {
+  buildShownStrip,
+  findGreenPeriods,
+  type TimeRange,
+} from '../../simulation/traffic/lamp-strip.ts';
+import {
+  type Corridor,
+  type CorridorDirection,
+  findCorridors,
+} from '../model/time-space/corridor.ts';
 import { computeBands } from '../model/time-space/green-band.ts';
 import type { Polylines } from '../model/time-space/trajectories.ts';
-import { appendPoint, TRAJECTORY_TIMEOUT_MS, type Point } from '../model/time-space/vehicle-line.ts';
+import {
+  appendPoint,
+  type Point,
+  TRAJECTORY_TIMEOUT_MS,
+} from '../model/time-space/vehicle-line.ts';
 import { type Approach, renderPurdueSvg } from './purdue-diagram.ts';
-import { MARGIN_M, renderTimeSpaceSvg, type DirectionData } from './time-space-diagram.ts';
+import { type DirectionData, MARGIN_M, renderTimeSpaceSvg } from './time-space-diagram.ts';
 
 export interface DiagramOptions {
   readonly folder: string;
@@ -44,7 +60,8 @@ export const selectCorridor = (
 ): Corridor | undefined => {
   const all = findCorridors(district);
   if (ids === undefined) return all[0];
-  const intersectionIdsOf = ({ stops }: Corridor) => stops.map(({ intersection }) => intersection.id);
+  const intersectionIdsOf = ({ stops }: Corridor) =>
+    stops.map(({ intersection }) => intersection.id);
   const found = all.find((one) => ids.every((id) => intersectionIdsOf(one).includes(id)));
   if (found) return found;
   const list = all.map((one) => `\n  ${intersectionIdsOf(one).join(', ')}`).join('');
@@ -94,7 +111,12 @@ const drawTimeSpace = (
       travelMs,
       greens: findGreenPeriods(stops[k]?.shown ?? []),
     }));
-    return { way, stops, lines: buildTrajectories(recording.moments, way, district), bands: computeBands(passages) };
+    return {
+      way,
+      stops,
+      lines: buildTrajectories(recording.moments, way, district),
+      bands: computeBands(passages),
+    };
   });
   const fullTitle = `${title}: time-space diagram`;
   return renderTimeSpaceSvg({ title: fullTitle, subtitle, corridor, span, beginS, ways });
@@ -104,7 +126,11 @@ const drawTimeSpace = (
  * Returns the trajectories of all vehicles on the street, including vehicles that turn off or enter
  * from a side street.
  */
-export const buildTrajectories = (moments: readonly VehicleSnapshot[], way: CorridorDirection, district: District): Polylines => {
+export const buildTrajectories = (
+  moments: readonly VehicleSnapshot[],
+  way: CorridorDirection,
+  district: District,
+): Polylines => {
   const mappings = buildDistanceMappings(way, district);
   const all: Point[][] = [];
   const open = new Map<string, Point[]>();
@@ -138,7 +164,10 @@ interface DistanceMapping {
   readonly scale: number;
 }
 
-const buildDistanceMappings = ({ stops }: CorridorDirection, { links }: District): Map<string, DistanceMapping> => {
+const buildDistanceMappings = (
+  { stops }: CorridorDirection,
+  { links }: District,
+): Map<string, DistanceMapping> => {
   const mappings = new Map<string, DistanceMapping>();
   const sign = (stops.at(-1)?.distanceM ?? 0) >= (stops[0]?.distanceM ?? 0) ? 1 : -1;
   stops.forEach(({ intersection: { id }, distanceM: lineM, groups }, k) => {
@@ -158,7 +187,9 @@ const buildApproach = (
   { name, intersection, groups }: { name: string; intersection: string; groups: readonly string[] },
 ): Approach => ({
   name,
-  greens: findGreenPeriods(buildShownStrip(recording.changesOf(intersection), groups, recording.whole)),
+  greens: findGreenPeriods(
+    buildShownStrip(recording.changesOf(intersection), groups, recording.whole),
+  ),
   arrivals: recording.arrivalsAt(intersection, groups),
   onGreen: recording.onGreen(intersection, groups).onGreen,
 });

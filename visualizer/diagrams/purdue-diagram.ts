@@ -6,17 +6,17 @@
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import {
   box,
+  createScale,
   element,
   group,
   line,
-  toPathData,
-  createScale,
   renderSvgDocument,
-  truncatedLabel,
+  textElement,
   timeAxis,
   timeAxisTitle,
+  toPathData,
+  truncatedLabel,
   verticalAxis,
-  textElement,
 } from './svg.ts';
 
 /**
@@ -80,7 +80,11 @@ export const renderPurdueSvg = (diagram: PurdueDiagram): string => {
   ]);
 };
 
-const renderPanel = (approach: Approach, index: number, { span, beginS }: PurdueDiagram): string => {
+const renderPanel = (
+  approach: Approach,
+  index: number,
+  { span, beginS }: PurdueDiagram,
+): string => {
   const top = TOP_PX + index * (PANEL_PX + PANEL_GAP_PX);
   const plot = { left: LEFT_PX, right: RIGHT_PX, top, bottom: top + PANEL_PX };
   const cycles = splitIntoCycles(approach.greens);
@@ -100,7 +104,10 @@ const renderPanel = (approach: Approach, index: number, { span, beginS }: Purdue
   const id = `panel-${index}`;
   return group({}, [
     element('clipPath', { id }, [box([plot.left, plot.top], [plot.right, plot.bottom], '')]),
-    ...verticalAxis({ values: [0, highestS], y, title: 'time in cycle (s)', minSpacingPx: 36 }, plot),
+    ...verticalAxis(
+      { values: [0, highestS], y, title: 'time in cycle (s)', minSpacingPx: 36 },
+      plot,
+    ),
     ...timeAxis(times, createScale(times, [plot.left, plot.right]), plot),
     group({ 'clip-path': `url(#${id})` }, [
       ...cycles.map((cycle) =>
@@ -130,7 +137,10 @@ const renderPanel = (approach: Approach, index: number, { span, beginS }: Purdue
 const lengthS = ({ startMs, endMs }: Cycle): number => (endMs - startMs) / 1000;
 
 /** Pairs each arrival with its cycle. Both lists must be sorted by time. */
-const assignArrivalsToCycles = ({ arrivals }: Approach, cycles: readonly Cycle[]): [number, Cycle][] => {
+const assignArrivalsToCycles = (
+  { arrivals }: Approach,
+  cycles: readonly Cycle[],
+): [number, Cycle][] => {
   let index = 0;
   return arrivals.flatMap((ms): [number, Cycle][] => {
     while ((cycles[index]?.endMs ?? Number.POSITIVE_INFINITY) <= ms) index += 1;
@@ -139,7 +149,10 @@ const assignArrivalsToCycles = ({ arrivals }: Approach, cycles: readonly Cycle[]
   });
 };
 
-const formatStatistics = ({ arrivals, onGreen, greens }: Approach, cycles: readonly Cycle[]): string => {
+const formatStatistics = (
+  { arrivals, onGreen, greens }: Approach,
+  cycles: readonly Cycle[],
+): string => {
   const percent = arrivals.length > 0 ? (100 * onGreen) / arrivals.length : 0;
   const sum = (values: readonly number[]) => values.reduce((total, one) => total + one, 0);
   const cycleS = sum(cycles.map(lengthS)) / Math.max(1, cycles.length);

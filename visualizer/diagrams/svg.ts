@@ -32,7 +32,9 @@ export const element = (
     value === undefined ? [] : [` ${key}="${formatAttribute(value)}"`],
   );
   const content = children.join('');
-  return content ? `<${name}${formatted.join('')}>${content}</${name}>` : `<${name}${formatted.join('')}/>`;
+  return content
+    ? `<${name}${formatted.join('')}>${content}</${name}>`
+    : `<${name}${formatted.join('')}/>`;
 };
 
 export const group = (attributes: Attributes, children: readonly string[]): string =>
@@ -45,7 +47,11 @@ export const textElement = (text: string, attributes: Attributes): string =>
  * Renders a name, truncated to `charactersMax` characters. A truncated name has the full name as
  * its tooltip.
  */
-export const truncatedLabel = (name: string, charactersMax: number, attributes: Attributes): string => {
+export const truncatedLabel = (
+  name: string,
+  charactersMax: number,
+  attributes: Attributes,
+): string => {
   if (name.length <= charactersMax) return textElement(name, attributes);
   const half = Math.floor((charactersMax - 1) / 2);
   const short = `${name.slice(0, half)}…${name.slice(-half)}`;
@@ -159,7 +165,12 @@ export const createScale =
 const TIME_STEPS_S = [5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 21_600];
 const ROUND_STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
-const computeTicks = (from: number, to: number, steps: readonly number[], maxTicks: number): number[] => {
+const computeTicks = (
+  from: number,
+  to: number,
+  steps: readonly number[],
+  maxTicks: number,
+): number[] => {
   const step = steps.find((one) => (to - from) / one <= maxTicks) ?? (to - from) / maxTicks;
   const first = Math.ceil(from / step);
   const count = Math.floor(to / step + 1e-9) - first + 1;

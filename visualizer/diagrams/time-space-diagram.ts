@@ -10,19 +10,19 @@ import type { Corridor, CorridorDirection } from '../model/time-space/corridor.t
 import type { Polylines } from '../model/time-space/trajectories.ts';
 import {
   box,
+  createScale,
   element,
   group,
   line,
   type Plot,
-  toPathData,
-  type Scale,
-  createScale,
   renderSvgDocument,
-  truncatedLabel,
+  type Scale,
+  textElement,
   timeAxis,
   timeAxisTitle,
+  toPathData,
+  truncatedLabel,
   verticalAxis,
-  textElement,
 } from './svg.ts';
 
 export interface DirectionData {
@@ -71,7 +71,11 @@ const directionClassOf = (index: number): 'up' | 'down' => (index === 0 ? 'up' :
 export const renderTimeSpaceSvg = (diagram: TimeSpaceDiagram): string => {
   const { corridor, span, beginS, ways } = diagram;
   const lengthM = corridor.stops.at(-1)?.distanceM ?? 0;
-  const desiredHeight = Math.max(lengthM * PX_PER_M, corridor.stops.length * PX_PER_STOP, HEIGHT_PX_MIN);
+  const desiredHeight = Math.max(
+    lengthM * PX_PER_M,
+    corridor.stops.length * PX_PER_STOP,
+    HEIGHT_PX_MIN,
+  );
   const plot = { ...PLOT, bottom: PLOT.top + Math.min(HEIGHT_PX_MAX, desiredHeight) };
   const x = createScale([span.fromMs, span.toMs], [plot.left, plot.right]);
   const y = createScale([-MARGIN_M, lengthM + MARGIN_M], [plot.bottom, plot.top]);
@@ -87,7 +91,9 @@ export const renderTimeSpaceSvg = (diagram: TimeSpaceDiagram): string => {
     ...timeAxis(times, timeOfDayScale, plot),
     timeAxisTitle(plot),
     group({ 'clip-path': 'url(#plot)' }, [
-      ...ways.flatMap((way, index) => renderGreenBands(way, { x, y, kind: directionClassOf(index) })),
+      ...ways.flatMap((way, index) =>
+        renderGreenBands(way, { x, y, kind: directionClassOf(index) }),
+      ),
       ...ways.flatMap(({ lines }, index) =>
         lines.map((points) =>
           element('path', {
@@ -96,7 +102,9 @@ export const renderTimeSpaceSvg = (diagram: TimeSpaceDiagram): string => {
           }),
         ),
       ),
-      ...ways.flatMap((way, index) => renderSignalBars(way, { x, y, kind: directionClassOf(index) })),
+      ...ways.flatMap((way, index) =>
+        renderSignalBars(way, { x, y, kind: directionClassOf(index) }),
+      ),
     ]),
     ...corridor.stops.map(({ intersection: { id }, distanceM }) =>
       truncatedLabel(id, NAME_CHARACTERS, { x: 14, y: y(distanceM) + 4, class: 'strong' }),

@@ -37,7 +37,11 @@ export class Gestures {
     const on = <K extends keyof HTMLElementEventMap>(
       type: K,
       listener: (event: HTMLElementEventMap[K]) => void,
-    ) => pane.addEventListener(type, listener, { passive: false, signal: this.#abortController.signal });
+    ) =>
+      pane.addEventListener(type, listener, {
+        passive: false,
+        signal: this.#abortController.signal,
+      });
     on('pointerdown', (event) => this.#onPointerDown(event));
     on('pointermove', (event) => this.#onPointerMove(event));
     on('pointerup', (event) => this.#onPointerUp(event));

@@ -25,7 +25,11 @@ export const actionTable = {
   /** Drops all messages between two nodes, in both directions. */
   cut: Type.Object({ from: nameSchema, to: nameSchema }),
   /** Delays all messages between two nodes, in both directions. */
-  slow: Type.Object({ from: nameSchema, to: nameSchema, byMs: Type.Number({ minimum: 1, maximum: 2000 }) }),
+  slow: Type.Object({
+    from: nameSchema,
+    to: nameSchema,
+    byMs: Type.Number({ minimum: 1, maximum: 2000 }),
+  }),
   /** Restores the link between two nodes by removing any injected cut or delay. */
   mend: Type.Object({ from: nameSchema, to: nameSchema }),
   /** Removes all injected cuts, delays and partitions. */

@@ -3,7 +3,7 @@
  * given view in place and has no other side effects. `history.ts` stores copies of the view for
  * earlier points in time.
  */
-import { endOrders, applyOrder } from '../../machines/replicated-state/orders.ts';
+import { applyOrder, endOrders } from '../../machines/replicated-state/orders.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
@@ -11,15 +11,15 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {
   addStreets,
+  createNodeView,
   type DistrictView,
   LOG_MAX,
   type NodeView,
   type Rate,
   roleOf,
-  createNodeView,
 } from './district-view.ts';
 import { parseFaultNote } from './fault-notes.ts';
-import { createNote, addNote } from './notes.ts';
+import { addNote, createNote } from './notes.ts';
 import { applyTraffic } from './traffic-view.ts';
 
 type LineOf<K extends JournalLine['kind']> = Extract<JournalLine, { kind: K }>;
@@ -244,7 +244,10 @@ const applyObservation = (
   updateNode(district, { node }, () => ({ ...running, ...reported, leader }));
 };
 
-const applyProcessEvent = (district: DistrictView, { node, standing, pid }: LineOf<'process'>): void => {
+const applyProcessEvent = (
+  district: DistrictView,
+  { node, standing, pid }: LineOf<'process'>,
+): void => {
   if (standing === 'ended') clearAlarms(district, node);
   updateNode(district, { node }, (current) => {
     if (standing === 'started') return { ...resetNodeView(current, 'up'), pid };

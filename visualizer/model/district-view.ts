@@ -18,7 +18,7 @@ import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { type NetworkView, faultFreeNetwork } from './network-view.ts';
+import { faultFreeNetwork, type NetworkView } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
 
 /** Maximum numbers of log entries and notes that a view retains for display. */

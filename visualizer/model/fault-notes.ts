@@ -40,7 +40,8 @@ const NOTE_PARSERS: readonly (readonly [RegExp, NoteParser])[] = [
   ],
   [
     /^mend (\S+) → (\S+)$/,
-    (from = '', to = '') => network((current) => ({ ...current, cuts: removeCut(current, from, to) })),
+    (from = '', to = '') =>
+      network((current) => ({ ...current, cuts: removeCut(current, from, to) })),
   ],
   [
     /^slow (\S+) → (\S+) by (\S+) ms$/,

@@ -5,12 +5,12 @@
  */
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import {
-  findApproaches,
-  findSurroundings,
+  computeLaneRank,
   distinctDirections,
   dot,
+  findApproaches,
+  findSurroundings,
   indexPositions,
-  computeLaneRank,
   SAME_STREET_COSINE,
   type Vector,
 } from '../../simulation/traffic/approaches.ts';
@@ -53,7 +53,9 @@ export const layOutIntersections = (
       approaches: findApproaches(group, surroundings),
     }));
     const heads = layOutHeads(entries);
-    const approached = heads.filter(({ hasUnknownApproach }) => !hasUnknownApproach).map(({ towards }) => towards);
+    const approached = heads
+      .filter(({ hasUnknownApproach }) => !hasUnknownApproach)
+      .map(({ towards }) => towards);
     const stubs = distinctDirections(approached).filter(
       (towards) => !streets.some((street) => dot(street, towards) > SAME_STREET_COSINE),
     );
@@ -91,7 +93,10 @@ const layOutHeads = (entries: readonly GroupApproaches[]): Head[] => {
   return [...byStreet.values()].flatMap((side) =>
     side
       .map((head) => ({ ...head, turns: turnsOf(head.group) }))
-      .sort((a, b) => computeLaneRank(a.turns) - computeLaneRank(b.turns) || (a.group.id < b.group.id ? -1 : 1))
+      .sort(
+        (a, b) =>
+          computeLaneRank(a.turns) - computeLaneRank(b.turns) || (a.group.id < b.group.id ? -1 : 1),
+      )
       .map(({ group, towards, hasUnknownApproach, turns }, lane) => ({
         group: group.id,
         kind: group.kind,

@@ -11,7 +11,7 @@
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from './apply-line.ts';
 import { copyView, type DistrictView } from './district-view.ts';
-import { type JournalSnapshot, createSnapshot, restoreView } from './snapshot.ts';
+import { createSnapshot, type JournalSnapshot, restoreView } from './snapshot.ts';
 
 /**
  * Default maximum number of retained journal lines: about 100 MB, or ten minutes of output from a
@@ -130,7 +130,11 @@ export class History {
    * Returns the time of the first line after `fromMs` that matches `predicate`. If `isBackward` is
    * set, returns the time of the last matching line before `fromMs`.
    */
-  findTime(predicate: (line: JournalLine) => boolean, fromMs: number, isBackward = false): number | undefined {
+  findTime(
+    predicate: (line: JournalLine) => boolean,
+    fromMs: number,
+    isBackward = false,
+  ): number | undefined {
     const start = this.#segments.findIndex(({ times }) => (times.at(-1) ?? 0) >= fromMs);
     const first = start < 0 ? this.#segments.length - 1 : start;
     const step = isBackward ? -1 : 1;

@@ -30,10 +30,15 @@ export class IncrementalReader {
     const { fromMs, toMs } = this.#span;
     const keys = [history, ...dependencies];
     const isSame =
-      keys.length === this.#dependencies.length && keys.every((key, k) => key === this.#dependencies[k]);
-    const isContinuation = isSame && span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
+      keys.length === this.#dependencies.length &&
+      keys.every((key, k) => key === this.#dependencies[k]);
+    const isContinuation =
+      isSame && span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
     this.#dependencies = keys;
     this.#span = span;
-    return { isReset: !isContinuation, lines: history.between(isContinuation ? toMs : span.fromMs, span.toMs) };
+    return {
+      isReset: !isContinuation,
+      lines: history.between(isContinuation ? toMs : span.fromMs, span.toMs),
+    };
   }
 }

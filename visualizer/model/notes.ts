@@ -16,7 +16,11 @@ const MERGE_CANDIDATES_MAX = 24;
 
 /** Appends a note, or increments the count of a recent note with the same text. */
 export const addNote = (notes: readonly Note[], note: Note): readonly Note[] => {
-  for (let index = notes.length - 1; index >= Math.max(0, notes.length - MERGE_CANDIDATES_MAX); index -= 1) {
+  for (
+    let index = notes.length - 1;
+    index >= Math.max(0, notes.length - MERGE_CANDIDATES_MAX);
+    index -= 1
+  ) {
     const existing = notes[index] as Note;
     if (note.t - existing.t > MERGE_WINDOW_MS) break;
     if (existing.text === note.text) return notes.with(index, { ...existing, by: existing.by + 1 });
@@ -44,7 +48,11 @@ const describeLine = (line: JournalLine): Description => {
   return undefined;
 };
 
-const describeProcessEvent = ({ node, standing, how }: Extract<JournalLine, { kind: 'process' }>): Description => [
+const describeProcessEvent = ({
+  node,
+  standing,
+  how,
+}: Extract<JournalLine, { kind: 'process' }>): Description => [
   'process',
   `${node} ${how ?? standing}`,
 ];

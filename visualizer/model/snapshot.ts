@@ -5,8 +5,8 @@
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {
-  type DistrictView,
   createEmptyView,
+  type DistrictView,
   type NodeView,
   type PeerView,
   type Streets,

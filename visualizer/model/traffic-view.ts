@@ -48,7 +48,12 @@ export const applyTraffic = (
   if (!vehicles) return { ...before, figures };
   const current: Sample = { t, vehicles };
   const previous = before.samples?.[1] ?? { t, vehicles: [] };
-  return { ...before, figures, samples: [previous, current], cameFrom: findPreviousLanes(before, previous, current) };
+  return {
+    ...before,
+    figures,
+    samples: [previous, current],
+    cameFrom: findPreviousLanes(before, previous, current),
+  };
 };
 
 /** Returns the id, lane and position (in decimetres) of the vehicle at offset `k` of the sample. */
@@ -61,11 +66,16 @@ const readVehicle = ({ vehicles }: Sample, k: number): readonly [number, number,
 /** Maps each vehicle id to the vehicle's offset in the sample's flat array. */
 const indexVehicles = ({ vehicles }: Sample): Map<number, number> => {
   const offsets = new Map<number, number>();
-  for (let k = 0; k < vehicles.length; k += VALUES_PER_VEHICLE) offsets.set(vehicles[k] as number, k);
+  for (let k = 0; k < vehicles.length; k += VALUES_PER_VEHICLE)
+    offsets.set(vehicles[k] as number, k);
   return offsets;
 };
 
-const findPreviousLanes = ({ roads, cameFrom: known }: TrafficView, previous: Sample, current: Sample) => {
+const findPreviousLanes = (
+  { roads, cameFrom: known }: TrafficView,
+  previous: Sample,
+  current: Sample,
+) => {
   const entrySectionsDm = computeEntrySectionsDm(roads);
   const previousOffsets = indexVehicles(previous);
   const found: Record<number, number> = {};
@@ -107,7 +117,10 @@ export const interpolateVehicles = (traffic: TrafficView, atMs: number): Vehicle
   const previousOffsets = indexVehicles(previous);
   const lengths: number[] = [];
   for (const { lanes, lengthM } of traffic.roads) for (const lane of lanes) lengths[lane] = lengthM;
-  const fraction = Math.min(1, Math.max(0, (atMs - current.t) / Math.max(1, current.t - previous.t)));
+  const fraction = Math.min(
+    1,
+    Math.max(0, (atMs - current.t) / Math.max(1, current.t - previous.t)),
+  );
   const positions: VehiclePosition[] = [];
   for (let k = 0; k < current.vehicles.length; k += VALUES_PER_VEHICLE) {
     const [id, lane, dm] = readVehicle(current, k);
@@ -122,7 +135,12 @@ export const interpolateVehicles = (traffic: TrafficView, atMs: number): Vehicle
     const [, laneBefore, dmBefore] = readVehicle(previous, offset);
     const mBefore = dmBefore / 10;
     if (laneBefore === lane) {
-      positions.push({ lane, from, m: mBefore + (m - mBefore) * fraction, isStopped: m === mBefore });
+      positions.push({
+        lane,
+        from,
+        m: mBefore + (m - mBefore) * fraction,
+        isStopped: m === mBefore,
+      });
       continue;
     }
     const length = lengths[laneBefore] ?? 0;

@@ -16,11 +16,11 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
-  listenOnFreePort,
-  sendRejection,
-  rejectUpgrade,
   checkRequest,
+  listenOnFreePort,
+  rejectUpgrade,
   requestTimeouts,
+  sendRejection,
 } from '../../runtime/http/local-http.ts';
 import { CLIENT_MESSAGE_BYTES_MAX, STREAM_PATH } from '../model/stream-messages.ts';
 
@@ -81,7 +81,9 @@ export const servePage = async (
     );
   }
   const hosts = [`${HOST}:${boundPort}`, `localhost:${boundPort}`];
-  server.on('request', (request, response) => handleRequest({ request, response, files, hosts, beside }));
+  server.on('request', (request, response) =>
+    handleRequest({ request, response, files, hosts, beside }),
+  );
   const sockets = new WebSocketServer({
     noServer: true,
     maxPayload: CLIENT_MESSAGE_BYTES_MAX,

@@ -88,7 +88,8 @@ export class PageStream {
     this.#flush();
     const { lines = [], ...opening } = this.#history.toSnapshot();
     const control = this.#control;
-    const permissions = typeof control === 'string' ? { can: [], readOnly: control } : { can: control.can };
+    const permissions =
+      typeof control === 'string' ? { can: [], readOnly: control } : { can: control.can };
     this.#send(page, { kind: 'began', opening, ...permissions });
     for (let from = 0; from < lines.length; from += BATCH_LINES) {
       this.#send(page, { kind: 'lines', lines: lines.slice(from, from + BATCH_LINES) });
@@ -116,7 +117,10 @@ export class PageStream {
     const lines = this.#pendingLines;
     this.#pendingLines = [];
     for (let from = 0; from < lines.length; from += BATCH_LINES) {
-      const message: ServerMessage = { kind: 'lines', lines: lines.slice(from, from + BATCH_LINES) };
+      const message: ServerMessage = {
+        kind: 'lines',
+        lines: lines.slice(from, from + BATCH_LINES),
+      };
       this.#pages.sendAll(JSON.stringify(message));
     }
   };

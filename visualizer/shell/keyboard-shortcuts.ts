@@ -38,7 +38,10 @@ export const useKeyboardShortcuts = (model: ViewModel): void => {
   }, [model]);
 };
 
-const findHandler = (model: ViewModel, { key, shiftKey }: KeyboardEvent): (() => void) | undefined => {
+const findHandler = (
+  model: ViewModel,
+  { key, shiftKey }: KeyboardEvent,
+): (() => void) | undefined => {
   const jump = (ms: number) => () => model.pause((model.frame.value?.t ?? 0) + ms);
   switch (key) {
     case ' ':

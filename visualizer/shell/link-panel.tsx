@@ -32,7 +32,11 @@ export const LinkPanel = ({ model, district, node }: Props) => {
       action: { kind: 'slow', ...endpoints, byMs: ADDED_DELAY_MS },
       successText: `${link} has ${ADDED_DELAY_MS} ms of added delay.`,
     },
-    { text: 'Restore', action: { kind: 'mend', ...endpoints }, successText: `${link} is restored.` },
+    {
+      text: 'Restore',
+      action: { kind: 'mend', ...endpoints },
+      successText: `${link} is restored.`,
+    },
   ];
   const state = isCut(network, node, peer)
     ? 'disconnected'

@@ -23,7 +23,8 @@ const setOpenIds = (ids: readonly string[]): void => {
 };
 
 export const panes = {
-  show: (paneIndex: number, id: string) => setOpenIds(openIds.value.map((current, k) => (k === paneIndex ? id : current))),
+  show: (paneIndex: number, id: string) =>
+    setOpenIds(openIds.value.map((current, k) => (k === paneIndex ? id : current))),
   /** Opens a second pane with a view that is not already open. */
   split: () => {
     const other = views.find(({ id }) => !openIds.value.includes(id));
@@ -47,7 +48,11 @@ export const Panes = ({ model }: { model: ViewModel }) => {
   return (
     <div class="panes" ref={container}>
       {ids.map((id, paneIndex) => (
-        <section key={paneIndex} class="pane" aria-label={views.find((view) => view.id === id)?.title}>
+        <section
+          key={paneIndex}
+          class="pane"
+          aria-label={views.find((view) => view.id === id)?.title}
+        >
           <div class="tabs" role="tablist">
             {views.map((view, k) => (
               <button

@@ -2,7 +2,13 @@
 
 import { OrderList } from '../elements/order-list.tsx';
 import type { Action } from '../model/actions.ts';
-import { type NodeView, topLevelStateOf, formatIntersection, roleOf, type Streets } from '../model/district-view.ts';
+import {
+  formatIntersection,
+  type NodeView,
+  roleOf,
+  type Streets,
+  topLevelStateOf,
+} from '../model/district-view.ts';
 import { formatMilliseconds } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { LinkPanel } from './link-panel.tsx';
@@ -49,7 +55,10 @@ const NodePanel = ({ model, node, streets }: NodePanelProps) => {
     ['Commit index', isRunning ? node.commit : undefined],
     ['Plan', node.plan],
     ['Stage', node.stage && `${node.stage} (${node.mode})`],
-    ['Clock error', node.boundMs === undefined ? undefined : `± ${formatMilliseconds(node.boundMs)}`],
+    [
+      'Clock error',
+      node.boundMs === undefined ? undefined : `± ${formatMilliseconds(node.boundMs)}`,
+    ],
     ['Clock drift', node.driftPpm === 0 ? undefined : `${node.driftPpm} µs/s`],
     ['Cluster', node.group],
     ['PID', node.pid],
@@ -82,7 +91,13 @@ const NodeActions = ({ model, node: view }: { model: ViewModel; node: NodeView }
   const isDrifting = view.driftPpm !== 0;
   const isDown = standing === 'down';
   const ppm = isDrifting ? 0 : DRIFT_PPM;
-  const actions: { text: string; title: string; action: Action; successText: string; isDisabled: boolean }[] = [
+  const actions: {
+    text: string;
+    title: string;
+    action: Action;
+    successText: string;
+    isDisabled: boolean;
+  }[] = [
     {
       text: 'Kill',
       title: 'Terminate the node immediately with SIGKILL, without notifying its peers',

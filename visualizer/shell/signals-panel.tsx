@@ -25,7 +25,8 @@ export const SignalsPanel = ({ model, frame, intersection }: Props) => {
       setForecast({ of: intersection, groups: all.flatMap((groups) => groups ?? []) });
     });
   }, [frame, intersection]);
-  if (!found || !isNow || forecast?.of !== intersection || forecast.groups.length === 0) return null;
+  if (!found || !isNow || forecast?.of !== intersection || forecast.groups.length === 0)
+    return null;
   const lamps = intersections.get(intersection)?.lamps;
   return (
     <section aria-label={`Signals at ${intersection}`}>

@@ -6,16 +6,16 @@
 import { LogError } from '../../integrations/event-log/log-error.ts';
 import { Icon } from '../elements/icon.tsx';
 import { leaderOf, listActiveOrders } from '../model/district-view.ts';
-import { parseSimulationQuery } from '../sources/simulation-link.ts';
 import { districts, isDistrictName } from '../sources/districts.ts';
 import { openEventLogs } from '../sources/event-log-source.ts';
 import { decodeJournal, FILE_BYTES_MAX, FileSource, parseJournal } from '../sources/file-source.ts';
+import { parseSimulationQuery } from '../sources/simulation-link.ts';
 import type { Source } from '../sources/source.ts';
 import { isServedLive, resolveLiveAddress, type SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { SHORTCUTS } from './keyboard-shortcuts.ts';
 import { panes } from './panes.tsx';
-import { theme, cycleTheme } from './theme.ts';
+import { cycleTheme, theme } from './theme.ts';
 
 interface Props {
   readonly model: ViewModel;
@@ -65,14 +65,17 @@ const LISTED_INTERSECTIONS_MAX = 3;
 const Summary = ({ model }: { model: ViewModel }) => {
   const connection = model.connection.value;
   const frame = model.throttledFrame.value;
-  if (!frame) return <p class="summary">{connection.state === 'connecting' ? 'Connecting …' : ''}</p>;
+  if (!frame)
+    return <p class="summary">{connection.state === 'connecting' ? 'Connecting …' : ''}</p>;
   const { district } = frame;
   // Controller event logs contain no information about nodes.
   if (model.source.logged) return <p class="summary">{district.name}</p>;
   const leader = leaderOf(district);
   // When several nodes report the same alarm about the same subject, count it once.
   const alarms = new Set(district.alarms.map(({ alarm, about, node }) => alarm + (about ?? node)));
-  const overridden = [...new Set(listActiveOrders(district).map((order) => order.intersection))].sort();
+  const overridden = [
+    ...new Set(listActiveOrders(district).map((order) => order.intersection)),
+  ].sort();
   const upCount = [...district.nodes.values()].filter(({ standing }) => standing === 'up').length;
   return (
     <p class="summary">
@@ -86,7 +89,8 @@ const Summary = ({ model }: { model: ViewModel }) => {
       {alarms.size > 0 && <span class="fact warn">alarms: {alarms.size}</span>}
       {overridden.length > 0 && (
         <span class="fact warn">
-          overrides: {overridden.length > LISTED_INTERSECTIONS_MAX ? overridden.length : overridden.join(', ')}
+          overrides:{' '}
+          {overridden.length > LISTED_INTERSECTIONS_MAX ? overridden.length : overridden.join(', ')}
         </span>
       )}
     </p>

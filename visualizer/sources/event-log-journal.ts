@@ -81,9 +81,14 @@ export const convertEventLog = (
  */
 const toLocalTime = (at: number): number => at + new Date(at).getTimezoneOffset() * 60_000;
 
-const compareNumerically = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true });
+const compareNumerically = (a: string, b: string): number =>
+  a.localeCompare(b, 'en', { numeric: true });
 
-const createIntersection = (id: string, groups: readonly string[], index: number): Intersection => ({
+const createIntersection = (
+  id: string,
+  groups: readonly string[],
+  index: number,
+): Intersection => ({
   id,
   node: id,
   position: [index * SPACING_M, 0],
@@ -106,7 +111,10 @@ const REASONS: ReadonlyMap<number, EndReason> = new Map([
   [FORCE_OFF, 'forceOff'],
 ]);
 
-const collectPhaseData = (events: readonly LogEvent[], detectors: readonly Detector[]): LoggedPhases => {
+const collectPhaseData = (
+  events: readonly LogEvent[],
+  detectors: readonly Detector[],
+): LoggedPhases => {
   const key = (device: string, channel: number) => `${channel} ${device}`;
   const phases = new Map<string, string[]>();
   for (const { device, phase, purpose, channel } of detectors) {
@@ -116,7 +124,8 @@ const collectPhaseData = (events: readonly LogEvent[], detectors: readonly Detec
   }
   const byDevice = new Map<string, Map<string, { arrivals: number[]; ends: GreenEnd[] }>>();
   const getOrCreatePhase = (device: string, group: string) => {
-    const byGroup = byDevice.get(device) ?? new Map<string, { arrivals: number[]; ends: GreenEnd[] }>();
+    const byGroup =
+      byDevice.get(device) ?? new Map<string, { arrivals: number[]; ends: GreenEnd[] }>();
     byDevice.set(device, byGroup);
     const phase = byGroup.get(group) ?? { arrivals: [], ends: [] };
     byGroup.set(group, phase);
@@ -124,7 +133,8 @@ const collectPhaseData = (events: readonly LogEvent[], detectors: readonly Detec
   };
   for (const { at, device, code, parameter } of events) {
     const reason = REASONS.get(code);
-    if (reason) getOrCreatePhase(device, `${parameter}`).ends.push({ atMs: toLocalTime(at), reason });
+    if (reason)
+      getOrCreatePhase(device, `${parameter}`).ends.push({ atMs: toLocalTime(at), reason });
     if (code !== DETECTOR_ON) continue;
     for (const group of phases.get(key(device, parameter)) ?? []) {
       getOrCreatePhase(device, group).arrivals.push(toLocalTime(at));

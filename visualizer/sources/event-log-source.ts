@@ -1,9 +1,9 @@
 /** Opens controller event logs and their detector table from files that the user selects. */
 import type { Detector } from '../../integrations/event-log/detectors.ts';
+import { withDetectedDateOrder } from '../../integrations/event-log/formats/date-order.ts';
 import { parseDetectors } from '../../integrations/event-log/formats/detector-table.ts';
 import { detectReader } from '../../integrations/event-log/formats/log-format.ts';
 import type { LogSource } from '../../integrations/event-log/formats/log-source.ts';
-import { withDetectedDateOrder } from '../../integrations/event-log/formats/date-order.ts';
 import { LogError } from '../../integrations/event-log/log-error.ts';
 import { compareEvents, type LogEvent } from '../../integrations/event-log/log-event.ts';
 import { convertEventLog } from './event-log-journal.ts';
@@ -70,7 +70,9 @@ const decompress = async (file: File): Promise<ArrayBuffer> => {
   const isZlib = first === 0x78 && (first * 256 + second) % 31 === 0;
   const isGzip = first === 0x1f && second === 0x8b;
   if (!isZlib && !isGzip) return file.arrayBuffer();
-  const decompressed = file.stream().pipeThrough(new DecompressionStream(isZlib ? 'deflate' : 'gzip'));
+  const decompressed = file
+    .stream()
+    .pipeThrough(new DecompressionStream(isZlib ? 'deflate' : 'gzip'));
   return new Response(decompressed).arrayBuffer();
 };
 

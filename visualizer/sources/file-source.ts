@@ -39,7 +39,8 @@ export const parseJournal = (text: string, name: string): JournalSnapshot => {
   return { name, ...(opening ?? { streets: reconstructStreets(lines) }), lines };
 };
 
-const isTruncated = (line: string): boolean => line.startsWith('{') && !line.trimEnd().endsWith('}');
+const isTruncated = (line: string): boolean =>
+  line.startsWith('{') && !line.trimEnd().endsWith('}');
 
 /** Reconstructs the street layout from the replicated log events anywhere in a journal. */
 const reconstructStreets = (lines: readonly JournalLine[]): Streets => {
@@ -50,7 +51,10 @@ const reconstructStreets = (lines: readonly JournalLine[]): Streets => {
   return district.streets;
 };
 
-const parseLine = (text: string, lineNumber: number): JournalLine | { opening: JournalSnapshot } => {
+const parseLine = (
+  text: string,
+  lineNumber: number,
+): JournalLine | { opening: JournalSnapshot } => {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -83,7 +87,9 @@ export const serialiseJournal = (
     const cached = contents.get(`${line.node} ${line.id}`);
     return cached === undefined ? line : { ...line, contents: cached };
   };
-  return [{ opening }, ...lines.map(attachContents)].map((line) => `${JSON.stringify(line)}\n`).join('');
+  return [{ opening }, ...lines.map(attachContents)]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join('');
 };
 
 export class FileSource implements Source {

@@ -46,7 +46,8 @@ export class LiveSource implements Source {
       for (const settle of this.#pendingActions.values()) settle('the connection was lost');
       this.#pendingActions.clear();
       if (this.#isClosed) return;
-      const description = reason === '' ? `No response from ${this.#host} (close code ${code})` : reason;
+      const description =
+        reason === '' ? `No response from ${this.#host} (close code ${code})` : reason;
       listener.onConnectionState({ state: 'lost', reason: description });
       setTimeout(() => this.#isClosed || this.open(listener), RECONNECT_DELAY_MS);
     });

@@ -2,8 +2,9 @@
  * Encodes and decodes shareable links to a point in a simulation. A link contains the seed, the
  * district, the time and the actions performed so far.
  */
-import type { SimulationSpec, PastAction } from './simulation-messages.ts';
+
 import { isDistrictName } from './districts.ts';
+import type { PastAction, SimulationSpec } from './simulation-messages.ts';
 
 /**
  * Maximum virtual time that a link can fast-forward before the web UI displays the simulation.

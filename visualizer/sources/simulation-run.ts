@@ -13,9 +13,9 @@ import { createPreemptCommand, planRouteLegs } from '../../protocol/cluster/rout
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
-import { type Simulation, createSimulation } from '../../simulation/district/simulation.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
 import { createRandom } from '../../simulation/district/random.ts';
+import { createSimulation, type Simulation } from '../../simulation/district/simulation.ts';
 import { DistrictTraffic, stampTrafficLine } from '../../simulation/traffic/district-traffic.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import { extractStreets } from '../model/district-view.ts';
@@ -48,32 +48,34 @@ export class SimulationRun {
   #traffic: DistrictTraffic | undefined;
   #perHour: number | undefined;
   #lines: JournalLine[] = [];
-  readonly #actionHandlers: { [K in ActionKind]: (action: Extract<Action, { kind: K }>) => void } = {
-    kill: ({ node }) => this.#simulation.kill(node),
-    restart: ({ node }) => this.#simulation.restart(node),
-    stop: ({ node }) => this.#simulation.stop(node),
-    stall: ({ node, forS }) => this.#simulation.stall(node, forS * 1000),
-    partition: ({ sides }) => this.#simulation.partition(sides),
-    cut: ({ from, to }) => {
-      this.#simulation.cut(from, to);
-      this.#simulation.cut(to, from);
-    },
-    slow: ({ from, to, byMs }) => this.#delay(from, to, byMs),
-    mend: ({ from, to }) => {
-      this.#simulation.mend(from, to);
-      this.#simulation.mend(to, from);
-      this.#delay(from, to, 0);
-    },
-    heal: () => this.#simulation.heal(),
-    weather: ({ lossRatio, latencyMsMax }) => this.#simulation.weather({ lossRatio, latencyMsMax }),
-    drift: ({ node, ppm }) => this.#simulation.drift(node, ppm),
-    preempt: (action) => this.#preempt(action),
-    demand: ({ perHour }) => {
-      this.#perHour = perHour;
-      this.#traffic?.setDemand(perHour);
-      this.#writeNote(faultNotes.demand(perHour));
-    },
-  };
+  readonly #actionHandlers: { [K in ActionKind]: (action: Extract<Action, { kind: K }>) => void } =
+    {
+      kill: ({ node }) => this.#simulation.kill(node),
+      restart: ({ node }) => this.#simulation.restart(node),
+      stop: ({ node }) => this.#simulation.stop(node),
+      stall: ({ node, forS }) => this.#simulation.stall(node, forS * 1000),
+      partition: ({ sides }) => this.#simulation.partition(sides),
+      cut: ({ from, to }) => {
+        this.#simulation.cut(from, to);
+        this.#simulation.cut(to, from);
+      },
+      slow: ({ from, to, byMs }) => this.#delay(from, to, byMs),
+      mend: ({ from, to }) => {
+        this.#simulation.mend(from, to);
+        this.#simulation.mend(to, from);
+        this.#delay(from, to, 0);
+      },
+      heal: () => this.#simulation.heal(),
+      weather: ({ lossRatio, latencyMsMax }) =>
+        this.#simulation.weather({ lossRatio, latencyMsMax }),
+      drift: ({ node, ppm }) => this.#simulation.drift(node, ppm),
+      preempt: (action) => this.#preempt(action),
+      demand: ({ perHour }) => {
+        this.#perHour = perHour;
+        this.#traffic?.setDemand(perHour);
+        this.#writeNote(faultNotes.demand(perHour));
+      },
+    };
 
   constructor({ seed, district }: { seed: number; district: District }) {
     this.#seed = seed;
@@ -161,7 +163,8 @@ export class SimulationRun {
       warmUpS: WARM_UP_S,
       sensing: 'vehicles',
       perHour: this.#perHour,
-      onJournalLine: (line) => this.#lines.push(stampTrafficLine(line, Math.floor(this.#simulation.now()))),
+      onJournalLine: (line) =>
+        this.#lines.push(stampTrafficLine(line, Math.floor(this.#simulation.now()))),
       onSensorFrame: (intersection, frame) => {
         const { length } = this.#simulation.district.intersections;
         if (length <= ACTUATED_INTERSECTIONS_MAX) this.#simulation.sense(intersection, frame);
@@ -195,7 +198,8 @@ export class SimulationRun {
   /** Proposes the preemption calls through a running node, as an operator command would. */
   #preempt({ route, forS }: Extract<Action, { kind: 'preempt' }>): void {
     const [proposer] = this.#simulation.running();
-    if (proposer === undefined) throw new Error('no node is running to accept the preemption request');
+    if (proposer === undefined)
+      throw new Error('no node is running to accept the preemption request');
     for (const leg of planRouteLegs(this.#simulation.district, route, forS))
       this.#simulation.place(proposer).propose(createPreemptCommand(leg));
   }

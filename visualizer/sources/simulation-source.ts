@@ -9,9 +9,14 @@
 
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Action } from '../model/actions.ts';
-import { formatSimulationQuery } from './simulation-link.ts';
-import type { SimulationSpec, WorkerResponse, PastAction, WorkerRequest } from './simulation-messages.ts';
 import { districts } from './districts.ts';
+import { formatSimulationQuery } from './simulation-link.ts';
+import type {
+  PastAction,
+  SimulationSpec,
+  WorkerRequest,
+  WorkerResponse,
+} from './simulation-messages.ts';
 import type { SimulationClock, Source, SourceListener } from './source.ts';
 
 /**
@@ -26,7 +31,9 @@ export class SimulationSource implements Source {
   readonly readOnly = undefined;
   readonly clock: SimulationClock;
   readonly #spec: SimulationSpec;
-  readonly #worker = new Worker(new URL('./simulation-worker.ts', import.meta.url), { type: 'module' });
+  readonly #worker = new Worker(new URL('./simulation-worker.ts', import.meta.url), {
+    type: 'module',
+  });
   readonly #pendingActions = new Map<number, (response: ActionResponse) => void>();
   readonly #pendingQueries = new Map<number, (context: unknown) => void>();
   readonly #pastActions: PastAction[];

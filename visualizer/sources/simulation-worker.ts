@@ -3,9 +3,9 @@
  * only on request.
  */
 
-import type { SimulationSpec, WorkerResponse, WorkerRequest } from './simulation-messages.ts';
-import { SimulationRun } from './simulation-run.ts';
 import { createDemoDistrict } from './districts.ts';
+import type { SimulationSpec, WorkerRequest, WorkerResponse } from './simulation-messages.ts';
+import { SimulationRun } from './simulation-run.ts';
 
 /** Virtual time between progress reports while fast-forwarding to the time in a link. */
 const PROGRESS_INTERVAL_MS = 1000;

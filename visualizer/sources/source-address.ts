@@ -3,10 +3,10 @@
  * of a live district sets.
  */
 
+import { LiveSource } from './live-source.ts';
 import { parseSimulationQuery } from './simulation-link.ts';
 import type { SimulationSpec } from './simulation-messages.ts';
 import { SimulationSource } from './simulation-source.ts';
-import { LiveSource } from './live-source.ts';
 import type { Source } from './source.ts';
 
 export type SourceAddress =

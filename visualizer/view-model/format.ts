@@ -28,7 +28,8 @@ export const formatTimestamp = (t: number): string => {
  */
 export const formatExpiry = (untilMs: number | undefined, t: number): string => {
   if (untilMs === undefined) return 'until further notice';
-  if (untilMs < UNIX_TIME_MS_MIN) return `until ${formatTimestamp(untilMs).slice(0, -'.000'.length)}`;
+  if (untilMs < UNIX_TIME_MS_MIN)
+    return `until ${formatTimestamp(untilMs).slice(0, -'.000'.length)}`;
   const [end, now] = [new Date(untilMs), new Date(t)];
   const time = end.toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
   const isToday = end.toDateString() === now.toDateString();

@@ -183,7 +183,8 @@ export class ViewModel implements SourceListener {
       else this.#setMode({ kind: 'replay', atMs });
     }
     if (this.#isStale) this.#updateFrame();
-    const isDue = nowMs - this.#throttledAtMs >= THROTTLE_INTERVAL_MS || this.mode.value.kind === 'still';
+    const isDue =
+      nowMs - this.#throttledAtMs >= THROTTLE_INTERVAL_MS || this.mode.value.kind === 'still';
     if (isDue && this.#throttledFrame.value !== this.#playbackFrame.value) {
       this.#throttledAtMs = nowMs;
       this.#throttledFrame.value = this.#playbackFrame.value;

@@ -5,9 +5,9 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { type BusEvent, type Fact, facts } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
+  createPlanNumberLookup,
   type DistrictNumbers,
   numbersOf,
-  createPlanNumberLookup,
 } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { crashFolder } from '../../../runtime/crash-report.ts';
@@ -92,7 +92,11 @@ export const recordNode = (
 ): NodeRecorder => {
   const { id } = intersection;
   const { own: numbers, planNumber } = requireNumbers(district, numbersOf(district), intersection);
-  const { handle, collectDue } = createControllerEvents(node, { intersection, numbers, planNumber });
+  const { handle, collectDue } = createControllerEvents(node, {
+    intersection,
+    numbers,
+    planNumber,
+  });
   const recorder = recordEvents({
     file: cabinetFile(folder, id, `node-${node}`),
     collectDue,

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
 import type { LogEvent } from '../log-event.ts';
 import {
+  econoliteFileName,
   encodeEconoliteEvents,
   encodeEconoliteHeader,
-  econoliteFileName,
   hourOf,
 } from '../writing/econolite-bytes.ts';
 import type { CabinetLog } from './read-cabinet-log.ts';
@@ -21,7 +21,10 @@ export const writeEconolite = async (
   let events: LogEvent[] = [];
   const write = () => {
     if (events.length === 0) return;
-    const bytes = [encodeEconoliteHeader(device, hour, phases), encodeEconoliteEvents(events, hour)];
+    const bytes = [
+      encodeEconoliteHeader(device, hour, phases),
+      encodeEconoliteEvents(events, hour),
+    ];
     writeFileSync(join(folder, econoliteFileName(device, hour)), Buffer.concat(bytes));
     events = [];
   };

@@ -49,7 +49,9 @@ export const recordEvents = ({ file, collectDue, report }: RecorderOptions): Eve
     events.sort((one, other) => one.at - other.at);
     for (let k = 0; k < events.length; k += EVENTS_IN_RECORD_MAX) {
       counter += 1;
-      records.push(formatRecord({ run, counter, events: events.slice(k, k + EVENTS_IN_RECORD_MAX) }));
+      records.push(
+        formatRecord({ run, counter, events: events.slice(k, k + EVENTS_IN_RECORD_MAX) }),
+      );
     }
     events = [];
     records = records.slice(-BUFFERED_RECORDS_MAX);
@@ -64,7 +66,8 @@ export const recordEvents = ({ file, collectDue, report }: RecorderOptions): Eve
       records = records.filter((record) => !written.includes(record));
       isFailing = false;
     } catch (error) {
-      if (!isFailing) report(`cannot write the event log, will retry: ${file}: ${describeCause(error)}`);
+      if (!isFailing)
+        report(`cannot write the event log, will retry: ${file}: ${describeCause(error)}`);
       isFailing = true;
     }
   };

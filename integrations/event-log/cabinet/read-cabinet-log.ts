@@ -7,8 +7,8 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { formatReadError } from '../../../runtime/files/system-errors.ts';
 import { openCabinetRecords } from '../files/cabinet-files.ts';
 import type { LogEvent } from '../log-event.ts';
-import { mergeRecords } from '../recording/merge-records.ts';
 import { createLocalTimeConverter } from '../recording/local-time.ts';
+import { mergeRecords } from '../recording/merge-records.ts';
 
 interface CabinetLogOptions {
   readonly district: District;
@@ -41,7 +41,12 @@ export interface CabinetLog {
  */
 const TIME_ZONE_MARGIN_MS = 27 * 3_600_000;
 
-export const openCabinetLog = ({ district, intersection, folder, note }: CabinetLogOptions): CabinetLog => {
+export const openCabinetLog = ({
+  district,
+  intersection,
+  folder,
+  note,
+}: CabinetLogOptions): CabinetLog => {
   const { id } = intersection;
   const numbers = numbersOf(district).intersections.get(id);
   const device = `${numbers?.device ?? id}`;

@@ -8,14 +8,14 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import {
-  listenOnFreePort,
-  sendRejection,
   checkRequest,
+  listenOnFreePort,
   requestTimeouts,
+  sendRejection,
 } from '../../../runtime/http/local-http.ts';
 import { parseTimestamp } from '../formats/timestamp-text.ts';
 import { LATE_MS_MAX } from '../recording/merge-records.ts';
-import { MAXTIME_BEGIN, MAXTIME_END, formatMaxtimeEvents } from '../writing/maxtime-text.ts';
+import { formatMaxtimeEvents, MAXTIME_BEGIN, MAXTIME_END } from '../writing/maxtime-text.ts';
 import type { CabinetLog } from './read-cabinet-log.ts';
 
 const HOST = '127.0.0.1';
@@ -35,7 +35,10 @@ export const serveEventLog = async (log: CabinetLog, port: number): Promise<Even
   if (boundPort === undefined)
     throw new OperatorError(`port ${port} is in use; choose another port with --serve`);
   const hosts = [`${HOST}:${boundPort}`, `localhost:${boundPort}`];
-  server.on('request', (request, response) => void handleRequest({ request, response, log, hosts }));
+  server.on(
+    'request',
+    (request, response) => void handleRequest({ request, response, log, hosts }),
+  );
   return {
     url: `http://${HOST}:${boundPort}${PATH}`,
     close: () => {
@@ -58,9 +61,14 @@ const handleRequest = async ({ request, response, log, hosts }: RequestContext):
   const [path = '', query = ''] = (request.url ?? '').split('?');
   if (path !== PATH) return sendRejection(response, 404, `not found: the event log is at ${PATH}`);
   const sinceText = new URLSearchParams(query).get('since');
-  const since = sinceText === null ? Number.NEGATIVE_INFINITY : parseTimestamp(sinceText, 'monthFirst');
+  const since =
+    sinceText === null ? Number.NEGATIVE_INFINITY : parseTimestamp(sinceText, 'monthFirst');
   if (since === undefined)
-    return sendRejection(response, 400, 'invalid since parameter; use the format 05-12-2026 08:00:00.0');
+    return sendRejection(
+      response,
+      400,
+      'invalid since parameter; use the format 05-12-2026 08:00:00.0',
+    );
   try {
     await send(response, log, since);
   } catch (error) {

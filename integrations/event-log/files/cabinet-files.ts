@@ -45,7 +45,9 @@ export const openCabinetRecords = async (
   const directory = cabinetFolder(folder, intersection);
   const files = await readdir(directory);
   const writers = new Set(
-    files.map((name) => name.replace(ROTATED_SUFFIX, '')).filter((name) => name.endsWith(EXTENSION)),
+    files
+      .map((name) => name.replace(ROTATED_SUFFIX, ''))
+      .filter((name) => name.endsWith(EXTENSION)),
   );
   const parts: OpenFile[][] = [];
   for (const name of [...writers].sort()) {
@@ -65,7 +67,10 @@ export const openCabinetRecords = async (
 /**
  * Returns the time of the oldest stored event of an intersection, or `Infinity` if there is none.
  */
-export const findOldestEventTime = async (folder: string, intersection: string): Promise<number> => {
+export const findOldestEventTime = async (
+  folder: string,
+  intersection: string,
+): Promise<number> => {
   let oldestMs = Number.POSITIVE_INFINITY;
   const options = { sinceMs: 0, note: () => {} };
   for (const records of await openCabinetRecords(folder, intersection, options)) {

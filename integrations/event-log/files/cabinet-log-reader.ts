@@ -4,7 +4,7 @@
 
 import type { CabinetEvent } from '../recording/cabinet-event.ts';
 import { LATE_MS_MAX, mergeRecords } from '../recording/merge-records.ts';
-import { openCabinetRecords, findOldestEventTime } from './cabinet-files.ts';
+import { findOldestEventTime, openCabinetRecords } from './cabinet-files.ts';
 
 export class CabinetLogReader {
   /** Maximum delay between an event and its appearance in the log. */

@@ -3,10 +3,11 @@
  * printed, and finds each log's time range, so that the logs can be merged chronologically
  * regardless of file order.
  */
-import { detectReader } from '../formats/log-format.ts';
+
 import { withDetectedDateOrder } from '../formats/date-order.ts';
+import { detectReader } from '../formats/log-format.ts';
 import type { LogEvent } from '../log-event.ts';
-import { deviceIdFromPath, createLogOpener } from './log-file.ts';
+import { createLogOpener, deviceIdFromPath } from './log-file.ts';
 
 /** A validated log with its time range, devices and event codes. The log may contain no events. */
 export interface ScannedLog {
@@ -25,10 +26,7 @@ export interface ScanOptions {
 }
 
 /** Validates and summarises one log. Throws `LogError` and file system errors. */
-export const scanLog = async (
-  path: string,
-  { device, note }: ScanOptions,
-): Promise<ScannedLog> => {
+export const scanLog = async (path: string, { device, note }: ScanOptions): Promise<ScannedLog> => {
   const open = await createLogOpener(path);
   const source = await open(note);
   const read = await detectReader(source);
@@ -62,7 +60,9 @@ const summarise = async (batches: AsyncIterable<readonly LogEvent[]>) => {
 };
 
 /** Sorts an unordered log by time. Loads the whole log into memory. */
-async function* sortByTime(batches: AsyncIterable<readonly LogEvent[]>): AsyncGenerator<LogEvent[]> {
+async function* sortByTime(
+  batches: AsyncIterable<readonly LogEvent[]>,
+): AsyncGenerator<LogEvent[]> {
   const events: LogEvent[] = [];
   for await (const batch of batches) for (const event of batch) events.push(event);
   yield events.sort((one, other) => one.at - other.at);

@@ -1,7 +1,7 @@
 /** Reads the event log files of any number of controllers as one ordered stream of events. */
 import { mergeLogs } from './events-in-order.ts';
-import { withReadErrors } from './read-errors.ts';
 import { type ScannedLog, scanLog } from './log-scan.ts';
+import { withReadErrors } from './read-errors.ts';
 
 /** One event in the high-resolution log of a signal controller. */
 export interface ControllerEvent {

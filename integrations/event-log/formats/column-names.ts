@@ -16,7 +16,9 @@ export const findColumns = <Column extends string>(
   const found: Partial<Record<Column, number>> = {};
   for (const [column, aliases] of Object.entries(names) as [Column, readonly string[]][]) {
     // The canonical name takes precedence, followed by the aliases in their listed order.
-    const indexes = [column, ...aliases].map((name) => normalisedHeader.indexOf(normaliseName(name)));
+    const indexes = [column, ...aliases].map((name) =>
+      normalisedHeader.indexOf(normaliseName(name)),
+    );
     const first = indexes.find((index) => index >= 0);
     if (first !== undefined) found[column] = first;
   }

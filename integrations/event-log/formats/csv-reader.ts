@@ -4,7 +4,7 @@
  */
 import { splitLine } from '../../../protocol/csv-line.ts';
 import { LogError } from '../log-error.ts';
-import { findColumns, type ColumnAliases } from './column-names.ts';
+import { type ColumnAliases, findColumns } from './column-names.ts';
 
 /** The columns to read from a table, and which of them are required. */
 export interface ColumnSpec<Column extends string> {

@@ -1,12 +1,15 @@
 /** Determines whether the dates in a log are day-first or month-first. */
-import type { DateOrder } from './timestamp-text.ts';
+
 import { DateOrderError } from './log-clock.ts';
+import type { DateOrder } from './timestamp-text.ts';
 
 /**
  * Runs `read`, and retries with the correct date order if a later date contradicts the initial
  * guess.
  */
-export const withDetectedDateOrder = async <Result>(read: (order?: DateOrder) => Promise<Result>) => {
+export const withDetectedDateOrder = async <Result>(
+  read: (order?: DateOrder) => Promise<Result>,
+) => {
   try {
     return { found: await read(), dateOrder: undefined };
   } catch (error) {

@@ -5,7 +5,7 @@ import { type Detector, PURPOSES } from '../detectors.ts';
 import { LogError } from '../log-error.ts';
 import { findColumns } from './column-names.ts';
 import { decodeText } from './csv-log.ts';
-import { type CsvLine, CsvReader, type ColumnSpec } from './csv-reader.ts';
+import { type ColumnSpec, type CsvLine, CsvReader } from './csv-reader.ts';
 import { normaliseDeviceId, parseIntegerCell } from './event-columns.ts';
 import { isParquet } from './log-format.ts';
 import type { LogSource } from './log-source.ts';

@@ -5,9 +5,9 @@
  */
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
-import { parseTimestamp } from './timestamp-text.ts';
 import { decodeLatin1 } from './latin1.ts';
 import type { LogReader } from './log-source.ts';
+import { parseTimestamp } from './timestamp-text.ts';
 
 /** The text that identifies the last line of the header. */
 const HEADER_END = 'Phases in use';
@@ -57,7 +57,10 @@ export const readEconoliteLog: LogReader = async function* (source, { device, no
   if (header.length + count * EVENT_BYTES < bytes.length) {
     note(`${source.name} is truncated in the middle of an event; using the readable part`);
   }
-  yield decodeEvents(new DataView(bytes.buffer, header.length, count * EVENT_BYTES), { begin, device });
+  yield decodeEvents(new DataView(bytes.buffer, header.length, count * EVENT_BYTES), {
+    begin,
+    device,
+  });
 };
 
 const decodeEvents = (

@@ -2,9 +2,9 @@
 
 import { LogError } from '../log-error.ts';
 import { EVENT_NUMBER_MAX, type LogEvent } from '../log-event.ts';
-import { type DateOrder, guessDateOrder } from './timestamp-text.ts';
 import type { ColumnSpec } from './csv-reader.ts';
 import { TimestampParser } from './log-clock.ts';
+import { type DateOrder, guessDateOrder } from './timestamp-text.ts';
 
 export type EventColumn = 'TimeStamp' | 'DeviceId' | 'EventId' | 'Parameter';
 
@@ -98,7 +98,11 @@ export class EventRowParser {
 
 const isInEventRange = (value: number): boolean => value >= 0 && value <= EVENT_NUMBER_MAX;
 
-const requireInteger = (values: EventValues, column: EventColumn, getLocation: () => string): number => {
+const requireInteger = (
+  values: EventValues,
+  column: EventColumn,
+  getLocation: () => string,
+): number => {
   const number = parseIntegerCell(values[column]);
   if (Number.isInteger(number)) return number;
   throw new LogError(

@@ -73,7 +73,10 @@ const extractIntersections = (line: JournalLine | Opening): readonly Intersectio
  */
 type LineVisitor = <T>(read: (line: JournalLine | Opening) => T) => T;
 
-async function* readLines(source: LogSource, note: (text: string) => void): AsyncGenerator<LineVisitor> {
+async function* readLines(
+  source: LogSource,
+  note: (text: string) => void,
+): AsyncGenerator<LineVisitor> {
   let rest = '';
   let number = 0;
   const parse = (text: string): LineVisitor => {

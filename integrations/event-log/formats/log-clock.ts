@@ -4,11 +4,11 @@
  */
 import {
   type DateOrder,
+  detectDateOrder,
   guessDateOrder,
   isAmbiguous,
-  parseTimestamp,
-  detectDateOrder,
   parseTimeOfDay,
+  parseTimestamp,
 } from './timestamp-text.ts';
 
 /**
@@ -85,7 +85,10 @@ const parseDigits = (text: string, from: number, to: number): number => {
  * formats.
  */
 const parseTimeFast = (text: string, start: number): number | undefined => {
-  const [hour, minute] = [parseDigits(text, start, start + 2), parseDigits(text, start + 3, start + 5)];
+  const [hour, minute] = [
+    parseDigits(text, start, start + 2),
+    parseDigits(text, start + 3, start + 5),
+  ];
   const second = parseDigits(text, start + 6, start + 8);
   const point = start + 8;
   const decimals = Math.max(0, text.length - point - 1);

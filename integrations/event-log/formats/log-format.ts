@@ -31,7 +31,8 @@ export const detectReader = async (source: LogSource): Promise<LogReader> => {
   throw new LogError(`${source.name} has an unknown format; export it as ${SUPPORTED_FORMATS}`);
 };
 
-export const isParquet = (head: Uint8Array): boolean => decodeLatin1(head.subarray(0, 4)) === 'PAR1';
+export const isParquet = (head: Uint8Array): boolean =>
+  decodeLatin1(head.subarray(0, 4)) === 'PAR1';
 
 /** True if the text contains no control characters other than tabs, form feeds and line breaks. */
 const isText = (text: string): boolean =>

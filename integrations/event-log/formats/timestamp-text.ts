@@ -38,7 +38,8 @@ export const parseTimestamp = (text: string, order?: DateOrder): number | undefi
   const date = parseDate(trimmed, order);
   if (!date) return undefined;
   const dayMs = Date.UTC(date.year < 100 ? 2000 + date.year : date.year, date.month - 1, date.day);
-  const isValidDate = new Date(dayMs).getUTCDate() === date.day && date.month >= 1 && date.month <= 12;
+  const isValidDate =
+    new Date(dayMs).getUTCDate() === date.day && date.month >= 1 && date.month <= 12;
   const timeMs = parseTimeOfDay(date.time ?? '0:00');
   return isValidDate && timeMs !== undefined ? dayMs + timeMs : undefined;
 };
@@ -106,7 +107,8 @@ const monthNumberOf = (name: string): number => MONTHS.indexOf(name.toLowerCase(
  * offset.
  */
 export const parseTimeOfDay = (text: string): number | undefined => {
-  const [, hour, minute, second = '0', fraction = '0', meridiem] = TIME_OF_DAY.exec(text.trim()) ?? [];
+  const [, hour, minute, second = '0', fraction = '0', meridiem] =
+    TIME_OF_DAY.exec(text.trim()) ?? [];
   if (hour === undefined) return undefined;
   const hours =
     meridiem === undefined ? Number(hour) : (Number(hour) % 12) + (/^p/i.test(meridiem) ? 12 : 0);

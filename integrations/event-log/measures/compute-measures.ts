@@ -3,13 +3,18 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOneOf } from '../../../runtime/option-checks.ts';
 import { readDetectors } from '../files/detector-file.ts';
 import { mergeLogs } from '../files/events-in-order.ts';
+import type { ScannedLog } from '../files/log-scan.ts';
 import { withReadErrors } from '../files/read-errors.ts';
 import { type EventLogOptions, scanLogs } from '../files/read-event-logs.ts';
-import type { ScannedLog } from '../files/log-scan.ts';
 import { MEASURES } from './all-measures.ts';
 import { type AggregationSettings, createEventAggregator } from './count-events.ts';
 import type { Measure, MeasureInfo, MeasureName, Value } from './measure.ts';
-import { type MeasureInput, formatGapsWarning, findSkipReason, findMissingDetectorsWarning } from './skip-reasons.ts';
+import {
+  findMissingDetectorsWarning,
+  findSkipReason,
+  formatGapsWarning,
+  type MeasureInput,
+} from './skip-reasons.ts';
 
 /** Options of {@link computeMeasures}. */
 export interface MeasureOptions extends EventLogOptions {

@@ -2,7 +2,7 @@
 import type { Detector } from '../detectors.ts';
 import { getOrCreate } from './bins.ts';
 import { GapFinder } from './has-data.ts';
-import type { Cabinet, Aggregator, Measure, Row } from './measure.ts';
+import type { Aggregator, Cabinet, Measure, Row } from './measure.ts';
 
 export interface AggregationSettings {
   readonly measures: readonly Measure[];

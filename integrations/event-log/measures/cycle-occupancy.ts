@@ -9,8 +9,8 @@
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
 import { binOf } from './bins.ts';
-import { type Edge, toEdge, imputeEdges } from './detector-edges.ts';
-import type { Cabinet, Aggregator } from './measure.ts';
+import { type Edge, imputeEdges, toEdge } from './detector-edges.ts';
+import type { Aggregator, Cabinet } from './measure.ts';
 
 const RED_WINDOW_MS = 5_000;
 /** Pseudo event code for the end of the red occupancy window. Sorts after green, yellow and red. */
@@ -51,7 +51,8 @@ export const trackCycleOccupancy = (
       if (code !== GREEN && code !== YELLOW && code !== RED) return;
       const phase = phases.get(parameter);
       phase?.change(at, code);
-      if (code === RED && at + RED_WINDOW_MS < end) phase?.change(at + RED_WINDOW_MS, RED_WINDOW_END);
+      if (code === RED && at + RED_WINDOW_MS < end)
+        phase?.change(at + RED_WINDOW_MS, RED_WINDOW_END);
       if (code === GREEN) phase?.countUntilSettled(at);
     },
     end: () => {

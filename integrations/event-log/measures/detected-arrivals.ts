@@ -4,7 +4,7 @@
  */
 import type { Purpose } from '../detectors.ts';
 import { DETECTOR_ON, GREEN, RED, YELLOW } from '../event-codes.ts';
-import type { Cabinet, Aggregator } from './measure.ts';
+import type { Aggregator, Cabinet } from './measure.ts';
 
 export interface ArrivalListener {
   /** Called when a phase turns green, yellow or red. */

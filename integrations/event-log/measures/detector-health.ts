@@ -93,7 +93,8 @@ const decompose = (counts: readonly BinCount[], binMs: number): DecomposedCount[
   return detrended
     .filter(({ at, isCounted }) => isCounted && (byTime.get(at % DAY_MS)?.length ?? 0) >= DAYS_MIN)
     .map(({ at, total, level, rest }) => {
-      const seasonality = (dailySeasonality.get(at % DAY_MS) ?? 0) + (weeklySeasonality.get(at % WEEK_MS) ?? 0);
+      const seasonality =
+        (dailySeasonality.get(at % DAY_MS) ?? 0) + (weeklySeasonality.get(at % WEEK_MS) ?? 0);
       return { at, total, resid: rest - seasonality, prediction: Math.max(0, level + seasonality) };
     });
 };

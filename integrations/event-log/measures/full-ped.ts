@@ -55,7 +55,10 @@ export const fullPed: Measure = {
         for (const bin of completeBins()) {
           for (const phase of [...phases].sort((one, other) => one - other)) {
             const { walks, pushes, people } = counts.at(bin, phase);
-            const inHour = binOffsetsMs.reduce((sum, ms) => sum + counts.at(bin + ms, phase).people, 0);
+            const inHour = binOffsetsMs.reduce(
+              (sum, ms) => sum + counts.at(bin + ms, phase).people,
+              0,
+            );
             const share = inHour === 0 ? 0 : people / inHour;
             emit({
               TimeStamp: new Date(bin),
@@ -64,7 +67,8 @@ export const fullPed: Measure = {
               PedServices: walks,
               PedActuation: pushes,
               Unique_Actuations: people,
-              Estimated_Volumes: estimateHourlyVolume(inHour) * share + BASE_HOURLY_VOLUME / binsInHour,
+              Estimated_Volumes:
+                estimateHourlyVolume(inHour) * share + BASE_HOURLY_VOLUME / binsInHour,
             });
           }
         }

@@ -55,7 +55,11 @@ export const findSkipReason = (
 };
 
 /** Returns a warning if the detector file covers some of the devices in the logs, but not all. */
-export const findMissingDetectorsWarning = ({ devices, detectors, file }: MeasureInput): string | undefined => {
+export const findMissingDetectorsWarning = ({
+  devices,
+  detectors,
+  file,
+}: MeasureInput): string | undefined => {
   const configured = new Set(detectors.map(({ device }) => device));
   const uncovered = [...devices].filter((device) => !configured.has(device));
   if (uncovered.length === 0 || uncovered.length === devices.size) return undefined;

@@ -5,8 +5,8 @@
  */
 import { DETECTOR_OFF } from '../event-codes.ts';
 import { Bins } from './bins.ts';
-import type { Measure } from './measure.ts';
 import { trackCycleOccupancy } from './cycle-occupancy.ts';
+import type { Measure } from './measure.ts';
 
 /** A cycle is a split failure if both its green and red occupancy ratios reach this threshold. */
 const OCCUPANCY_THRESHOLD = 0.8;

@@ -69,7 +69,9 @@ export const yellowRed: Measure = {
         end();
         for (const phase of [...cycles.keys()]) close(phase);
         for (const [TimeStamp, Phase, phaseCounts] of counts) {
-          for (const { state, s, n } of [...phaseCounts.values()].sort((one, other) => one.s - other.s)) {
+          for (const { state, s, n } of [...phaseCounts.values()].sort(
+            (one, other) => one.s - other.s,
+          )) {
             emit({ TimeStamp, DeviceId, Phase, Signal_State: state, Red_Offset: s, Count: n });
           }
         }

@@ -45,7 +45,10 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
       switch (fact.type) {
         case 'lamps.shown':
           lamps = fact.lamps;
-          return updateCalls(new Set([...activeCalls].filter((group) => !isGreen(lamps[group]))), at);
+          return updateCalls(
+            new Set([...activeCalls].filter((group) => !isGreen(lamps[group]))),
+            at,
+          );
         case 'lamps.input':
           if (fact.input !== 'call') return [];
           return buttonEvents(

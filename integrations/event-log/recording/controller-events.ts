@@ -15,9 +15,9 @@ import { ALARM_OFF, ALARM_ON } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import { createCallEvents } from './call-events.ts';
 import { createDetectorEvents } from './detector-events.ts';
-import { createTerminationEvents } from './termination-events.ts';
 import { createPlanEvents } from './plan-events.ts';
 import { createPreemptionEvents } from './preemption-events.ts';
+import { createTerminationEvents } from './termination-events.ts';
 
 /** The intersection being recorded, with the numbers that identify its parts in the log. */
 export interface RecordingContext {
@@ -39,8 +39,13 @@ export interface LogEventSource {
  * Creates the event source for `node`. At a shared intersection, each node logs only its own signal
  * groups.
  */
-export const createControllerEvents = (node: string, fullContext: RecordingContext): Required<LogEventSource> => {
-  const context = isShared(fullContext.intersection) ? restrictToNode(node, fullContext) : fullContext;
+export const createControllerEvents = (
+  node: string,
+  fullContext: RecordingContext,
+): Required<LogEventSource> => {
+  const context = isShared(fullContext.intersection)
+    ? restrictToNode(node, fullContext)
+    : fullContext;
   const sources: readonly LogEventSource[] = [
     createTerminationEvents(context),
     createPreemptionEvents(context),
@@ -55,7 +60,10 @@ export const createControllerEvents = (node: string, fullContext: RecordingConte
   };
 };
 
-const restrictToNode = (node: string, { intersection, numbers, planNumber }: RecordingContext): RecordingContext => {
+const restrictToNode = (
+  node: string,
+  { intersection, numbers, planNumber }: RecordingContext,
+): RecordingContext => {
   const groups = intersection.groups.filter(({ id }) => intersection.nodes?.[id] === node);
   const filterOwn = (all: ReadonlyMap<string, number>) =>
     new Map([...all].filter(([group]) => groups.some(({ id }) => id === group)));

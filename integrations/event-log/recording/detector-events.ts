@@ -24,7 +24,10 @@ const FAULTS: Readonly<Record<SensorFault, number>> = {
   erraticCounts: DETECTOR_ERRATIC,
 };
 
-export const createDetectorEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
+export const createDetectorEvents = ({
+  intersection,
+  numbers,
+}: RecordingContext): LogEventSource => {
   const channels = createDetectorChannels(numbers);
   // Every node of a shared intersection receives all readings, so keep only this node's loops.
   const isOwn = (reading: Reading) =>

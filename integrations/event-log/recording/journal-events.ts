@@ -3,14 +3,17 @@
  * readings, so the logs contain no detector events or vehicle calls.
  */
 import type { Fact } from '../../../protocol/cluster/event.ts';
-import { type DistrictNumbers, createPlanNumberLookup } from '../../../protocol/district/numbers.ts';
+import {
+  createPlanNumberLookup,
+  type DistrictNumbers,
+} from '../../../protocol/district/numbers.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { LogEvent } from '../log-event.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import { createControllerEvents, type LogEventSource } from './controller-events.ts';
-import { type LampEvents, createLampEvents } from './lamp-events.ts';
+import { createLampEvents, type LampEvents } from './lamp-events.ts';
 
 interface Cabinet {
   readonly device: string;

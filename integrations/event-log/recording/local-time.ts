@@ -28,7 +28,9 @@ export const createLocalTimeConverter = (timeZone?: string): ((at: number) => nu
   return (at) => {
     const quarterStart = Math.floor(at / QUARTER_MS) * QUARTER_MS;
     if (quarterStart !== quarter) {
-      const parts = new Map(format.formatToParts(quarterStart).map(({ type, value }) => [type, +value]));
+      const parts = new Map(
+        format.formatToParts(quarterStart).map(({ type, value }) => [type, +value]),
+      );
       const [year, month, day, hour, minute] = (
         ['year', 'month', 'day', 'hour', 'minute'] as const
       ).map((type) => parts.get(type) ?? 0) as [number, number, number, number, number];

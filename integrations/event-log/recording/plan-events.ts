@@ -2,8 +2,8 @@
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import {
-  CYCLE_LENGTH_CHANGE,
   ADDITIONAL_CYCLE_LENGTH,
+  CYCLE_LENGTH_CHANGE,
   OFFSET_CHANGE,
   PATTERN_CHANGE,
   SPLIT_CHANGE_17,
@@ -18,7 +18,11 @@ const FREE_PATTERN = 254;
 const PARAMETER_MAX = 255;
 const SPLITS_MAX = 32;
 
-export const createPlanEvents = ({ intersection, numbers, planNumber }: RecordingContext): LogEventSource => {
+export const createPlanEvents = ({
+  intersection,
+  numbers,
+  planNumber,
+}: RecordingContext): LogEventSource => {
   let adopted: Plan | undefined;
   let activePlanId: string | null | undefined;
   /** The last parameter of each event code. Only changes are logged. */

@@ -36,7 +36,10 @@ const CODES = {
   transit: { begin: TRANSIT_CALL, end: TRANSIT_CALL_END },
 } as const;
 
-export const createPreemptionEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
+export const createPreemptionEvents = ({
+  intersection,
+  numbers,
+}: RecordingContext): LogEventSource => {
   /** The active calls, keyed by the node's call id. */
   const calls = new Map<string, Call>();
   const logged = new Set<string>();
@@ -91,7 +94,9 @@ export const createPreemptionEvents = ({ intersection, numbers }: RecordingConte
     const group = mode === 'preempted' ? calls.get(call)?.group : undefined;
     if (group === servedGroup) return [];
     const exit =
-      servedGroup === undefined ? [] : [{ at, code: PREEMPT_EXIT, parameter: numberOf(servedGroup) }];
+      servedGroup === undefined
+        ? []
+        : [{ at, code: PREEMPT_EXIT, parameter: numberOf(servedGroup) }];
     servedGroup = group;
     if (group === undefined) return exit;
     const parameter = numberOf(group);
@@ -109,7 +114,9 @@ export const createPreemptionEvents = ({ intersection, numbers }: RecordingConte
           lamps = fact.lamps;
           return [];
         case 'lamps.lost':
-          return [...calls.keys()].flatMap((id) => (id.startsWith('local:') ? endCall(id, at) : []));
+          return [...calls.keys()].flatMap((id) =>
+            id.startsWith('local:') ? endCall(id, at) : [],
+          );
         case 'lamps.input':
           return fact.input === 'preempt' ? handleInput(fact, at) : [];
         case 'replica.committed':

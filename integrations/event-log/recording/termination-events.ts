@@ -7,7 +7,10 @@ import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
 const REASONS = { gapOut: GAP_OUT, maxOut: MAX_OUT } as const;
 
-export const createTerminationEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
+export const createTerminationEvents = ({
+  intersection,
+  numbers,
+}: RecordingContext): LogEventSource => {
   const phases = intersection.groups.flatMap(({ id, kind }) => {
     const phase = numbers.groups.get(id);
     return kind === 'pedestrian' || phase === undefined ? [] : [{ id, phase }];

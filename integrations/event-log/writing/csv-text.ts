@@ -9,5 +9,8 @@ export const CSV_HEADER = 'TimeStamp,DeviceId,EventId,Parameter\n';
 
 export const formatEventsCsv = (events: readonly LogEvent[]): string =>
   events
-    .map(({ at, device, code, parameter }) => `${formatTimestamp(at)},${device},${code},${parameter}\n`)
+    .map(
+      ({ at, device, code, parameter }) =>
+        `${formatTimestamp(at)},${device},${code},${parameter}\n`,
+    )
     .join('');

@@ -144,7 +144,10 @@ export class CityReader {
     }
   }
 
-  #handleMessage(message: { subject: string; data: Uint8Array; origin?: string }, isPast: boolean): void {
+  #handleMessage(
+    message: { subject: string; data: Uint8Array; origin?: string },
+    isPast: boolean,
+  ): void {
     const result = this.#options.state.apply({ ...message, nowMs: Date.now() });
     if (result?.kind === 'refused') this.#options.onRejected(result.district, result.reason);
     if (result?.kind !== 'news') return;
@@ -157,7 +160,8 @@ export class CityReader {
   #addSource(token: string, domain = this.#ownDomain): void {
     const isValidDomain = domain === undefined || DOMAIN_PATTERN.test(domain);
     const externalDomain = domain === this.#ownDomain ? undefined : domain;
-    if (!isValidDomain || (this.#domains.has(token) && this.#domains.get(token) === externalDomain)) return;
+    if (!isValidDomain || (this.#domains.has(token) && this.#domains.get(token) === externalDomain))
+      return;
     this.#domains.set(token, externalDomain);
     this.#sourceUpdateTimer ??= setTimeout(() => {
       this.#sourceUpdateTimer = undefined;

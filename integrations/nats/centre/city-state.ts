@@ -9,8 +9,8 @@
  */
 import { INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
 import type { CityEvent, DistrictMap, LogChunk, Summary } from '../messages.ts';
-import { type TimelineEvent, insertTimelineEvent } from './timeline.ts';
 import { validateDelivery } from './message-validation.ts';
+import { insertTimelineEvent, type TimelineEvent } from './timeline.ts';
 
 /** Maximum number of districts. Messages from additional districts are rejected. */
 export const DISTRICTS_MAX = 1_000;

@@ -3,7 +3,10 @@
  * batched updates a few times per second. Clients must not send messages.
  */
 import type { WebSocket } from 'ws';
-import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../../runtime/http/websocket-clients.ts';
+import {
+  CLOSE_POLICY_VIOLATION,
+  WebSocketClients,
+} from '../../../runtime/http/websocket-clients.ts';
 import type { CityState, DistrictUpdate } from './city-state.ts';
 import type { DistrictOffset } from './layout.ts';
 import type { CentreMessage } from './page-messages.ts';

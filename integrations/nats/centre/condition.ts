@@ -2,7 +2,7 @@
  * Classifies the condition of a district and describes its problems. The district list and the map
  * use the condition for labels, colours and sort order.
  */
-import { mergeAlarms, isUrgent } from '../../../protocol/alarm-rows.ts';
+import { isUrgent, mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import type { Summary } from '../messages.ts';
 import type { DistrictUpdate } from './city-state.ts';
 
@@ -48,14 +48,19 @@ export const formatAlarmCount = ({ alarms, alarmCount }: Summary): string => {
 export const describeProblems = (summary: Summary): string[] => {
   const { leader, nodes, present, alarmCount } = summary;
   return [
-    ...findAbnormalGroups(summary).map(({ text, intersections }) => `${intersections.length} ${text}`),
+    ...findAbnormalGroups(summary).map(
+      ({ text, intersections }) => `${intersections.length} ${text}`,
+    ),
     ...(leader === undefined ? ['no leader'] : []),
     ...(present < nodes ? [`${nodes - present} of ${nodes} nodes missing`] : []),
     ...(alarmCount > 0 ? [formatAlarmCount(summary)] : []),
   ];
 };
 
-export const classifyCondition = ({ summary, seenMs = 0 }: DistrictUpdate, nowMs: number): Condition => {
+export const classifyCondition = (
+  { summary, seenMs = 0 }: DistrictUpdate,
+  nowMs: number,
+): Condition => {
   if (!summary || nowMs - seenMs > UNRESPONSIVE_AFTER_MS) return 'silent';
   const [worst] = findAbnormalGroups(summary);
   if (worst?.condition === 'urgent' || summary.alarms.some(({ alarm }) => isUrgent(alarm))) {

@@ -47,7 +47,12 @@ export const computeFrame = (map: DistrictMap): Rectangle => {
   const { left, low, right, high } = computeBounds(map);
   const margin = Math.max(MARGIN_M_MIN, MARGIN_RATIO * Math.max(right - left, high - low));
   const name = Math.max(margin, LABEL_HEIGHT_RATIO * (high - low));
-  return { left: left - margin, low: low - margin, right: right + margin, high: high + margin + name };
+  return {
+    left: left - margin,
+    low: low - margin,
+    right: right + margin,
+    high: high + margin + name,
+  };
 };
 
 export const layOutDistricts = (
@@ -115,7 +120,9 @@ const shareOrigin = (all: readonly Rectangle[], fixedCount: number): boolean => 
   const whole = enclose(all);
   if (Math.max(widthOf(whole), heightOf(whole)) > CITY_M_MAX) return false;
   return !all.some((one, k) =>
-    all.some((other, otherIndex) => otherIndex > k && otherIndex >= fixedCount && overlap(one, other)),
+    all.some(
+      (other, otherIndex) => otherIndex > k && otherIndex >= fixedCount && overlap(one, other),
+    ),
   );
 };
 

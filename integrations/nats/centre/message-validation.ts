@@ -5,10 +5,10 @@
  */
 import {
   type CityEvent,
-  messageChecks,
   type DistrictMap,
-  type LogChunk,
   decodeJson,
+  type LogChunk,
+  messageChecks,
   type Summary,
 } from '../messages.ts';
 import { streamsOf, subjectsOf, toSubjectToken } from '../subjects.ts';

@@ -9,7 +9,8 @@ const EXAMPLE = '{ "north": [0, 0], "south": [250, -1800] }';
 /** Reads a JSON object that maps each district name to the offset of its origin, in metres. */
 export const readPlacesFile = (file: string): Record<string, DistrictOffset> => {
   const bytes = readInputFile(file);
-  const formatError = (reason: string) => new OperatorError(`${file}: ${reason}. Expected format: ${EXAMPLE}`);
+  const formatError = (reason: string) =>
+    new OperatorError(`${file}: ${reason}. Expected format: ${EXAMPLE}`);
   let value: unknown;
   try {
     value = JSON.parse(new TextDecoder().decode(bytes));
@@ -20,7 +21,8 @@ export const readPlacesFile = (file: string): Record<string, DistrictOffset> => 
     throw formatError('the content is not a JSON object');
   }
   for (const [name, offset] of Object.entries(value)) {
-    if (!isOffset(offset)) throw formatError(`the offset of ${name} must be an array of two numbers`);
+    if (!isOffset(offset))
+      throw formatError(`the offset of ${name} must be an array of two numbers`);
   }
   return value as Record<string, DistrictOffset>;
 };

@@ -26,7 +26,12 @@ export interface NatsOptions {
   readonly natsCertKey?: string;
 }
 
-const loadTlsOptions = ({ nats, natsCa, natsCert, natsCertKey }: NatsOptions): ConnectionOptions => {
+const loadTlsOptions = ({
+  nats,
+  natsCa,
+  natsCert,
+  natsCertKey,
+}: NatsOptions): ConnectionOptions => {
   if (natsCa === undefined && natsCert === undefined && !nats.startsWith('tls:')) return {};
   return {
     tls: {

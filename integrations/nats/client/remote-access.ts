@@ -19,17 +19,17 @@ import type {
   LampStatus,
 } from '../../../runtime/operator/district-client.ts';
 import type { Keyring } from '../../../transport/keyring.ts';
-import { LIFETIME_MS_MAX, type RemoteCommand, buildSignedText } from '../order-authoriser.ts';
+import { buildSignedText, LIFETIME_MS_MAX, type RemoteCommand } from '../order-authoriser.ts';
 import {
-  type GatewayResponses,
-  responseChecks,
-  type GatewayQuery,
-  type RelayedEvent,
   errorResponseCheck,
+  type GatewayQuery,
+  type GatewayResponses,
+  type RelayedEvent,
+  responseChecks,
 } from '../queries.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
-import { sendRequest, NoResponseError } from './request-reply.ts';
 import { connectToNats, type NatsOptions } from './connection.ts';
+import { NoResponseError, sendRequest } from './request-reply.ts';
 
 /** Request timeouts. Orders have a longer timeout because the response follows the commit. */
 const QUERY_TIMEOUT_MS = 5_000;
@@ -61,7 +61,10 @@ export const withRemote = async <T>(
 };
 
 /** Fetches the latest status messages of a district's nodes. */
-export const fetchRemoteNodeStatus = async (district: District, options: RemoteOptions): Promise<InboundMessage[]> => {
+export const fetchRemoteNodeStatus = async (
+  district: District,
+  options: RemoteOptions,
+): Promise<InboundMessage[]> => {
   const client = await open(district, { ...options, onlyWatches: true });
   try {
     const { messages } = await client.query('nodes');
@@ -77,7 +80,9 @@ export const fetchRemoteNodeStatus = async (district: District, options: RemoteO
  */
 const toObserverEvent = (relayed: RelayedEvent): (Emitted | InboundMessage) & { at: number } => {
   const agoMs = 'agoMs' in relayed ? relayed.agoMs : 0;
-  return { ...relayed, at: performance.now() - agoMs } as (Emitted | InboundMessage) & { at: number };
+  return { ...relayed, at: performance.now() - agoMs } as (Emitted | InboundMessage) & {
+    at: number;
+  };
 };
 
 const open = async (district: District, options: RemoteOptions): Promise<GatewayClient> => {
@@ -162,16 +167,25 @@ class GatewayClient {
     return this.#send(query.about, query) as Promise<GatewayResponses[K]>;
   }
 
-  async #send<K extends keyof GatewayResponses>(kind: K, content: object): Promise<GatewayResponses[K]> {
+  async #send<K extends keyof GatewayResponses>(
+    kind: K,
+    content: object,
+  ): Promise<GatewayResponses[K]> {
     const isOrder = kind === 'order';
     const requestOptions = {
       subject: isOrder ? this.#subjects.order : this.#subjects.ask,
       limitMs: isOrder ? ORDER_TIMEOUT_MS : QUERY_TIMEOUT_MS,
       keys: this.#target.keyring,
     };
-    const response = await sendRequest(this.#connection, { ...content, id: randomUUID() }, requestOptions);
+    const response = await sendRequest(
+      this.#connection,
+      { ...content, id: randomUUID() },
+      requestOptions,
+    );
     if (errorResponseCheck.isValid(response)) {
-      throw response.isBusy ? new NoResponseError(response.refusal) : new OperatorError(response.refusal);
+      throw response.isBusy
+        ? new NoResponseError(response.refusal)
+        : new OperatorError(response.refusal);
     }
     if (!responseChecks[kind].isValid(response)) {
       throw new OperatorError('this version of greenwave cannot parse the response of the gateway');
@@ -282,7 +296,8 @@ class RemoteAccess implements DistrictClient {
     while (!this.#isClosed) {
       try {
         if (!isFollowing) await this.#client.discover(false);
-        const batch = isFollowing && (await this.#client.query('news', { after: this.#lastSequence }));
+        const batch =
+          isFollowing && (await this.#client.query('news', { after: this.#lastSequence }));
         if (!batch || batch.isLost) await this.#loadState();
         else {
           [this.#leader, this.#lastSequence] = [batch.leader ?? null, batch.last];
@@ -290,7 +305,8 @@ class RemoteAccess implements DistrictClient {
         }
         [lastResponseAtMs, isFollowing] = [performance.now(), true];
       } catch (error) {
-        if (performance.now() - lastResponseAtMs > GATEWAY_TIMEOUT_MS) return this.#fail(error as Error);
+        if (performance.now() - lastResponseAtMs > GATEWAY_TIMEOUT_MS)
+          return this.#fail(error as Error);
         isFollowing = false;
         await waitBeforeRetry();
       }
@@ -304,4 +320,5 @@ class RemoteAccess implements DistrictClient {
   }
 }
 
-const waitBeforeRetry = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
+const waitBeforeRetry = (): Promise<void> =>
+  new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));

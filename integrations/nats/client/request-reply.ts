@@ -99,7 +99,8 @@ const requestChunks = async (
   const chunks: Uint8Array[] = [];
   for await (const { data, headers: head } of responses) {
     chunks.push(data);
-    if (!head?.has(MORE_HEADER)) return { bytes: Buffer.concat(chunks), proof: head?.get(PROOF_HEADER) ?? '' };
+    if (!head?.has(MORE_HEADER))
+      return { bytes: Buffer.concat(chunks), proof: head?.get(PROOF_HEADER) ?? '' };
   }
   throw new NoResponseError(`no response within ${limitMs / 1000} s`);
 };

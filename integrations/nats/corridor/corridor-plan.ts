@@ -29,14 +29,19 @@ const qualifyPart = ([district, part]: CorridorParts[number]) => {
     ...one,
     id: qualifyId(district, one.id),
   });
-  const qualifyEndpoint = (id: string, other = district) => qualifyId(localIds.has(id) ? district : other, id);
+  const qualifyEndpoint = (id: string, other = district) =>
+    qualifyId(localIds.has(id) ? district : other, id);
   return {
     district,
     intersections: part.intersections.map((one): Intersection => rename(one)),
     planned: part.planned.map(rename),
     links: [...part.links, ...part.borders].map((link): Link & { readonly district?: string } => {
       const other = 'district' in link ? (link.district as string) : district;
-      return { ...link, from: qualifyEndpoint(link.from, other), to: qualifyEndpoint(link.to, other) };
+      return {
+        ...link,
+        from: qualifyEndpoint(link.from, other),
+        to: qualifyEndpoint(link.to, other),
+      };
     }),
   };
 };
@@ -66,15 +71,28 @@ export const planCorridor = (parts: CorridorParts): Pick<CorridorPlan, 'cycleS' 
       const { planned = [], intersections: own = [] } = qualifiedParts[k] ?? {};
       const plan: Plan = { id: '', cycleS: part.cycleS, intersections: planned };
       const changes = { cycleS, offsets: [], splits: [] };
-      return applyPlanChanges(plan, changes, own).intersections.map((one) => [one.id, one] as const);
+      return applyPlanChanges(plan, changes, own).intersections.map(
+        (one) => [one.id, one] as const,
+      );
     }),
   );
   const timedIntersections = intersections.flatMap((intersection) => {
     const splits = rescaledPlans.get(intersection.id)?.splits;
     if (!splits) return [];
-    return [{ intersection, splits, windows: computeStageWindows(intersection, splits), flows: undefined }];
+    return [
+      {
+        intersection,
+        splits,
+        windows: computeStageWindows(intersection, splits),
+        flows: undefined,
+      },
+    ];
   });
-  const offsets = computePlanOffsets(timedIntersections, findCorridors(intersections, links), cycleS);
+  const offsets = computePlanOffsets(
+    timedIntersections,
+    findCorridors(intersections, links),
+    cycleS,
+  );
   return {
     cycleS,
     districts: sorted.map(([district, part]) => ({

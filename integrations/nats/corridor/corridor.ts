@@ -30,12 +30,12 @@ import {
 } from './corridor-messages.ts';
 import { planCorridor } from './corridor-plan.ts';
 import {
-  maxOffsetDifferenceS,
-  deriveDistrictPlan,
-  type DistrictConfig,
-  computeOwnPlan,
-  type PlanningInputs,
   computeCorridorPart,
+  computeOwnPlan,
+  type DistrictConfig,
+  deriveDistrictPlan,
+  maxOffsetDifferenceS,
+  type PlanningInputs,
 } from './district-plan.ts';
 import { isAccurateEnough } from './time-reference.ts';
 
@@ -132,7 +132,10 @@ const buildCacheKey = (context: Context, { state, minute }: CorridorTick): reado
 const computeOwnPart = (context: Context, tick: CorridorTick): Pick<Context, 'own' | 'part'> => {
   const own = computeOwnPlan(context.filed, tick);
   const { state } = tick;
-  return { own, part: computeCorridorPart(context.filed, own, { state, others: knownPeers(context) }) };
+  return {
+    own,
+    part: computeCorridorPart(context.filed, own, { state, others: knownPeers(context) }),
+  };
 };
 
 const collectParts = ({ peerMessages, filed, part }: Context) => [
@@ -246,7 +249,8 @@ export const corridorMachine = setup({
       if (!part) return;
       const content = { part, ...(isValid(plan, atMs) && { plan }) };
       const digest = digestOf(content);
-      if (lastPublished?.digest === digest && atMs - lastPublished.atMs < PUBLISH_INTERVAL_MS) return;
+      if (lastPublished?.digest === digest && atMs - lastPublished.atMs < PUBLISH_INTERVAL_MS)
+        return;
       enqueue.assign({ lastPublished: { digest, atMs } });
       enqueue.emit({ type: 'corridor.tell', message: { district: filed.name, atMs, ...content } });
     }),

@@ -11,9 +11,9 @@
  * field, and with it the log.
  */
 import { findCorridors } from '../../../machines/coordination/corridors.ts';
-import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import { applyPlanChanges } from '../../../machines/coordination/plan-changes.ts';
 import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
+import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
@@ -38,7 +38,10 @@ export interface PlanningInputs {
 }
 
 /** Computes the plan that the district would choose without a corridor or traffic measurements. */
-export const computeOwnPlan = ({ plans }: DistrictConfig, { state, minute, days }: PlanningInputs): Plan =>
+export const computeOwnPlan = (
+  { plans }: DistrictConfig,
+  { state, minute, days }: PlanningInputs,
+): Plan =>
   selectNextPlan({
     filed: applyTimetable(plans, state.timetable),
     state,
@@ -54,7 +57,10 @@ export const computeOwnPlan = ({ plans }: DistrictConfig, { state, minute, days 
  * Returns the intersections along the busiest street that ends at `id`, or only `id` if there is no
  * such street.
  */
-const findStreetEndingAt = (id: string, corridors: ReturnType<typeof findCorridors>): readonly string[] =>
+const findStreetEndingAt = (
+  id: string,
+  corridors: ReturnType<typeof findCorridors>,
+): readonly string[] =>
   corridors.find(({ stops }) => stops[0] === id || stops.at(-1) === id)?.stops ?? [id];
 
 /**

@@ -24,7 +24,8 @@ const LOCAL_REFERENCE_ID = '7F7F0101';
 export const parseChronyBound = (output: string): number | null => {
   const fields = output.trim().split(',');
   const secondsAt = (index: number) => Math.abs(Number.parseFloat(fields[index] ?? ''));
-  if (fields[REFERENCE] === LOCAL_REFERENCE_ID || fields[LEAP_STATUS] === 'Not synchronised') return null;
+  if (fields[REFERENCE] === LOCAL_REFERENCE_ID || fields[LEAP_STATUS] === 'Not synchronised')
+    return null;
   const errorS = secondsAt(SYSTEM_TIME) + secondsAt(ROOT_DISPERSION) + secondsAt(ROOT_DELAY) / 2;
   return Number.isFinite(errorS) && fields.length > LEAP_STATUS ? errorS * 1000 : null;
 };

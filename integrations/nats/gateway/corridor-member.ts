@@ -7,14 +7,14 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { type Actor, createActor } from 'xstate';
-import { getDayNames, createLocalTimeConverter } from '../../../actors/bus/clock.ts';
+import { createLocalTimeConverter, getDayNames } from '../../../actors/bus/clock.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
 import { corridorMachine } from '../corridor/corridor.ts';
 import { corridorCheck } from '../corridor/corridor-messages.ts';
 import { BOUND_MS_MAX, parseChronyBound } from '../corridor/time-reference.ts';
-import { encodeJson, decodeJson } from '../messages.ts';
+import { decodeJson, encodeJson } from '../messages.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
 
 const TICK_INTERVAL_MS = 10_000;

@@ -5,7 +5,7 @@
  */
 
 import type { ReportHeader } from '../district-report.ts';
-import { messageChecks, type LogChunk, CHUNK_ROWS_MAX, decodeJson } from '../messages.ts';
+import { CHUNK_ROWS_MAX, decodeJson, type LogChunk, messageChecks } from '../messages.ts';
 import type { StreamEngine } from './stream-engine.ts';
 
 /** Maximum age of the events in the first chunk. */

@@ -15,10 +15,15 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
 import type { Keyring } from '../../../transport/keyring.ts';
 import { sendResponse } from '../client/request-reply.ts';
-import { decodeJson } from '../messages.ts';
 import { EventBuffer } from '../event-buffer.ts';
-import { OrderAuthoriser, type RemoteCommand, type SignedOrder, signedOrderSchema } from '../order-authoriser.ts';
-import { type GatewayResponses, type GatewayQuery, querySchema, tokenSchema } from '../queries.ts';
+import { decodeJson } from '../messages.ts';
+import {
+  OrderAuthoriser,
+  type RemoteCommand,
+  type SignedOrder,
+  signedOrderSchema,
+} from '../order-authoriser.ts';
+import { type GatewayQuery, type GatewayResponses, querySchema, tokenSchema } from '../queries.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
 
 /** Long-poll timeout, and the maximum number of concurrent long polls. */
@@ -107,7 +112,10 @@ export class OperatorService {
     this.#serve(ask, checks.question, (query) => this.#handleQuery(query, observer));
     this.#serve(order, checks.order, (signed) => this.#handleOrder(signed, observer));
     log(
-      this.#authoriser.findObjection(true) ?? (acceptsUnsignedOrders ? UNSIGNED_ORDERS_WARNING : 'accepting orders from the control centre'),
+      this.#authoriser.findObjection(true) ??
+        (acceptsUnsignedOrders
+          ? UNSIGNED_ORDERS_WARNING
+          : 'accepting orders from the control centre'),
     );
   }
 
@@ -122,7 +130,10 @@ export class OperatorService {
       const envelope = decodeJson(message.data, envelopeCheck);
       if (!envelope || (envelope.gateway ?? gateway) !== gateway) return;
       const content = decodeJson(message.data, check);
-      await sendResponse(message, content ? await reply(content) : INVALID_REQUEST, { id: envelope.id, keys });
+      await sendResponse(message, content ? await reply(content) : INVALID_REQUEST, {
+        id: envelope.id,
+        keys,
+      });
     };
     const callback = (error: Error | null, message: Msg) => {
       if (error) log(`cannot receive requests from the control centre: ${error.message}`);
@@ -135,7 +146,10 @@ export class OperatorService {
     this.#subscriptions.push(connection.subscribe(subject, { callback }));
   }
 
-  async #handleQuery({ about, after = 0, orders }: GatewayQuery, observer: Observer): Promise<Reply> {
+  async #handleQuery(
+    { about, after = 0, orders }: GatewayQuery,
+    observer: Observer,
+  ): Promise<Reply> {
     const isLarge = about === 'state' || about === 'nodes';
     if (isLarge && !this.#largeQueryLimiter.take(realClock.now())) return BUSY;
     const leader = observer.leader();
@@ -160,7 +174,10 @@ export class OperatorService {
         this.#renewSurvey(observer);
         if (this.#events.last === after && !(await this.#waitForEvent())) return BUSY;
         const batch = this.#events.after(after, realClock.now());
-        return { ...leaderField, ...(batch ?? { last: this.#events.last, events: [], isLost: true }) };
+        return {
+          ...leaderField,
+          ...(batch ?? { last: this.#events.last, events: [], isLost: true }),
+        };
       }
       case 'nodes': {
         observer.node.survey(SURVEY_DURATION_MS, { alarms: true, forecasts: true });
@@ -185,7 +202,8 @@ export class OperatorService {
     const nowMs = realClock.now();
     const refusal = this.#authoriser.checkOrder(order, { nowMs, state: observer.state() });
     if (refusal !== undefined) {
-      if (this.#logLimiter.take(nowMs)) log(`rejected an order from the control centre: ${refusal}`);
+      if (this.#logLimiter.take(nowMs))
+        log(`rejected an order from the control centre: ${refusal}`);
       return { refusal };
     }
     if (!this.#orderLimiter.take(nowMs)) return BUSY;

@@ -25,7 +25,9 @@ const SURVEY_DURATION_MS = 30_000;
 /** Delay between attempts to discover the district. */
 const DISCOVERY_RETRY_DELAY_MS = 2_000;
 
-export interface GatewayRunOptions extends NatsOptions, Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
+export interface GatewayRunOptions
+  extends NatsOptions,
+    Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
   /** Size limit of the stream in which the local server buffers messages for the control centre. */
   readonly retainedBytesMax: number;
   readonly acceptsUnsignedOrders: boolean;
@@ -56,8 +58,7 @@ export const runGateway = async (
     connection,
     district: district.name,
     retainedBytesMax,
-    onError: (error) =>
-      report(error === undefined ? 'the NATS server is storing events' : error),
+    onError: (error) => report(error === undefined ? 'the NATS server is storing events' : error),
   });
   const name = randomUUID();
   const gateway = new Gateway({

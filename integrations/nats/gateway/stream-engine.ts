@@ -17,7 +17,13 @@ import {
 } from '@nats-io/jetstream';
 import type { NatsConnection } from '@nats-io/transport-node';
 import type { StorageEngine } from '../gateway.ts';
-import { encodeJson, type CityEvent, messageChecks, decodeJson, type Summary } from '../messages.ts';
+import {
+  type CityEvent,
+  decodeJson,
+  encodeJson,
+  messageChecks,
+  type Summary,
+} from '../messages.ts';
 import { streamsOf, subjectsOf, toSubjectToken } from '../subjects.ts';
 
 /** Timeout for JetStream requests. */
@@ -61,7 +67,10 @@ export class StreamEngine implements StorageEngine {
       await this.#ensureStreams();
       const payload =
         isSummary && this.#domain !== undefined ? { ...message, domain: this.#domain } : message;
-      await this.#client.publish(this.#subjects[isSummary ? 'summary' : 'map'], encodeJson(payload));
+      await this.#client.publish(
+        this.#subjects[isSummary ? 'summary' : 'map'],
+        encodeJson(payload),
+      );
     };
     void publish().catch((error) => this.#reportStatus(error));
   };

@@ -6,18 +6,18 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Violation } from '../../../simulation/checks/invariants.ts';
-import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 import {
   clockErrorsOf,
-  generateSchedule,
   type FaultLevel,
+  generateSchedule,
 } from '../../../simulation/scenarios/fault-schedule.ts';
 import { injectFaults } from '../../../simulation/scenarios/faults.ts';
 import { proposeOverrides, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { DistrictRecorder, type ExpectedEntry } from './district-recorder.ts';
-import { SimulatedGateway } from './simulated-gateway.ts';
 import { SimulatedEngine } from './simulated-engine.ts';
+import { SimulatedGateway } from './simulated-gateway.ts';
 
 /** Intervals between proposed plans and between operator orders, in virtual time. */
 const PLAN_INTERVAL_MS = 20_000;
@@ -81,7 +81,10 @@ export const simulateDistrictInCity = async (
   simulation.start();
   proposePlans(simulation, PLAN_INTERVAL_MS);
   proposeOverrides(simulation, ORDER_INTERVAL_MS);
-  injectFaults(simulation, generateSchedule({ seed, nodes: simulation.ids, untilMs: durationMs, level }));
+  injectFaults(
+    simulation,
+    generateSchedule({ seed, nodes: simulation.ids, untilMs: durationMs, level }),
+  );
   for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0; ) {
     nextMs = Math.min(durationMs, nextMs + PROGRESS_INTERVAL_MS);
     await simulation.run(nextMs);
@@ -113,7 +116,11 @@ const findProblems = (
   const ids = new Set(events.map(({ id }) => id));
   const gaps = events.filter(({ kind }) => kind === 'unwatched');
   const isInReportedGap = ({ atMs }: ExpectedEntry) =>
-    gaps.some((gap) => (gap.sinceMs ?? gap.atMs) - COMMIT_LAG_MS_MAX <= atMs && atMs <= gap.atMs + COMMIT_LAG_MS_MAX);
+    gaps.some(
+      (gap) =>
+        (gap.sinceMs ?? gap.atMs) - COMMIT_LAG_MS_MAX <= atMs &&
+        atMs <= gap.atMs + COMMIT_LAG_MS_MAX,
+    );
   return [
     ...(ids.size < events.length ? ['the control centre has a duplicate event'] : []),
     ...entries

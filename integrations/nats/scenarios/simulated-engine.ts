@@ -4,8 +4,8 @@
  * control centre.
  */
 
-import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Random } from '../../../simulation/district/random.ts';
+import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { StorageEngine } from '../gateway.ts';
 import type { CityEvent, DistrictMap, Summary } from '../messages.ts';
 

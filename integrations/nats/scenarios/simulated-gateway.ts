@@ -2,8 +2,8 @@
 
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Random } from '../../../simulation/district/random.ts';
+import type { Simulation } from '../../../simulation/district/simulation.ts';
 import { Gateway } from '../gateway.ts';
 import type { DistrictRecorder } from './district-recorder.ts';
 import type { SimulatedEngine } from './simulated-engine.ts';
@@ -50,7 +50,9 @@ export class SimulatedGateway {
 
   #scheduleStart(): void {
     const { city } = this.#environment;
-    const downtimeMs = this.#isHealed ? HEALED_RESTART_DELAY_MS : this.#random.between(1_000, DOWNTIME_MS_MAX);
+    const downtimeMs = this.#isHealed
+      ? HEALED_RESTART_DELAY_MS
+      : this.#random.between(1_000, DOWNTIME_MS_MAX);
     city.at(city.now() + downtimeMs, () => this.#start());
   }
 

@@ -92,7 +92,8 @@ const refineCut = (
   const computeGain = (vertex: number): number => {
     let gain = 0;
     for (const [neighbour, coupling] of vertices[vertex]?.coupled ?? []) {
-      if (within.has(neighbour)) gain += first.has(neighbour) === first.has(vertex) ? -coupling : coupling;
+      if (within.has(neighbour))
+        gain += first.has(neighbour) === first.has(vertex) ? -coupling : coupling;
     }
     return gain;
   };
@@ -105,7 +106,9 @@ const refineCut = (
     const gains = new Map(members.map((vertex) => [vertex, computeGain(vertex)] as const));
     // Only vertices with an edge across the cut can gain. Interior vertices become candidates when
     // a neighbour moves.
-    const candidates = new Set(members.filter((vertex) => isOnBoundary(vertices, vertex, { within, first })));
+    const candidates = new Set(
+      members.filter((vertex) => isOnBoundary(vertices, vertex, { within, first })),
+    );
     let currentCut = cut;
     let best = { cut, moves: 0 };
     while (candidates.size > 0 && moved.length - best.moves < STALLED_MOVES_MAX) {
@@ -127,7 +130,8 @@ const refineCut = (
         candidates.add(neighbour);
       }
       const isAllowed = first.size >= least && first.size <= most;
-      if (isAllowed && currentCut < best.cut - 1e-9) best = { cut: currentCut, moves: moved.length };
+      if (isAllowed && currentCut < best.cut - 1e-9)
+        best = { cut: currentCut, moves: moved.length };
     }
     for (const vertex of moved.slice(best.moves)) flip(vertex);
     if (best.moves === 0) break;
@@ -141,7 +145,11 @@ interface Halves {
   readonly first: ReadonlySet<number>;
 }
 
-const isOnBoundary = (vertices: readonly Vertex[], vertex: number, { within, first }: Halves): boolean => {
+const isOnBoundary = (
+  vertices: readonly Vertex[],
+  vertex: number,
+  { within, first }: Halves,
+): boolean => {
   for (const neighbour of vertices[vertex]?.coupled.keys() ?? []) {
     if (within.has(neighbour) && first.has(neighbour) !== first.has(vertex)) return true;
   }
@@ -164,7 +172,8 @@ const findBestMove = (
   for (const vertex of candidates) {
     const gain = gains.get(vertex) ?? 0;
     if (!(first.has(vertex) ? canLeave : canEnter)) continue;
-    if (gain > bestGain || (gain === bestGain && vertex < (best ?? 0))) [best, bestGain] = [vertex, gain];
+    if (gain > bestGain || (gain === bestGain && vertex < (best ?? 0)))
+      [best, bestGain] = [vertex, gain];
   }
   return best;
 };

@@ -23,7 +23,8 @@ export const computeCoupling = (
   to: Intersection,
 ): number => {
   const [upstreamProgram, program] = [from.programs?.[0], to.programs?.[0]];
-  const isCorridor = program && upstreamProgram && computeCycleS(program) === computeCycleS(upstreamProgram);
+  const isCorridor =
+    program && upstreamProgram && computeCycleS(program) === computeCycleS(upstreamProgram);
   const shares = program ? toGroups.map((group) => computeGreenShare(program, to, group)) : [];
   const share = shares.length > 0 ? Math.max(...shares) : DEFAULT_GREEN_SHARE;
   return ((lanes * share) / lengthM) * (isCorridor ? CORRIDOR_FACTOR : 1);
@@ -33,7 +34,9 @@ const computeCycleS = ({ steps, timetable }: Program): number =>
   timetable?.cycleS ?? steps.reduce((sum, { greenS, splitS = greenS }) => sum + splitS, 0);
 
 const computeGreenShare = (program: Program, { stages }: Intersection, group: string): number => {
-  const greenStages = new Set(stages.filter((one) => greenGroupsOf(one).includes(group)).map(({ id }) => id));
+  const greenStages = new Set(
+    stages.filter((one) => greenGroupsOf(one).includes(group)).map(({ id }) => id),
+  );
   const greenS = program.steps.reduce(
     (sum, step) => sum + (greenStages.has(step.stage) ? step.greenS : 0),
     0,

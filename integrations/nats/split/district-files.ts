@@ -4,9 +4,13 @@ import { join } from 'node:path';
 import { formatProblemPath } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
+import {
+  relativeSchemaPath,
+  withWriteErrors,
+  writeDistrict,
+} from '../../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
-import { relativeSchemaPath, writeDistrict, withWriteErrors } from '../../../runtime/files/district-writer.ts';
 
 export interface DistrictFilesOptions {
   /** The path of the city file, for error messages. */
@@ -36,7 +40,9 @@ export const writeDistrictFiles = (
 const assertValid = (district: DistrictFile, file: string): void => {
   const result = checkDistrict(district);
   if (!('problems' in result)) return;
-  const list = result.problems.map(({ path, message }) => `  ${formatProblemPath(path)}: ${message}`);
+  const list = result.problems.map(
+    ({ path, message }) => `  ${formatProblemPath(path)}: ${message}`,
+  );
   throw new OperatorError(
     `splitting ${file} produces an invalid district ${district.name}:\n${list.join('\n')}`,
   );

@@ -17,7 +17,10 @@ export const partition = (vertices: readonly Vertex[], most: number): number[][]
   const all = vertices.map((_, k) => k);
   if (all.length <= most) return [all];
   const needed = Math.ceil(all.length / most);
-  const count = Math.max(needed, Math.min(all.length, Math.round(all.length / (most * TARGET_FILL))));
+  const count = Math.max(
+    needed,
+    Math.min(all.length, Math.round(all.length / (most * TARGET_FILL))),
+  );
   const least = Math.max(1, Math.floor((SIZE_RATIO_MIN * all.length) / count));
   const parts: number[][] = [];
   const splitRecursively = (members: readonly number[], into: number) => {

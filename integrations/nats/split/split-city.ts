@@ -34,7 +34,9 @@ export const splitCity = (city: DistrictFile, maxIntersections: number): Split =
     }
   }
   const parts = partition(
-    intersections.map(({ position }, k): Vertex => ({ position, coupled: coupled[k] ?? new Map() })),
+    intersections.map(
+      ({ position }, k): Vertex => ({ position, coupled: coupled[k] ?? new Map() }),
+    ),
     maxIntersections,
   );
   const owners = new Map<string, number>();

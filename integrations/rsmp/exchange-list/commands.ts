@@ -68,7 +68,11 @@ const table = {
     how:
       'Accepts only traffic situation 1, in which the leader selects the plan for all intersections ' +
       'based on measured traffic.',
-    arguments: { status: booleanArgument, ...securityCodeArgument, traficsituation: integer(0, 255) },
+    arguments: {
+      status: booleanArgument,
+      ...securityCodeArgument,
+      traficsituation: integer(0, 255),
+    },
   },
   M0004: {
     componentKind: 'controller',
@@ -209,7 +213,12 @@ const table = {
     operation: 'setInput',
     level: 2,
     how: 'Works like M0006, but can also force an input off.',
-    arguments: { status: booleanArgument, ...securityCodeArgument, input: number, inputValue: booleanArgument },
+    arguments: {
+      status: booleanArgument,
+      ...securityCodeArgument,
+      input: number,
+      inputValue: booleanArgument,
+    },
   },
   M0020: {
     componentKind: 'controller',
@@ -220,7 +229,12 @@ const table = {
       'Records an override for the output. Greenwave has no outputs itself, but external programs can ' +
       'act on these overrides.',
     since: '1.0.15',
-    arguments: { status: booleanArgument, ...securityCodeArgument, output: number, outputValue: booleanArgument },
+    arguments: {
+      status: booleanArgument,
+      ...securityCodeArgument,
+      output: number,
+      outputValue: booleanArgument,
+    },
   },
   M0021: {
     componentKind: 'controller',
@@ -332,8 +346,10 @@ export const validateCommand = (
   { kind, code: commandCode, operation, values }: ReceivedCommand,
 ): string | undefined => {
   const row = Object.hasOwn(commands, commandCode) ? commands[commandCode] : undefined;
-  if (row?.componentKind !== kind || !isInVersionRange(sxlVersion, row)) return `Unknown command ${commandCode}`;
-  if (operation !== row.operation) return `${commandCode} requires cO to be ${row.operation}, not ${operation}`;
+  if (row?.componentKind !== kind || !isInVersionRange(sxlVersion, row))
+    return `Unknown command ${commandCode}`;
+  if (operation !== row.operation)
+    return `${commandCode} requires cO to be ${row.operation}, not ${operation}`;
   const unknownArgument = Object.keys(values).find((name) => !Object.hasOwn(row.arguments, name));
   if (unknownArgument !== undefined) return `${commandCode} has no argument ${unknownArgument}`;
   for (const [name, argument] of Object.entries(row.arguments)) {

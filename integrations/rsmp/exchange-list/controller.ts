@@ -80,7 +80,10 @@ export interface TimeTableEntry {
  */
 export interface WeekTables {
   readonly week: readonly number[];
-  readonly tables: readonly { readonly number: number; readonly switches: readonly TimeTableEntry[] }[];
+  readonly tables: readonly {
+    readonly number: number;
+    readonly switches: readonly TimeTableEntry[];
+  }[];
 }
 
 export interface PriorityRequest {

@@ -5,7 +5,7 @@
 import type { BinarySignal, Controller, Forecast, SignalGroup, TrafficData } from './controller.ts';
 import { encodeSignalGroupStatus } from './signal-group-status.ts';
 import { formatTimeTables, formatWeekTable } from './time-tables.ts';
-import { encodeByNumber, type RawValue, formatTimestamp } from './values.ts';
+import { encodeByNumber, formatTimestamp, type RawValue } from './values.ts';
 import { isInVersionRange, type SxlVersion, type VersionRange } from './versions.ts';
 
 /** The type of an RSMP component: the controller, a signal group or a detector logic. */
@@ -46,16 +46,20 @@ const untilVersion = (until: SxlVersion, read: StatusReader): VersionedReader =>
  * Reports an unmeasured value of a single detector as unknown, or as -1 before SXL 1.2. Statuses
  * that cover all detectors always use -1.
  */
-const unmeasured: StatusReader = (_, { sxlVersion }) => (isInVersionRange(sxlVersion, { since: '1.2' }) ? undefined : -1);
+const unmeasured: StatusReader = (_, { sxlVersion }) =>
+  isInVersionRange(sxlVersion, { since: '1.2' }) ? undefined : -1;
 
 const digit = (isOn: boolean | undefined) => (isOn ? '1' : '0');
 /**
  * Encodes binary signals as a string. Unused numbers are `-`, because SXL 1.1 and later distinguish
  * them from signals that are off.
  */
-const encodeBinarySignals = (all: readonly BinarySignal[], select: (one: BinarySignal) => boolean | undefined) =>
-  encodeByNumber(all, (one) => digit(select(one)), '-');
-const encodeForcedFlags = (all: readonly BinarySignal[]) => encodeBinarySignals(all, ({ isForced }) => isForced);
+const encodeBinarySignals = (
+  all: readonly BinarySignal[],
+  select: (one: BinarySignal) => boolean | undefined,
+) => encodeByNumber(all, (one) => digit(select(one)), '-');
+const encodeForcedFlags = (all: readonly BinarySignal[]) =>
+  encodeBinarySignals(all, ({ isForced }) => isForced);
 
 /** Intersection number 0 means all intersections of a site. A Greenwave site has exactly one. */
 const ALL_INTERSECTIONS = '0';
@@ -96,7 +100,8 @@ const detectorReader =
     const traffic = controller.count(query.intervalMs).byDetector.get(query.number);
     return (traffic && select(traffic)) ?? unmeasured(controller, query);
   };
-const start: StatusReader = ({ count }, { intervalMs }) => formatTimestamp(count(intervalMs).startMs);
+const start: StatusReader = ({ count }, { intervalMs }) =>
+  formatTimestamp(count(intervalMs).startMs);
 /**
  * Creates a reader for a comma-separated list with one value per detector logic, or -1 if
  * unmeasured.
@@ -114,7 +119,8 @@ const allDetectorsReader =
   };
 
 const VEHICLE_CLASSES = ['P', 'PS', 'L', 'LS', 'B', 'SP', 'MC', 'C', 'F'];
-const forAllVehicleClasses = (read: StatusReader) => Object.fromEntries(VEHICLE_CLASSES.map((name) => [name, read]));
+const forAllVehicleClasses = (read: StatusReader) =>
+  Object.fromEntries(VEHICLE_CLASSES.map((name) => [name, read]));
 
 const clockPart =
   (startIndex: number, endIndex: number): StatusReader =>
@@ -135,7 +141,8 @@ const login: StatusRow['values'] = {
   status: untilVersion('1.0.15', () => 'logout'),
 };
 
-const SINGLE_INTERSECTION_NOTE = 'The intersection number is always 0, because each site has one intersection.';
+const SINGLE_INTERSECTION_NOTE =
+  'The intersection number is always 0, because each site has one intersection.';
 
 export const statuses: Readonly<Record<string, StatusRow>> = {
   S0001: {
@@ -147,7 +154,8 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
       'to the district, and the cycle counter is local to the intersection.',
     values: {
       signalgroupstatus: ({ groups, position }) =>
-        position && encodeByNumber(groups, (group) => encodeSignalGroupStatus(group, position), 'a'),
+        position &&
+        encodeByNumber(groups, (group) => encodeSignalGroupStatus(group, position), 'a'),
       cyclecounter: ({ ownCycleS = 0 }) => Math.floor(ownCycleS),
       basecyclecounter: ({ baseCycleS = 0 }) => Math.floor(baseCycleS),
       stage: ({ stage = 0 }) => stage,
@@ -157,7 +165,9 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     componentKind: 'controller',
     title: 'Detector logic status',
     how: 'Vehicle presence in each lane, ordered by detector number.',
-    values: { detectorlogicstatus: ({ detectors }) => encodeBinarySignals(detectors, ({ isOn }) => isOn) },
+    values: {
+      detectorlogicstatus: ({ detectors }) => encodeBinarySignals(detectors, ({ isOn }) => isOn),
+    },
   },
   S0003: {
     componentKind: 'controller',
@@ -186,7 +196,12 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
       statusByIntersection: sinceVersion('1.2', ({ position }) =>
         position === undefined
           ? undefined
-          : [{ intersection: ALL_INTERSECTIONS, startup: position === 'startup' ? 'True' : 'False' }],
+          : [
+              {
+                intersection: ALL_INTERSECTIONS,
+                startup: position === 'startup' ? 'True' : 'False',
+              },
+            ],
       ),
     },
   },
@@ -275,7 +290,9 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     how: 'The number of the active plan, or 253 for a plan that the leader has computed.',
     values: {
       status: ({ plan }) => plan,
-      source: sinceVersion('1.1', ({ isPlanForced }) => (isPlanForced ? 'forced' : 'calendar_clock')),
+      source: sinceVersion('1.1', ({ isPlanForced }) =>
+        isPlanForced ? 'forced' : 'calendar_clock',
+      ),
     },
   },
   S0015: {
@@ -597,7 +614,12 @@ export const readerOf = (
   }: { readonly kind: ComponentKind; readonly code: string; readonly name: string },
 ): StatusReader | undefined => {
   const row = Object.hasOwn(statuses, code) ? statuses[code] : undefined;
-  if (row?.componentKind !== kind || !isInVersionRange(sxlVersion, row) || !Object.hasOwn(row.values, name)) return undefined;
+  if (
+    row?.componentKind !== kind ||
+    !isInVersionRange(sxlVersion, row) ||
+    !Object.hasOwn(row.values, name)
+  )
+    return undefined;
   const found = row.values[name];
   if (typeof found === 'function') return found;
   return found && isInVersionRange(sxlVersion, found) ? found.read : undefined;

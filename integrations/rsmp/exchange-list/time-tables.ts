@@ -13,7 +13,10 @@ export const buildWeekTables = (days: readonly (readonly TimeTableEntry[])[]): W
   const distinctDays = [...new Set(texts)];
   return {
     week: texts.map((text) => distinctDays.indexOf(text) + 1),
-    tables: distinctDays.map((text, k) => ({ number: k + 1, switches: JSON.parse(text) as TimeTableEntry[] })),
+    tables: distinctDays.map((text, k) => ({
+      number: k + 1,
+      switches: JSON.parse(text) as TimeTableEntry[],
+    })),
   };
 };
 

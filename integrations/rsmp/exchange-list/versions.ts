@@ -28,7 +28,10 @@ export interface VersionRange {
   readonly until?: SxlVersion;
 }
 
-export const isInVersionRange = (sxlVersion: SxlVersion, { since = '1.0.7', until = '1.2.1' }: VersionRange): boolean => {
+export const isInVersionRange = (
+  sxlVersion: SxlVersion,
+  { since = '1.0.7', until = '1.2.1' }: VersionRange,
+): boolean => {
   const index = SXL_VERSIONS.indexOf(sxlVersion);
   return index >= SXL_VERSIONS.indexOf(since) && index <= SXL_VERSIONS.indexOf(until);
 };

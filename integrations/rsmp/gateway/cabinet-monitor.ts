@@ -6,7 +6,10 @@ import { connect, type Socket } from 'node:net';
 import { cabinetSocket, sensorSocket } from '../../../cabinet/address.ts';
 import { readSocketLines } from '../../../cabinet/lines.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { serialiseLampLine, parseLineFromDriver } from '../../../protocol/cabinet/lamp-driver-lines.ts';
+import {
+  parseLineFromDriver,
+  serialiseLampLine,
+} from '../../../protocol/cabinet/lamp-driver-lines.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -34,7 +37,9 @@ export const monitorCabinet = (
   const connectToDriver = () => {
     const driver = connect({ path: cabinetSocket(district, id) });
     socket = driver;
-    driver.on('connect', () => driver.write(serialiseLampLine({ type: 'lamps.watch', intersection: id })));
+    driver.on('connect', () =>
+      driver.write(serialiseLampLine({ type: 'lamps.watch', intersection: id })),
+    );
     readSocketLines(driver, (text) => {
       const line = parseLineFromDriver(text);
       if (line?.type === 'lamps.showing') onLamps(line.lamps);

@@ -15,7 +15,11 @@ import { parseBitBlocks } from './bit-blocks.ts';
 import type { DetectorLogic } from './detectors.ts';
 import type { Input } from './inputs.ts';
 import type { IntersectionView } from './intersection-view.ts';
-import { buildChangePlanCommand, buildReleasePlanCommand, buildActivatePlanCommand } from './plan-commands.ts';
+import {
+  buildActivatePlanCommand,
+  buildChangePlanCommand,
+  buildReleasePlanCommand,
+} from './plan-commands.ts';
 import type { PriorityRequests } from './priority-requests.ts';
 import type { SecurityCodes } from './security-codes.ts';
 import { buildTimeTablesCommand, buildWeekTableCommand } from './timetables.ts';
@@ -60,15 +64,22 @@ const setOverride = ({ commit, view }: CommandContext, order: OverrideFields) =>
   commit({ kind: 'order.give', intersection: view.intersection.id, ...order });
 
 /** Cancels an override if it is active. */
-const cancelOverride = async ({ commit, view }: CommandContext, { order, of }: Pick<OverrideFields, 'order' | 'of'>) => {
+const cancelOverride = async (
+  { commit, view }: CommandContext,
+  { order, of }: Pick<OverrideFields, 'order' | 'of'>,
+) => {
   const isMatch = (one: Order) => one.order === order && (of === undefined || one.of === of);
   if (!view.orders().some(isMatch)) return;
   const { id: intersection } = view.intersection;
   await commit({ kind: 'order.end', intersection, order, ...(of !== undefined && { of }) });
 };
 
-const force = (context: CommandContext, order: 'sensor' | 'input' | 'output', of: string, on: boolean) =>
-  setOverride(context, { order, of, on, untilMs: Date.now() + context.forcedMs });
+const force = (
+  context: CommandContext,
+  order: 'sensor' | 'input' | 'output',
+  of: string,
+  on: boolean,
+) => setOverride(context, { order, of, on, untilMs: Date.now() + context.forcedMs });
 
 const requireInput = ({ view: { inputs } }: CommandContext, number: number): Input =>
   inputs.find((one) => one.number === number) ??
@@ -77,7 +88,10 @@ const requireInput = ({ view: { inputs } }: CommandContext, number: number): Inp
 const requireDetector = ({ view: { detectors } }: CommandContext, number: number): DetectorLogic =>
   detectors.find((one) => one.number === number) ?? reject(`Unknown detector logic ${number}`);
 
-const requireGroup = ({ view: { ownNumbers: own, intersection } }: CommandContext, number: number): string =>
+const requireGroup = (
+  { view: { ownNumbers: own, intersection } }: CommandContext,
+  number: number,
+): string =>
   intersection.groups.find(({ id }) => own.groups.get(id) === number)?.id ??
   reject(`Unknown signal group ${number}`);
 
@@ -94,7 +108,8 @@ const toPlanContext = ({ district, view, state }: CommandContext) => ({
   state: state(),
 });
 
-const commitIfAny = ({ commit }: CommandContext, command: Command | undefined) => command && commit(command);
+const commitIfAny = ({ commit }: CommandContext, command: Command | undefined) =>
+  command && commit(command);
 
 const requestPriority: CommandHandler = async (context, values) => {
   const { requestId: id = '', type, eta, signalGroupId, inputId } = values;
@@ -131,7 +146,8 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
       reject(`Unknown intersection ${intersection}: this site has only one intersection`);
     }
     if (status === 'NormalControl') {
-      for (const order of ['flash', 'dark', 'stage'] as const) await cancelOverride(context, { order });
+      for (const order of ['flash', 'dark', 'stage'] as const)
+        await cancelOverride(context, { order });
       return;
     }
     const order = status === 'Dark' ? 'dark' : 'flash';
@@ -152,7 +168,8 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
   // The site closes its connection after it has sent the command response.
   M0004: async (context) => {
     const hasLampOverride = context.view.orders().some(isLampOrder);
-    if (!hasLampOverride) await setOverride(context, { order: 'flash', untilMs: Date.now() + RESTART_MS });
+    if (!hasLampOverride)
+      await setOverride(context, { order: 'flash', untilMs: Date.now() + RESTART_MS });
   },
   M0005: async (context, { status, emergencyroute }) => {
     const { view, commit } = context;
@@ -169,10 +186,14 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
   },
   M0006: (context, { status, input }) => {
     const { of } = requireInput(context, Number(input));
-    return status === 'True' ? force(context, 'input', of, true) : cancelOverride(context, { order: 'input', of });
+    return status === 'True'
+      ? force(context, 'input', of, true)
+      : cancelOverride(context, { order: 'input', of });
   },
   M0007: (context, { status }) =>
-    status === 'True' ? setOverride(context, { order: 'fixed' }) : cancelOverride(context, { order: 'fixed' }),
+    status === 'True'
+      ? setOverride(context, { order: 'fixed' })
+      : cancelOverride(context, { order: 'fixed' }),
   M0008: (context, { status, mode }, { number }) => {
     const { of } = requireDetector(context, number);
     return status === 'True'
@@ -206,12 +227,16 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
     const command = buildChangePlanCommand(Number(plan), {
       ...toPlanContext(context),
       changes: (activePlan, configuredPlan) => {
-        const activeSplits = activePlan.intersections.find(({ id }) => id === intersection)?.splits ?? [];
-        const baseSplits = configuredPlan?.intersections.find(({ id }) => id === intersection)?.splits ?? activeSplits;
+        const activeSplits =
+          activePlan.intersections.find(({ id }) => id === intersection)?.splits ?? [];
+        const baseSplits =
+          configuredPlan?.intersections.find(({ id }) => id === intersection)?.splits ??
+          activeSplits;
         const splits = bands.map(([band = 0, extensionS = Number.NaN]) => {
           const split = activeSplits[band - 1];
           if (!split || !(extensionS >= 0)) return reject(`Unknown dynamic band ${band}`);
-          const configuredS = baseSplits.find(({ stage }) => stage === split.stage)?.splitS ?? split.splitS;
+          const configuredS =
+            baseSplits.find(({ stage }) => stage === split.stage)?.splitS ?? split.splitS;
           return { intersection, stage: split.stage, splitS: configuredS + extensionS };
         });
         return { splits };
@@ -229,8 +254,10 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
     });
     return commitIfAny(context, command);
   },
-  M0016: (context, { status = '' }) => context.commit(buildWeekTableCommand(status, toPlanContext(context))),
-  M0017: (context, { status = '' }) => context.commit(buildTimeTablesCommand(status, toPlanContext(context))),
+  M0016: (context, { status = '' }) =>
+    context.commit(buildWeekTableCommand(status, toPlanContext(context))),
+  M0017: (context, { status = '' }) =>
+    context.commit(buildTimeTablesCommand(status, toPlanContext(context))),
   M0018: (context, { plan, status }) =>
     commitIfAny(
       context,

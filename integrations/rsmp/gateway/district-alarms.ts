@@ -40,8 +40,12 @@ export const toSxlAlarms = (
     if (!nodes.includes(node)) return [];
     const isAcknowledged = alarm.by !== undefined;
     if (alarm.alarm === 'sensorFailed') return [{ ...toSensorAlarm(alarm, view), isAcknowledged }];
-    const code = Object.hasOwn(CONTROLLER_ALARM_CODES, alarm.alarm) ? CONTROLLER_ALARM_CODES[alarm.alarm] : undefined;
-    return [{ component: MAIN_COMPONENT, code: code ?? OTHER_ERROR_CODE, details: {}, isAcknowledged }];
+    const code = Object.hasOwn(CONTROLLER_ALARM_CODES, alarm.alarm)
+      ? CONTROLLER_ALARM_CODES[alarm.alarm]
+      : undefined;
+    return [
+      { component: MAIN_COMPONENT, code: code ?? OTHER_ERROR_CODE, details: {}, isAcknowledged },
+    ];
   });
 };
 

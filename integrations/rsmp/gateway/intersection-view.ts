@@ -26,7 +26,7 @@ import type {
   SignalGroup,
 } from '../exchange-list/controller.ts';
 import { type DetectorLogic, deriveDetectorLogics } from './detectors.ts';
-import { type Input, deriveInputs } from './inputs.ts';
+import { deriveInputs, type Input } from './inputs.ts';
 import { PositionTracker } from './position-tracker.ts';
 import { numberOfPlan, toTimePlans } from './time-plans.ts';
 import { getCurrentTables } from './timetables.ts';
@@ -176,7 +176,13 @@ export class IntersectionView {
       if (number === undefined) return [];
       const lamp = lamps?.[id];
       const sinceS = this.#position.sinceS(id, nowMs);
-      const groupState = { number, minGreenS, sinceS, hasDemand: groupsWithDemand.has(id), ...(lamp && { lamp }) };
+      const groupState = {
+        number,
+        minGreenS,
+        sinceS,
+        hasDemand: groupsWithDemand.has(id),
+        ...(lamp && { lamp }),
+      };
       return [{ ...groupState, ...this.#forecastOf(id, amberS) }];
     });
   }

@@ -100,6 +100,9 @@ export class Link {
     // Add jitter, so that sites that lost the same supervisor do not all reconnect at once.
     const delayMs = this.#reconnectDelayMs * (0.5 + Math.random() / 2);
     this.#timer = setTimeout(() => this.open(), delayMs);
-    this.#reconnectDelayMs = Math.min(this.#options.maxReconnectDelayMs, 2 * this.#reconnectDelayMs);
+    this.#reconnectDelayMs = Math.min(
+      this.#options.maxReconnectDelayMs,
+      2 * this.#reconnectDelayMs,
+    );
   }
 }

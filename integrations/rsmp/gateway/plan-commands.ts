@@ -4,7 +4,10 @@
  * leader.
  */
 import { applyPlanChanges, type PlanChanges } from '../../../machines/coordination/plan-changes.ts';
-import { isAutomaticPlan, markPlanReleased } from '../../../machines/coordination/plan-selection.ts';
+import {
+  isAutomaticPlan,
+  markPlanReleased,
+} from '../../../machines/coordination/plan-selection.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
@@ -60,7 +63,10 @@ interface PlanChangeRequest extends PlanContext {
  * Returns the command that changes the timings of the active plan. Returns undefined for plan 0,
  * which means no plan in the SXL.
  */
-export const buildChangePlanCommand = (number: number, change: PlanChangeRequest): Command | undefined => {
+export const buildChangePlanCommand = (
+  number: number,
+  change: PlanChangeRequest,
+): Command | undefined => {
   if (number === 0) return undefined;
   const { district, numbers, state, changes } = change;
   const { plan } = state;
@@ -73,7 +79,11 @@ export const buildChangePlanCommand = (number: number, change: PlanChangeRequest
   }
   const configuredPlan = district.plans.find(({ id }) => numbers.plans.get(id) === activeNumber);
   const intersections = intersectionsOf(state);
-  const changed = applyPlanChanges(plan, { offsets: [], splits: [], ...changes(plan, configuredPlan) }, intersections);
+  const changed = applyPlanChanges(
+    plan,
+    { offsets: [], splits: [], ...changes(plan, configuredPlan) },
+    intersections,
+  );
   const [problem] = checkPlan(changed, intersections);
   if (problem) throw new OperatorError(`Invalid time plan: ${problem.message}`);
   return adopt(changed);

@@ -45,11 +45,16 @@ export class PriorityRequests {
   add(id: string, group: string, { nowMs, etaS }: { nowMs: number; etaS: number }): void {
     const arrivesMs = nowMs + etaS * 1000;
     const request = { id, group, arrivesMs, isAgreed: false, changedMs: nowMs } as const;
-    this.#requests = [...this.#requests.filter((one) => one.id !== id), { ...request, state: 'received' }];
+    this.#requests = [
+      ...this.#requests.filter((one) => one.id !== id),
+      { ...request, state: 'received' },
+    ];
   }
 
   markCommitted(id: string): void {
-    this.#requests = this.#requests.map((one) => (one.id === id ? { ...one, isAgreed: true } : one));
+    this.#requests = this.#requests.map((one) =>
+      one.id === id ? { ...one, isAgreed: true } : one,
+    );
   }
 
   end(id: string, state: 'completed' | 'rejected', nowMs: number): void {
@@ -70,10 +75,14 @@ export class PriorityRequests {
       if (nowMs >= request.arrivesMs && isGreen(request.group)) {
         return { ...request, state: 'completed', changedMs: nowMs };
       }
-      return nowMs > request.arrivesMs + STALE_AFTER_MS ? { ...request, state: 'stale', changedMs: nowMs } : request;
+      return nowMs > request.arrivesMs + STALE_AFTER_MS
+        ? { ...request, state: 'stale', changedMs: nowMs }
+        : request;
     };
     this.#requests = this.#requests
       .map(next)
-      .filter((request) => !isFinished(request) || nowMs - request.changedMs < FINISHED_RETENTION_MS);
+      .filter(
+        (request) => !isFinished(request) || nowMs - request.changedMs < FINISHED_RETENTION_MS,
+      );
   }
 }

@@ -8,7 +8,11 @@ import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
-import { type JoinOptions, type Observer, withObserver } from '../../../runtime/operator/observer.ts';
+import {
+  type JoinOptions,
+  type Observer,
+  withObserver,
+} from '../../../runtime/operator/observer.ts';
 import { SiteRunner, type SiteSettings } from './site-runner.ts';
 
 /** Interval at which sites poll for changes. */
@@ -58,7 +62,8 @@ export const runRsmpGateway = async (
   };
   const connected = withObserver(district, observerOptions, async (observer: Observer) => {
     runners = intersections.map((one) => new SiteRunner(one, observer, settings, () => alarms));
-    const renewSurvey = () => observer.node.survey(SURVEY_DURATION_MS, { alarms: true, forecasts: true });
+    const renewSurvey = () =>
+      observer.node.survey(SURVEY_DURATION_MS, { alarms: true, forecasts: true });
     renewSurvey();
     const surveyTimer = setInterval(renewSurvey, SURVEY_RENEWAL_MS);
     const pollTimer = setInterval(() => {

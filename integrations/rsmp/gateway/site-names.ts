@@ -20,7 +20,10 @@ interface PatternValues {
 }
 
 /** Substitutes the placeholders in a site id pattern. */
-const expandPattern = (pattern: string, { district, intersection, number }: PatternValues): string =>
+const expandPattern = (
+  pattern: string,
+  { district, intersection, number }: PatternValues,
+): string =>
   pattern
     .replaceAll('{district}', district)
     .replaceAll('{intersection}', intersection)

@@ -16,15 +16,15 @@ import type { Command, Equipment } from '../session/equipment.ts';
 import type { SessionTiming } from '../session/session.ts';
 import { Site } from '../session/site.ts';
 import { monitorCabinet } from './cabinet-monitor.ts';
-import { commandHandlers, type CommandContext } from './commands.ts';
+import { type CommandContext, commandHandlers } from './commands.ts';
 import { toSxlAlarms } from './district-alarms.ts';
 import { IntersectionView } from './intersection-view.ts';
 import { Link } from './link.ts';
-import { SiteStateFile } from './site-state-file.ts';
 import { buildReleasePlanCommand } from './plan-commands.ts';
 import { PriorityRequests } from './priority-requests.ts';
 import type { SecurityCodes } from './security-codes.ts';
 import { createSiteNames } from './site-names.ts';
+import { SiteStateFile } from './site-state-file.ts';
 
 /** How long a controller snapshot is cached. */
 const SNAPSHOT_TTL_MS = 50;
@@ -128,7 +128,8 @@ export class SiteRunner {
     };
     const { state } = settings;
     const reportProblem = (text: string) => this.#emit('refused', text);
-    this.#stateFile = state === undefined ? undefined : new SiteStateFile(state, names.site, reportProblem);
+    this.#stateFile =
+      state === undefined ? undefined : new SiteStateFile(state, names.site, reportProblem);
     this.#site = new Site({
       persistedState: this.#stateFile?.read(),
       names,
@@ -179,7 +180,10 @@ export class SiteRunner {
         this.#wasConnected = true;
         this.#link.resetBackoff();
         const { host, port } = this.#settings;
-        this.#emit('connected', `${this.#commandContext.names.site} is connected to ${host}:${port}`);
+        this.#emit(
+          'connected',
+          `${this.#commandContext.names.site} is connected to ${host}:${port}`,
+        );
       }
     } else this.#expireDynamicBands();
   }
@@ -199,10 +203,15 @@ export class SiteRunner {
    */
   #expireDynamicBands(): void {
     const disconnectedMs = realClock.now() - this.#lastConnectedMs;
-    if (this.#bandTimeoutMinutes === 0 || disconnectedMs < this.#bandTimeoutMinutes * MINUTE_MS) return;
+    if (this.#bandTimeoutMinutes === 0 || disconnectedMs < this.#bandTimeoutMinutes * MINUTE_MS)
+      return;
     this.#bandTimeoutMinutes = 0;
     const { district, state } = this.#commandContext;
-    const command = buildReleasePlanCommand({ district, numbers: this.view.numbers, state: state() });
+    const command = buildReleasePlanCommand({
+      district,
+      numbers: this.view.numbers,
+      state: state(),
+    });
     if (command) this.#observer.commit(command).catch(() => {});
   }
 
@@ -216,7 +225,12 @@ export class SiteRunner {
       execute: async (command) => {
         const { code, values, component } = command;
         await commandHandlers[code as SupportedCommand](this.#commandContext, values, component);
-        const { securityCode: _, oldSecurityCode: __, newSecurityCode: ___, ...loggedValues } = values;
+        const {
+          securityCode: _,
+          oldSecurityCode: __,
+          newSecurityCode: ___,
+          ...loggedValues
+        } = values;
         const text = Object.entries(loggedValues).map(([name, value]) => ` ${name} ${value}`);
         this.#emit('ordered', `${code}${text.join('')}`);
       },
@@ -236,8 +250,12 @@ export class SiteRunner {
 
   #controller(): Controller {
     const now = realClock.now();
-    if (this.#cachedSnapshot && now - this.#cachedSnapshot.atMs < SNAPSHOT_TTL_MS) return this.#cachedSnapshot.controller;
-    const siteState = { priorities: this.#priorities.all, bandTimeoutMinutes: this.#bandTimeoutMinutes };
+    if (this.#cachedSnapshot && now - this.#cachedSnapshot.atMs < SNAPSHOT_TTL_MS)
+      return this.#cachedSnapshot.controller;
+    const siteState = {
+      priorities: this.#priorities.all,
+      bandTimeoutMinutes: this.#bandTimeoutMinutes,
+    };
     const controller = this.view.controller(siteState);
     this.#cachedSnapshot = { atMs: now, controller };
     return controller;

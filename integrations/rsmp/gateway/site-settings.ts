@@ -7,7 +7,7 @@ import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { checkWritableFolder } from '../../../runtime/files/system-errors.ts';
 import { commands } from '../exchange-list/commands.ts';
-import { CORE_VERSIONS, SXL_VERSIONS, parseSxlVersion } from '../exchange-list/versions.ts';
+import { CORE_VERSIONS, parseSxlVersion, SXL_VERSIONS } from '../exchange-list/versions.ts';
 import { SecurityCodes } from './security-codes.ts';
 import { assertUniqueSiteIds } from './site-names.ts';
 import type { SiteSettings } from './site-runner.ts';
@@ -89,7 +89,12 @@ export const resolveSiteSettings = (
   };
 };
 
-const buildTlsOptions = ({ ca, cert, certKey, supervisor }: SiteOptions): ConnectionOptions | undefined => {
+const buildTlsOptions = ({
+  ca,
+  cert,
+  certKey,
+  supervisor,
+}: SiteOptions): ConnectionOptions | undefined => {
   if (ca === undefined) {
     if (cert === undefined && certKey === undefined) return undefined;
     throw new OperatorError('--cert and --cert-key require --ca, which enables TLS');

@@ -6,8 +6,8 @@ import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync
 import { join } from 'node:path';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { describeCause, formatWriteError } from '../../../runtime/files/system-errors.ts';
-import type { Site } from '../session/site.ts';
 import { type PersistedSiteState, persistedSiteStateSchema } from '../session/persisted-state.ts';
+import type { Site } from '../session/site.ts';
 
 /** Minimum interval between two writes of the state file. */
 const SAVE_INTERVAL_MS = 5_000;
@@ -44,7 +44,11 @@ export class SiteStateFile {
 
   /** Writes the site's state if it has changed. Writes are throttled unless `isFinal` is set. */
   save(site: Site, nowMs: number, isFinal = false): void {
-    if (site.changes === this.#savedChanges || (!isFinal && nowMs < this.#savedMs + SAVE_INTERVAL_MS)) return;
+    if (
+      site.changes === this.#savedChanges ||
+      (!isFinal && nowMs < this.#savedMs + SAVE_INTERVAL_MS)
+    )
+      return;
     this.#savedMs = nowMs;
     const { changes } = site;
     try {

@@ -3,11 +3,11 @@
  * intersection.
  */
 import { planNameOf } from '../../../machines/coordination/plan-selection.ts';
-import { type Days, computePrecedence, WEEKDAYS } from '../../../protocol/district/calendar.ts';
+import { computePrecedence, type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import type { TimeTableEntry, TimePlan } from '../exchange-list/controller.ts';
+import type { TimePlan, TimeTableEntry } from '../exchange-list/controller.ts';
 
 /**
  * Returns the id of the configured plan from which a plan in the log was derived. For example,
@@ -22,7 +22,11 @@ const basePlanId = (plan: Plan): string => planNameOf(plan).replace(/\+\d+$/, ''
 export const numberOfPlan = ({ plans }: DistrictNumbers, plan: Plan): number =>
   plans.get(plan.id) ?? plans.get(basePlanId(plan)) ?? PLAN_NUMBER_MAX;
 
-const timingsAt = (id: string, { cycleS, intersections }: Plan, configuredPlan: ConfiguredPlan | undefined) => {
+const timingsAt = (
+  id: string,
+  { cycleS, intersections }: Plan,
+  configuredPlan: ConfiguredPlan | undefined,
+) => {
   const planned = intersections.find((one) => one.id === id);
   const baseSplits = configuredPlan?.intersections.find((one) => one.id === id)?.splits ?? [];
   return {
@@ -45,7 +49,9 @@ export const toTimePlans = (
     const number = numbers.plans.get(configuredPlan.id);
     if (number === undefined) return [];
     const isActive = plan !== undefined && basePlanId(plan) === configuredPlan.id;
-    return [{ number, ...timingsAt(intersection, isActive ? plan : configuredPlan, configuredPlan) }];
+    return [
+      { number, ...timingsAt(intersection, isActive ? plan : configuredPlan, configuredPlan) },
+    ];
   });
 
 const MINUTES_PER_DAY = 24 * 60;
@@ -62,8 +68,13 @@ export const buildWeekSchedule = (
   numbers: DistrictNumbers,
 ): TimeTableEntry[][] => {
   const scheduledPlans = plans.flatMap(({ id, hours }) => (hours ? [{ id, hours }] : []));
-  const boundaries = scheduledPlans.flatMap(({ hours }) => [parseMinuteOfDay(hours.from), parseMinuteOfDay(hours.to)]);
-  const minutes = [...new Set([0, ...boundaries])].sort((a, b) => a - b).filter((m) => m < MINUTES_PER_DAY);
+  const boundaries = scheduledPlans.flatMap(({ hours }) => [
+    parseMinuteOfDay(hours.from),
+    parseMinuteOfDay(hours.to),
+  ]);
+  const minutes = [...new Set([0, ...boundaries])]
+    .sort((a, b) => a - b)
+    .filter((m) => m < MINUTES_PER_DAY);
   const dueAt = (minute: number, days: Days): number | undefined => {
     const due = scheduledPlans
       .map(({ id, hours }) => ({ id, rank: computePrecedence(hours, minute, days) ?? -1 }))

@@ -17,7 +17,13 @@ export const getCurrentTables = (
   { timetable }: Pick<State, 'timetable'>,
 ): WeekTables => {
   if (!timetable) return buildWeekTables(buildWeekSchedule(district, numbers));
-  const toNumberedEntry = ({ minute, plan = '' }: { minute: number; plan?: string }): TimeTableEntry => {
+  const toNumberedEntry = ({
+    minute,
+    plan = '',
+  }: {
+    minute: number;
+    plan?: string;
+  }): TimeTableEntry => {
     const number = numbers.plans.get(plan);
     return { minute, ...(number !== undefined && { plan: number }) };
   };
@@ -29,18 +35,25 @@ export const getCurrentTables = (
   };
 };
 
-const buildTimetableCommand = ({ week, tables }: WeekTables, { district, numbers }: PlanContext): Command => {
+const buildTimetableCommand = (
+  { week, tables }: WeekTables,
+  { district, numbers }: PlanContext,
+): Command => {
   const toNamedEntry = ({ minute, plan: number }: TimeTableEntry) => {
     if (number === undefined) return { minute };
     const plan = district.plans.find(({ id }) => numbers.plans.get(id) === number);
     if (!plan) throw new OperatorError(`Unknown time plan ${number}`);
     return { minute, plan: plan.id };
   };
-  const all = tables.map(({ number, switches }) => ({ number, switches: switches.map(toNamedEntry) }));
+  const all = tables.map(({ number, switches }) => ({
+    number,
+    switches: switches.map(toNamedEntry),
+  }));
   return { kind: 'timetable.set', timetable: { week: [...week], tables: all } };
 };
 
-const tablesOf = ({ district, numbers, state }: PlanContext) => getCurrentTables(district, numbers, state);
+const tablesOf = ({ district, numbers, state }: PlanContext) =>
+  getCurrentTables(district, numbers, state);
 
 /** Builds the log command that sets the week time table (M0016). */
 export const buildWeekTableCommand = (text: string, context: PlanContext): Command => {

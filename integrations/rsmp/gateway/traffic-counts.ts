@@ -122,7 +122,13 @@ const add = (total: Sums, bucket: Sums): void => {
   for (const key of Object.keys(total) as (keyof Sums)[]) total[key] += bucket[key];
 };
 
-const toTrafficData = ({ vehicles, occupiedS, measuredS, speedMps, speeds }: Sums): TrafficData => ({
+const toTrafficData = ({
+  vehicles,
+  occupiedS,
+  measuredS,
+  speedMps,
+  speeds,
+}: Sums): TrafficData => ({
   vehicles,
   ...(speeds > 0 && { speedKmh: (speedMps / speeds) * KMH_PER_MPS }),
   ...(measuredS > 0 && { occupancy: Math.min(100, (100 * occupiedS) / measuredS) }),

@@ -63,8 +63,12 @@ export class CommandProcessor {
       const values: Arguments = Object.fromEntries(commandItems.map(({ n, v }) => [n, v]));
       const command = { component, code, values };
       const problem =
-        validateCommand(sxlVersion, { kind: component.kind, code, operation: commandItems[0]?.cO ?? '', values }) ??
-        equipment.authorise(command);
+        validateCommand(sxlVersion, {
+          kind: component.kind,
+          code,
+          operation: commandItems[0]?.cO ?? '',
+          values,
+        }) ?? equipment.authorise(command);
       if (problem !== undefined) return { problem };
       commands.push(command);
     }

@@ -26,7 +26,8 @@ export class Outbox {
     this.changes += 1;
     this.#messages.push(message);
     // Trim in batches, because each trim copies the whole array.
-    if (this.#messages.length > BUFFER_CAPACITY * 1.1) this.#messages = this.#messages.slice(-BUFFER_CAPACITY);
+    if (this.#messages.length > BUFFER_CAPACITY * 1.1)
+      this.#messages = this.#messages.slice(-BUFFER_CAPACITY);
   }
 
   /** The buffered messages, oldest first. */
@@ -38,7 +39,9 @@ export class Outbox {
   removeDuplicates(reports: readonly Readonly<Record<string, unknown>>[]): void {
     const sent = new Set(reports.map(alarmEventKey));
     this.changes += 1;
-    this.#messages = this.#messages.filter((one) => one.type !== 'Alarm' || !sent.has(alarmEventKey(one)));
+    this.#messages = this.#messages.filter(
+      (one) => one.type !== 'Alarm' || !sent.has(alarmEventKey(one)),
+    );
   }
 
   /**

@@ -12,18 +12,22 @@ import { formatTimestamp } from '../exchange-list/values.ts';
 import {
   CORE_VERSIONS,
   type CoreVersion,
-  supportsNullValues,
   isSameVersion,
-  type SxlVersion,
   negotiateCoreVersion,
+  type SxlVersion,
+  supportsNullValues,
 } from '../exchange-list/versions.ts';
-import { type MessageOf, parseSupervisorMessage, type SupervisorMessage } from '../messages/messages.ts';
+import {
+  type MessageOf,
+  parseSupervisorMessage,
+  type SupervisorMessage,
+} from '../messages/messages.ts';
 import { CommandProcessor } from './command-processor.ts';
 import type { Equipment, SiteNames } from './equipment.ts';
 import { Outbox } from './outbox.ts';
+import type { PersistedSiteState } from './persisted-state.ts';
 import { type SessionTiming, sessionMachine } from './session.ts';
 import { type AlarmReport, SiteAlarms } from './site-alarms.ts';
-import type { PersistedSiteState } from './persisted-state.ts';
 import { StatusProcessor } from './status-processor.ts';
 import type { Update } from './subscriptions.ts';
 
@@ -69,7 +73,8 @@ export class Site {
 
   constructor(options: SiteOptions) {
     this.#options = options;
-    const { timing, clock, equipment, names, sxlVersion, bufferedStatuses, persistedState } = options;
+    const { timing, clock, equipment, names, sxlVersion, bufferedStatuses, persistedState } =
+      options;
     // The cast is needed because XState's clock type uses its own timer handle type.
     this.#session = createActor(sessionMachine, { input: timing, clock: clock as never });
     this.#session.on('send.version', () => this.#sendVersion());
@@ -83,7 +88,12 @@ export class Site {
       () => this.#nowMs(),
       (report) => this.#sendOrBuffer({ type: 'Alarm', ...this.#alarmFields(report) }),
     );
-    this.#statuses = new StatusProcessor({ equipment, names, sxlVersion, bufferedStatuses: bufferedStatuses ?? new Set() });
+    this.#statuses = new StatusProcessor({
+      equipment,
+      names,
+      sxlVersion,
+      bufferedStatuses: bufferedStatuses ?? new Set(),
+    });
     this.#commands = new CommandProcessor({ equipment, names, sxlVersion, ...clock });
     this.#hasExchanged = persistedState !== undefined;
     this.#alarms.restore(persistedState?.alarms ?? []);
@@ -259,7 +269,12 @@ export class Site {
       return;
     }
     const cTS = formatTimestamp(this.#nowMs());
-    this.#send({ type: 'CommandResponse', ...this.#componentFields(cId), cTS, rvs: result.results });
+    this.#send({
+      type: 'CommandResponse',
+      ...this.#componentFields(cId),
+      cTS,
+      rvs: result.results,
+    });
     if (!result.isRestart) return;
     this.#statuses.handleRestart();
     this.#options.close('the supervisor requested a restart');
@@ -277,7 +292,8 @@ export class Site {
     const alarm = { component, code: aCId };
     if (action === 'acknowledge') equipment.acknowledge(alarm);
     const isAnswered =
-      action !== 'request' && this.#alarms.applyRequest(alarm, action as 'acknowledge' | 'suspend' | 'resume');
+      action !== 'request' &&
+      this.#alarms.applyRequest(alarm, action as 'acknowledge' | 'suspend' | 'resume');
     if (isAnswered) return;
     this.#send({ type: 'Alarm', ...this.#alarmFields(this.#alarms.report(alarm)) });
   }

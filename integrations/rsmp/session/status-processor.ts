@@ -1,5 +1,5 @@
 /** Handles a supervisor's status requests and status subscriptions. */
-import { type StatusQuery, readerOf, statuses } from '../exchange-list/statuses.ts';
+import { readerOf, type StatusQuery, statuses } from '../exchange-list/statuses.ts';
 import { encodeValue, type Value } from '../exchange-list/values.ts';
 import type { SxlVersion } from '../exchange-list/versions.ts';
 import type { Equipment, SiteNames } from './equipment.ts';
@@ -75,7 +75,9 @@ export class StatusProcessor {
   updates(): { readonly component: string; readonly updates: Update[] }[] {
     if (this.#subscriptions.size === 0) return [];
     const nowMs = this.#options.equipment.nowMs();
-    const due = this.#subscriptions.collectDue(nowMs, (request) => this.#value(request, request.intervalMs));
+    const due = this.#subscriptions.collectDue(nowMs, (request) =>
+      this.#value(request, request.intervalMs),
+    );
     const byComponent = new Map<string, Update[]>();
     for (const update of due) {
       const { component } = update;

@@ -52,8 +52,14 @@ export class Subscriptions {
   add(requested: SubscriptionRequest, nowMs: number): boolean {
     const existing = this.#subscriptions.get(keyOf(requested));
     const request =
-      requested.isCounted && requested.intervalMs === 0 ? { ...requested, intervalMs: DEFAULT_COUNT_INTERVAL_MS } : requested;
-    this.#subscriptions.set(keyOf(request), { ...request, dueMs: nextDue(request, nowMs), lastSent: existing?.lastSent });
+      requested.isCounted && requested.intervalMs === 0
+        ? { ...requested, intervalMs: DEFAULT_COUNT_INTERVAL_MS }
+        : requested;
+    this.#subscriptions.set(keyOf(request), {
+      ...request,
+      dueMs: nextDue(request, nowMs),
+      lastSent: existing?.lastSent,
+    });
     return existing === undefined && !request.isCounted;
   }
 
@@ -62,7 +68,8 @@ export class Subscriptions {
   }
 
   retain(predicate: (name: StatusName) => boolean): void {
-    for (const [key, subscription] of this.#subscriptions) if (!predicate(subscription)) this.#subscriptions.delete(key);
+    for (const [key, subscription] of this.#subscriptions)
+      if (!predicate(subscription)) this.#subscriptions.delete(key);
   }
 
   get size(): number {
@@ -80,9 +87,11 @@ export class Subscriptions {
     const updates: Update[] = [];
     for (const subscription of this.#subscriptions.values()) {
       const isDue = nowMs >= subscription.dueMs;
-      const sendsOnChange = !subscription.isCounted && (subscription.isOnChange || subscription.intervalMs === 0);
+      const sendsOnChange =
+        !subscription.isCounted && (subscription.isOnChange || subscription.intervalMs === 0);
       // The site's clock may have been set back.
-      const isClockSetBack = subscription.dueMs - nowMs > subscription.intervalMs && subscription.intervalMs > 0;
+      const isClockSetBack =
+        subscription.dueMs - nowMs > subscription.intervalMs && subscription.intervalMs > 0;
       if (isClockSetBack) subscription.dueMs = nextDue(subscription, nowMs);
       if (!isDue && !sendsOnChange) continue;
       const value = read(subscription);

@@ -8,9 +8,9 @@ import { statuses } from '../exchange-list/statuses.ts';
 import {
   CORE_VERSIONS,
   isInVersionRange,
-  type SxlVersion,
   negotiateCoreVersion,
   parseSxlVersion,
+  type SxlVersion,
 } from '../exchange-list/versions.ts';
 import { parseSiteMessage, type SiteMessage } from '../messages/site-messages.ts';
 
@@ -109,7 +109,8 @@ export class SupervisorSession {
 
   sendCommand(code: string, values: Fields, component = this.#site): string | undefined {
     const row = Object.hasOwn(commands, code) ? commands[code] : undefined;
-    if (!row || !isInVersionRange(this.#sxlVersion, row)) return `SXL ${this.#sxlVersion} has no command ${code}`;
+    if (!row || !isInVersionRange(this.#sxlVersion, row))
+      return `SXL ${this.#sxlVersion} has no command ${code}`;
     const arg = Object.entries(values).map(([n, v]) => ({ cCI: code, n, cO: row.operation, v }));
     if (arg.length === 0)
       return `${code} requires the arguments ${Object.keys(row.arguments).join(', ')}`;
@@ -121,7 +122,9 @@ export class SupervisorSession {
     const row = Object.hasOwn(statuses, code) ? statuses[code] : undefined;
     if (!row || !isInVersionRange(this.#sxlVersion, row)) return undefined;
     return Object.entries(row.values)
-      .filter(([, value]) => typeof value === 'function' || isInVersionRange(this.#sxlVersion, value))
+      .filter(
+        ([, value]) => typeof value === 'function' || isInVersionRange(this.#sxlVersion, value),
+      )
       .map(([n]) => ({ sCI: code, n }));
   }
 

@@ -3,12 +3,12 @@
  */
 import { basename } from 'node:path';
 import type { Control } from '../../../protocol/district/district.ts';
+import type { BaselineControl } from '../baseline-programs.ts';
 import { toSumoTeleportS } from '../drive/drive-options.ts';
 import { asOperatorError } from '../operator-errors.ts';
-import type { BaselineControl } from '../baseline-programs.ts';
 import { readScenario } from '../scenario.ts';
-import type { AnyControl, BenchmarkRow } from './means.ts';
 import { runBaselinePrograms } from './baseline-run.ts';
+import type { AnyControl, BenchmarkRow } from './means.ts';
 
 /** The parameters that differ between the runs of a benchmark. */
 export interface BenchmarkRun<C extends AnyControl = Control> {

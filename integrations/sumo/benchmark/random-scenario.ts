@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type Random, createRandom } from '../../../simulation/district/random.ts';
+import { createRandom, type Random } from '../../../simulation/district/random.ts';
 import { SumoError } from '../error.ts';
 import { findSumo } from '../executables.ts';
 import { readScenario, type SumoScenario } from '../scenario.ts';
@@ -33,7 +33,11 @@ const OD_PAIR_COUNT = 40;
 const ATTEMPTS_MAX = 100;
 
 /** Generates the scenario `name` in a directory and returns its path. Rejects with `SumoError`. */
-export const generateScenario = async (folder: string, seed: string, name: string): Promise<string> => {
+export const generateScenario = async (
+  folder: string,
+  seed: string,
+  name: string,
+): Promise<string> => {
   const rng = createRandom(0, `${seed} ${name}`);
   const path = (extension: string) => join(folder, `${name}.${extension}`);
   await mkdir(folder, { recursive: true });
@@ -49,7 +53,8 @@ export const generateScenario = async (folder: string, seed: string, name: strin
     await writeFile(path('rou.xml'), traffic);
     const baseline = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
     const { meanDelayS, teleports } = await runBaselinePrograms(scenario, baseline);
-    if (teleports > TELEPORTS_MAX && previousTraffic !== '') await writeFile(path('rou.xml'), previousTraffic);
+    if (teleports > TELEPORTS_MAX && previousTraffic !== '')
+      await writeFile(path('rou.xml'), previousTraffic);
     if (teleports > TELEPORTS_MAX || meanDelayS >= targetDelayS) break;
     previousTraffic = traffic;
     vehicles = Math.round(vehicles * GROWTH_FACTOR);
@@ -168,7 +173,10 @@ const sampleOdPairs = ({ roads }: SumoScenario, rng: Random): readonly OdPair[] 
 /**
  * True if the destination edge is reachable from the origin edge but is not its direct successor.
  */
-const isRoutable = (next: ReadonlyMap<string, ReadonlySet<string>>, { from, to }: OdPair): boolean => {
+const isRoutable = (
+  next: ReadonlyMap<string, ReadonlySet<string>>,
+  { from, to }: OdPair,
+): boolean => {
   const seen = new Set([from]);
   for (const street of seen) for (const one of next.get(street) ?? []) seen.add(one);
   return seen.has(to) && !next.get(from)?.has(to);
@@ -179,7 +187,10 @@ const isRoutable = (next: ReadonlyMap<string, ReadonlySet<string>>, { from, to }
  * period.
  */
 const formatTrips = (pairs: readonly OdPair[], departureFractions: readonly number[]): string => {
-  const starts = departureFractions.map((fraction, k) => ({ atS: fraction * DEPARTURE_PERIOD_S, way: pairs[k % pairs.length] }));
+  const starts = departureFractions.map((fraction, k) => ({
+    atS: fraction * DEPARTURE_PERIOD_S,
+    way: pairs[k % pairs.length],
+  }));
   const lines = starts
     .sort((a, b) => a.atS - b.atS)
     .map(({ atS, way: pair }, k) => {

@@ -8,7 +8,9 @@ export class Districts {
 
   constructor(districts: readonly District[], options: Omit<SimulationOptions, 'district'>) {
     const { seed } = options;
-    this.all = districts.map((district, k) => new Simulation({ ...options, district, seed: seed + k }));
+    this.all = districts.map(
+      (district, k) => new Simulation({ ...options, district, seed: seed + k }),
+    );
   }
 
   now = (): number => this.all[0]?.now() ?? 0;

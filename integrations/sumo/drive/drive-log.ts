@@ -11,7 +11,10 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
 import { compareEvents, type LogEvent } from '../../event-log/log-event.ts';
-import { type JournalEvents, createJournalEvents } from '../../event-log/recording/journal-events.ts';
+import {
+  createJournalEvents,
+  type JournalEvents,
+} from '../../event-log/recording/journal-events.ts';
 import { LATE_MS_MAX } from '../../event-log/recording/merge-records.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../event-log/writing/csv-text.ts';
 import { formatDetectorsCsv } from '../../event-log/writing/detectors-text.ts';
@@ -55,7 +58,9 @@ export class DriveLog {
 
   sense(intersection: string, frame: SensorFrame, virtualMs: number): void {
     for (const node of this.#nodes.get(intersection) ?? []) {
-      this.#buffer.push(...this.#events.handle(node, { type: 'sensors.read', ...frame }, virtualMs));
+      this.#buffer.push(
+        ...this.#events.handle(node, { type: 'sensors.read', ...frame }, virtualMs),
+      );
     }
   }
 

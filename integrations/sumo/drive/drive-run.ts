@@ -14,7 +14,7 @@ import { SENSOR_RANGE_M, type Sensing } from '../../../protocol/cabinet/sensor-r
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import { type RoadUser, RedWaitTracker } from '../../../simulation/traffic/longest-red.ts';
+import { RedWaitTracker, type RoadUser } from '../../../simulation/traffic/longest-red.ts';
 import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts';
 import { findSumo } from '../executables.ts';
 import { Results } from '../results.ts';
@@ -24,7 +24,7 @@ import type { SumoWarning } from '../warnings.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
-import { type FaultOutcome, FaultEffects } from './fault-effects.ts';
+import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
@@ -163,7 +163,16 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
   const recording = new Recording(district, scenario.roads, trajectorySpan);
   const pedestrianWaits = new PedestrianWaits();
   log?.begin(districts.now(), scenario.beginS);
-  const components: RunComponents = { districts, traffic, lamps, redWaits, pedestrianWaits, faultEffects, recording, log };
+  const components: RunComponents = {
+    districts,
+    traffic,
+    lamps,
+    redWaits,
+    pedestrianWaits,
+    faultEffects,
+    recording,
+    log,
+  };
   const timing = await runSteps(options, components).catch(async (error) => {
     await traffic.close();
     throw error;
@@ -227,13 +236,23 @@ interface RunComponents {
 
 const runSteps = async (
   { scenario: { beginS }, endS, faults = [], onProgress }: DriveSetup,
-  { districts, traffic, lamps, redWaits, pedestrianWaits, faultEffects, recording, log }: RunComponents,
+  {
+    districts,
+    traffic,
+    lamps,
+    redWaits,
+    pedestrianWaits,
+    faultEffects,
+    recording,
+    log,
+  }: RunComponents,
 ): Promise<{ sumoMs: number }> => {
   const { stepS } = traffic;
   const originMs = districts.now();
   for (const { atS, act } of faults) {
     const [simulation] = districts.all;
-    if (simulation) simulation.at(originMs + atS * 1000, () => act(simulation, faultEffects.recordFault));
+    if (simulation)
+      simulation.at(originMs + atS * 1000, () => act(simulation, faultEffects.recordFault));
   }
   faultEffects.begin(districts.all, lamps);
   let sumoMs = 0;
@@ -289,5 +308,9 @@ const findApproaching = ({ sightings, people }: ScenarioStep): RoadUser[] => [
       return { id: vehicle, intersection, group, isStopped: speedMps < STOPPED_MPS };
     }),
   // The suffix is needed because a vehicle and a person may have the same id in SUMO.
-  ...people.map(({ person, ...signal }) => ({ id: `${person} on foot`, ...signal, isStopped: true })),
+  ...people.map(({ person, ...signal }) => ({
+    id: `${person} on foot`,
+    ...signal,
+    isStopped: true,
+  })),
 ];

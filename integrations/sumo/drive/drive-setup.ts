@@ -13,8 +13,8 @@ import {
   validateDriveOptions,
 } from './drive-options.ts';
 import type { DriveSetup } from './drive-run.ts';
-import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
 import { parseFaults } from './fault-script.ts';
+import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
 
 /**
  * Reads the scenario, imports its network and parses the faults. `onImport` receives the import
@@ -51,7 +51,9 @@ export const prepareDrive = async (
   const parts =
     maxDistrictSize === undefined
       ? [district]
-      : splitCity(imported, maxDistrictSize).districts.map((part) => validateScenarioDistrict(part, scenario));
+      : splitCity(imported, maxDistrictSize).districts.map((part) =>
+          validateScenarioDistrict(part, scenario),
+        );
   return {
     scenario,
     district,

@@ -90,7 +90,11 @@ export class FaultEffects {
       const last = this.#leaders.findLast((one) => isSingleDistrict || one.district === district);
       if (!current) this.#leaderlessS += stepS;
       else if (current.leader !== last?.leader || current.term !== last.term) {
-        this.#leaders.push({ atS: this.#nowS(), ...current, ...(!isSingleDistrict && { district }) });
+        this.#leaders.push({
+          atS: this.#nowS(),
+          ...current,
+          ...(!isSingleDistrict && { district }),
+        });
       }
     }
   }

@@ -74,7 +74,11 @@ const parseTarget = (text: string, reportProblem: ProblemReporter): TimedTarget 
 };
 
 /** Parses a `--kill` argument. `leader` and `majority` are resolved to nodes at injection time. */
-const parseKill: FaultParser = ({ what, atS, untilS = atS + RESTART_DELAY_S }, nodes, reportProblem) => {
+const parseKill: FaultParser = (
+  { what, atS, untilS = atS + RESTART_DELAY_S },
+  nodes,
+  reportProblem,
+) => {
   if (![...nodes, 'leader', 'majority'].includes(what)) {
     reportProblem(
       `unknown node ${what}; use a node id, leader (the current leader) ` +

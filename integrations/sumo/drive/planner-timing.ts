@@ -4,7 +4,7 @@
  * a traffic estimate: deciding whether to extend the green, choosing the next stage, and sending
  * lamp commands.
  */
-import type { TimestampedEvent, Stopwatch } from '../../../actors/bus/bus.ts';
+import type { Stopwatch, TimestampedEvent } from '../../../actors/bus/bus.ts';
 import { quantile } from '../../../runtime/durations.ts';
 
 /** Timing statistics of the planning steps. */
@@ -51,7 +51,8 @@ export class PlannerTimer implements Stopwatch {
   outcome(wallMs: number): PlanningStatistics {
     const durationsMs = this.#durationsMs;
     const totalMs = durationsMs.reduce((sum, one) => sum + one, 0);
-    const quantileMs = (share: number) => (durationsMs.length > 0 ? roundToThousandths(quantile(durationsMs, share)) : 0);
+    const quantileMs = (share: number) =>
+      durationsMs.length > 0 ? roundToThousandths(quantile(durationsMs, share)) : 0;
     return {
       steps: durationsMs.length,
       wallPercent: wallMs > 0 ? roundToThousandths((100 * totalMs) / wallMs) : 0,

@@ -7,10 +7,10 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ArrivalRecorder } from '../../../simulation/traffic/arrivals-on-green.ts';
 import {
-  type LampChange,
-  findGreenPeriods,
-  type TimeRange,
   buildShownStrip,
+  findGreenPeriods,
+  type LampChange,
+  type TimeRange,
 } from '../../../simulation/traffic/lamp-strip.ts';
 import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
@@ -76,7 +76,9 @@ export class Recording {
   }
 
   onGreen(intersection: string, groups: readonly string[]): ArrivalCounts {
-    const greens = findGreenPeriods(buildShownStrip(this.changesOf(intersection), groups, this.whole));
+    const greens = findGreenPeriods(
+      buildShownStrip(this.changesOf(intersection), groups, this.whole),
+    );
     const arrivals = this.arrivalsAt(intersection, groups);
     let index = 0;
     const onGreen = arrivals.filter((ms) => {
@@ -114,7 +116,10 @@ const createSpeedLookup = ({ intersections }: District, { edges }: Pick<SumoNetw
     intersections.flatMap(({ id, groups }) =>
       groups.map(({ id: group, movements = [] }) => {
         const limits = movements.flatMap(({ from }) => lanes.get(from) ?? []);
-        return [`${id} ${group}`, limits.length > 0 ? Math.max(...limits) : DEFAULT_SPEED_MPS] as const;
+        return [
+          `${id} ${group}`,
+          limits.length > 0 ? Math.max(...limits) : DEFAULT_SPEED_MPS,
+        ] as const;
       }),
     ),
   );

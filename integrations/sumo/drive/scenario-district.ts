@@ -28,7 +28,8 @@ export const buildScenarioDistrict = (
   scenario: SumoScenario,
   settings: SignalSettings,
   onWarnings?: Parameters<typeof importScenarioDistrict>[2],
-): District => validateScenarioDistrict(importScenarioDistrict(scenario, settings, onWarnings), scenario);
+): District =>
+  validateScenarioDistrict(importScenarioDistrict(scenario, settings, onWarnings), scenario);
 
 export const importScenarioDistrict = (
   { roads, network, beginS }: SumoScenario,
@@ -57,7 +58,10 @@ export const importScenarioDistrict = (
   return { ...imported, intersections };
 };
 
-export const validateScenarioDistrict = (districtFile: DistrictFile, { file }: SumoScenario): District => {
+export const validateScenarioDistrict = (
+  districtFile: DistrictFile,
+  { file }: SumoScenario,
+): District => {
   const result = checkDistrict(districtFile);
   if ('district' in result) return result.district;
   const problems = result.problems.map(({ path, message }) => `  ${path.join('.')}: ${message}`);

@@ -61,6 +61,8 @@ const withReadErrors = async <T>(file: string, read: () => Promise<T>): Promise<
     ) {
       throw new OperatorError(`${file}: ${(error as Error).message}; nothing was exported`);
     }
-    throw (error as NodeJS.ErrnoException).code === undefined ? error : unreadableFileError(file, error);
+    throw (error as NodeJS.ErrnoException).code === undefined
+      ? error
+      : unreadableFileError(file, error);
   }
 };

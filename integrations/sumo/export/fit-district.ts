@@ -5,7 +5,7 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { type Light, extractLights, type Signal } from '../import/lights.ts';
+import { extractLights, type Light, type Signal } from '../import/lights.ts';
 import type { SignalHead } from '../signal-heads.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import { createSignalFinder } from './signal-links.ts';
@@ -27,7 +27,10 @@ export interface DistrictMatch {
   readonly warnings: readonly Warning[];
 }
 
-export const fitDistrict = (intersections: readonly Intersection[], network: SumoNetwork): DistrictMatch => {
+export const fitDistrict = (
+  intersections: readonly Intersection[],
+  network: SumoNetwork,
+): DistrictMatch => {
   const lightsById = new Map(extractLights(network).lights.map((light) => [light.id, light]));
   const findSignals = createSignalFinder(network);
   const fitted = new Map<string, FittedLight>();
@@ -49,9 +52,13 @@ export const fitDistrict = (intersections: readonly Intersection[], network: Sum
         }
       }
     }
-    if (headsByLight.size === 0) warnings.push({ place: location, message: 'has no traffic light in the network' });
+    if (headsByLight.size === 0)
+      warnings.push({ place: location, message: 'has no traffic light in the network' });
     else if (missing.length > 0) {
-      warnings.push({ place: location, message: `the network has no connection for ${missing.join(', ')}` });
+      warnings.push({
+        place: location,
+        message: `the network has no connection for ${missing.join(', ')}`,
+      });
     }
     for (const [light, heads] of headsByLight) {
       const other = fitted.get(light.id)?.intersection.id;
@@ -82,7 +89,9 @@ const assignUncontrolledLinks = (light: Light, heads: ReadonlyMap<number, Signal
   const rest = new Map<number, SignalHead | undefined>();
   const warnings: Warning[] = [];
   for (const signal of light.signals.filter(({ link }) => !heads.has(link))) {
-    const adjacent = yieldsToAll(light, signal) ? undefined : findAdjacentHead(light, signal, heads);
+    const adjacent = yieldsToAll(light, signal)
+      ? undefined
+      : findAdjacentHead(light, signal, heads);
     rest.set(signal.link, adjacent);
     const [{ from = '?', to = '?' } = {}] = signal.movements;
     const behaviour = adjacent ? `follows the signal of ${adjacent.group}` : 'always yields';

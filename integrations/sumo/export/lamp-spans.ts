@@ -41,21 +41,23 @@ export const computeLampSpans = (groups: readonly Group[], timetable: Timetable)
 };
 
 const listLampIntervals = (group: Group, timetable: Timetable): LampInterval[] =>
-  computeGreenRuns(timetable, group).flatMap(({ parts, fromS, untilS, amberS, redAmberS, isEndless }) => {
-    const createInterval = (lamp: Lamp, from: number, until: number): LampInterval => ({
-      group: group.id,
-      lamp,
-      fromMs: toMs(from),
-      untilMs: toMs(until),
-    });
-    return [
-      ...(redAmberS > 0 ? [createInterval('redAmber', fromS - redAmberS, fromS)] : []),
-      ...parts.map((part) =>
-        createInterval(part.permissive ? 'greenPermissive' : 'green', part.fromS, part.untilS),
-      ),
-      ...(isEndless ? [] : [createInterval('amber', untilS, untilS + amberS)]),
-    ];
-  });
+  computeGreenRuns(timetable, group).flatMap(
+    ({ parts, fromS, untilS, amberS, redAmberS, isEndless }) => {
+      const createInterval = (lamp: Lamp, from: number, until: number): LampInterval => ({
+        group: group.id,
+        lamp,
+        fromMs: toMs(from),
+        untilMs: toMs(until),
+      });
+      return [
+        ...(redAmberS > 0 ? [createInterval('redAmber', fromS - redAmberS, fromS)] : []),
+        ...parts.map((part) =>
+          createInterval(part.permissive ? 'greenPermissive' : 'green', part.fromS, part.untilS),
+        ),
+        ...(isEndless ? [] : [createInterval('amber', untilS, untilS + amberS)]),
+      ];
+    },
+  );
 
 const toMs = (seconds: number): number => Math.round(seconds * 1000);
 

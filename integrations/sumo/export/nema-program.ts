@@ -7,7 +7,12 @@ import { buildSignalGroups } from '../../synchro/signal-groups.ts';
 import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import type { FittedLight } from './fit-district.ts';
-import { RING_PHASES_MAX, type UnsupportedController, type BarrierGroup, buildBarrierGroups } from './nema-rings.ts';
+import {
+  type BarrierGroup,
+  buildBarrierGroups,
+  RING_PHASES_MAX,
+  type UnsupportedController,
+} from './nema-rings.ts';
 import { computePhaseStates } from './phase-states.ts';
 
 /** Values of the UTDF `Recall` field; 0 means no recall. */
@@ -40,9 +45,11 @@ export const buildNemaProgram = (
   const greenS = (phase: ActuatedPhase) =>
     roundToMs(phase.splitS - phase.amberS - (redS.get(phase.number) ?? 0));
   const phaseWithoutGap = phases.find(({ gapS }) => gapS === undefined);
-  if (phaseWithoutGap) return { reason: `phase ${phaseWithoutGap.number} has no VehExt in the UTDF file` };
+  if (phaseWithoutGap)
+    return { reason: `phase ${phaseWithoutGap.number} has no VehExt in the UTDF file` };
   const shortPhase = phases.find((phase) => greenS(phase) < phase.minGreenS);
-  if (shortPhase) return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
+  if (shortPhase)
+    return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
   const { states, unseen } = computePhaseStates(fitted, phases, lamps);
   const program = {
     light: fitted.light.id,
@@ -106,8 +113,10 @@ const buildRingParams = (
   [first, second]: readonly [BarrierGroup, BarrierGroup],
   { isCoordinated, cycleS }: ActuatedController,
 ): Params => {
-  const ring = (ringIndex: 0 | 1) => formatList([...padRing(first[ringIndex]), ...padRing(second[ringIndex])]);
-  const ending = (side: BarrierGroup) => formatList(side.flatMap((phases) => phases.at(-1)?.number ?? []));
+  const ring = (ringIndex: 0 | 1) =>
+    formatList([...padRing(first[ringIndex]), ...padRing(second[ringIndex])]);
+  const ending = (side: BarrierGroup) =>
+    formatList(side.flatMap((phases) => phases.at(-1)?.number ?? []));
   return [
     ['ring1', ring(0)],
     ['ring2', ring(1)],
@@ -157,7 +166,8 @@ const buildDetectorParams = (
   const lengthsM = light.signals.flatMap(({ movements }) =>
     movements.flatMap(({ from, fromLane }) => edges.get(from)?.lanes[fromLane]?.lengthM ?? []),
   );
-  const formatLength = (requestedM: number) => `${Math.min(requestedM, Math.floor(Math.min(...lengthsM)))}`;
+  const formatLength = (requestedM: number) =>
+    `${Math.min(requestedM, Math.floor(Math.min(...lengthsM)))}`;
   return [
     ['detector-length', formatLength(sensorsM.other)],
     ['detector-length-leftTurnLane', formatLength(sensorsM.left)],

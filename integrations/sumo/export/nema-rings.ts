@@ -18,7 +18,9 @@ const PHASE_NUMBER_MAX = 9;
 export const RING_PHASES_MAX = 2;
 
 /** Returns the two barrier groups, starting with the one that contains the coordinated phases. */
-export const buildBarrierGroups = (controller: ActuatedController): readonly [BarrierGroup, BarrierGroup] | UnsupportedController => {
+export const buildBarrierGroups = (
+  controller: ActuatedController,
+): readonly [BarrierGroup, BarrierGroup] | UnsupportedController => {
   const { phases, isCoordinated, referencePhases } = controller;
   const isReference = ({ number }: ActuatedPhase) => referencePhases.includes(number);
   const rings = distinct(phases.map(({ ring }) => ring));
@@ -29,7 +31,10 @@ export const buildBarrierGroups = (controller: ActuatedController): readonly [Ba
         .sort((a, b) => a.position - b.position),
     ),
   );
-  const barrierGroups = rings.length === 1 ? splitSingleRing(phasesByBarrier.flat(2), isReference) : phasesByBarrier.map(fillEmptyRing);
+  const barrierGroups =
+    rings.length === 1
+      ? splitSingleRing(phasesByBarrier.flat(2), isReference)
+      : phasesByBarrier.map(fillEmptyRing);
   const [one, other] = barrierGroups;
   const highPhase = phases.find(({ number }) => number > PHASE_NUMBER_MAX);
   if (highPhase)
@@ -65,7 +70,10 @@ export const buildBarrierGroups = (controller: ActuatedController): readonly [Ba
 /**
  * Splits a single ring into two barrier groups. It has no concurrent phases, so any split is valid.
  */
-const splitSingleRing = (ring: Ring, isReference: (phase: ActuatedPhase) => boolean): BarrierGroup[] => {
+const splitSingleRing = (
+  ring: Ring,
+  isReference: (phase: ActuatedPhase) => boolean,
+): BarrierGroup[] => {
   const from = Math.max(0, ring.findIndex(isReference));
   const [first, ...others] = [...ring.slice(from), ...ring.slice(0, from)];
   if (!first || others.length === 0) return [];

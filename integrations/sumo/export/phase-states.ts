@@ -3,7 +3,7 @@
  * so a link that must yield in any pair of concurrent phases is permissive in both.
  */
 import type { ActuatedPhase } from '../../synchro/actuation.ts';
-import { type PhasedGroup, areConcurrent } from '../../synchro/signal-groups.ts';
+import { areConcurrent, type PhasedGroup } from '../../synchro/signal-groups.ts';
 import type { FittedLight } from './fit-district.ts';
 import { resolveRightOfWay } from './right-of-way.ts';
 
@@ -65,7 +65,10 @@ export const computePhaseStates = (
     .filter((number) =>
       initialStates
         .get(number)
-        ?.some((linkState, link) => linkState === 'G' && lanesOf(link).some((lane) => !detectedLanes.has(lane))),
+        ?.some(
+          (linkState, link) =>
+            linkState === 'G' && lanesOf(link).some((lane) => !detectedLanes.has(lane)),
+        ),
     );
   return { states: new Map([...states].map(([n, state]) => [n, state.join('')])), unseen };
 };
@@ -74,7 +77,10 @@ export const computePhaseStates = (
  * Resolves the right of way between two concurrent phases, in place. Returns true if a state
  * changed.
  */
-const resolveConcurrentPhases = (light: FittedLight['light'], pair: readonly string[][]): boolean => {
+const resolveConcurrentPhases = (
+  light: FittedLight['light'],
+  pair: readonly string[][],
+): boolean => {
   const combined = (pair[0] ?? []).map((linkState, link) => {
     const shown = [linkState, pair[1]?.[link] ?? 'r'];
     return shown.find((one) => one === 'G') ?? shown.find((one) => one === 'g') ?? 'r';

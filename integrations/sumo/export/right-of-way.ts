@@ -35,13 +35,20 @@ export const resolveRightOfWay = (light: Light, linkStates: readonly string[]): 
     links.slice(k + 1).flatMap((b) => (light.relation(a, b).isFoe ? [[a, b] as const] : [])),
   );
   for (const [a, b] of foes) {
-    const candidates = sortByYieldRank([...(mustYield(a, b) ? [a] : []), ...(mustYield(b, a) ? [b] : [])]);
+    const candidates = sortByYieldRank([
+      ...(mustYield(a, b) ? [a] : []),
+      ...(mustYield(b, a) ? [b] : []),
+    ]);
     const [first] = candidates;
-    if (first !== undefined && candidates.every((link) => resolved[link] === 'G')) resolved[first] = 'g';
+    if (first !== undefined && candidates.every((link) => resolved[link] === 'G'))
+      resolved[first] = 'g';
   }
   for (const [a, b] of foes) {
     const [first = a] = sortByYieldRank([a, b]);
-    const yielding = [mustYield(a, b) && resolved[a] === 'g', mustYield(b, a) && resolved[b] === 'g'];
+    const yielding = [
+      mustYield(a, b) && resolved[a] === 'g',
+      mustYield(b, a) && resolved[b] === 'g',
+    ];
     // Either neither link yields, or each yields to the other, which SUMO rejects.
     if (isGreen(a) && isGreen(b) && yielding[0] === yielding[1]) {
       resolved[first] = 'r';

@@ -36,11 +36,15 @@ export const createSignalFinder = (network: SumoNetwork): ((movement: Movement) 
     if (exact) return exact;
     const [, node = '', source = ''] = LEG_PATTERN.exec(from) ?? [];
     const [, , target = ''] = LEG_PATTERN.exec(to) ?? [];
-    const candidates = (byJunction.get(node) ?? []).filter((one) => before(one.from).includes(source));
+    const candidates = (byJunction.get(node) ?? []).filter((one) =>
+      before(one.from).includes(source),
+    );
     const exits = candidates.filter((one) => after(one.to).includes(target));
     // In a network that was cropped from a larger one, an edge may end before the next Synchro
     // node.
-    const deadEnds = candidates.filter((one) => isEnd(one.to) && one.direction.toLowerCase() === direction);
+    const deadEnds = candidates.filter(
+      (one) => isEnd(one.to) && one.direction.toLowerCase() === direction,
+    );
     return (exits.length > 0 ? exits : deadEnds).flatMap(({ signal }) => signal ?? []);
   };
 };
@@ -57,18 +61,23 @@ const createJunctionTracers = ({ edges, connections }: SumoNetwork) => {
     if (!predecessors.get(to)?.includes(from)) append(predecessors, to, from);
     if (!successors.get(from)?.includes(to)) append(successors, from, to);
   }
-  const createTracer = (adjacency: ReadonlyMap<string, string[]>, side: 'start' | 'end') => (edge: string) => {
-    const junctions: string[] = [];
-    let next: string | undefined = edge;
-    while (next !== undefined && junctions.length < INTERMEDIATE_JUNCTIONS_MAX) {
-      junctions.push(edges.get(next)?.[side] ?? '');
-      const further: string[] = adjacency.get(next) ?? [];
-      next = further.length === 1 ? further[0] : undefined;
-    }
-    return junctions;
-  };
+  const createTracer =
+    (adjacency: ReadonlyMap<string, string[]>, side: 'start' | 'end') => (edge: string) => {
+      const junctions: string[] = [];
+      let next: string | undefined = edge;
+      while (next !== undefined && junctions.length < INTERMEDIATE_JUNCTIONS_MAX) {
+        junctions.push(edges.get(next)?.[side] ?? '');
+        const further: string[] = adjacency.get(next) ?? [];
+        next = further.length === 1 ? further[0] : undefined;
+      }
+      return junctions;
+    };
   const isEnd = (edge: string) => !successors.has(edge);
-  return { before: createTracer(predecessors, 'start'), after: createTracer(successors, 'end'), isEnd };
+  return {
+    before: createTracer(predecessors, 'start'),
+    after: createTracer(successors, 'end'),
+    isEnd,
+  };
 };
 
 const append = <T>(lists: Map<string, T[]>, key: string, item: T) => {

@@ -16,7 +16,7 @@ import { STAGES_MAX, type Stage } from '../../../protocol/district/district.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import { computeApproach } from './approach-names.ts';
 import type { SignalGroup } from './signal-groups.ts';
-import { type GroupedLight, isAlwaysRed, hasInternalConflict } from './stages.ts';
+import { type GroupedLight, hasInternalConflict, isAlwaysRed } from './stages.ts';
 
 /** The green signal groups of a stage; `true` means permissive. */
 type GreenGroups = Map<string, boolean>;
@@ -41,12 +41,16 @@ export const generateAdaptiveStages = (
   const vehicleGroups = groups
     .filter((group) => group.kind !== 'pedestrian' && !isAlwaysRed(light, group))
     .map(({ id }) => id);
-  const permissiveOnly = new Set(groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id));
+  const permissiveOnly = new Set(
+    groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id),
+  );
   const protectable = vehicleGroups.filter((id) => !permissiveOnly.has(id));
   const fill = (greens: GreenGroups): GreenGroups => {
     for (const permissive of [false, true]) {
       for (const id of permissive ? vehicleGroups : protectable) {
-        const fits = [...greens].every(([other, isPermissive]) => table.allows(id, permissive, other, isPermissive));
+        const fits = [...greens].every(([other, isPermissive]) =>
+          table.allows(id, permissive, other, isPermissive),
+        );
         if (!greens.has(id) && fits) greens.set(id, permissive);
       }
     }
@@ -56,7 +60,9 @@ export const generateAdaptiveStages = (
   const bearings = new Map(groups.map((group) => [group.id, computeBearings(group, light, edges)]));
   for (const [a, b] of findCompatiblePairs(protectable, table)) {
     if (!isSameStreet(bearings.get(a) ?? [], bearings.get(b) ?? [])) continue;
-    const isServed = candidates.some((greens) => greens.get(a) === false && greens.get(b) === false);
+    const isServed = candidates.some(
+      (greens) => greens.get(a) === false && greens.get(b) === false,
+    );
     if (!isServed) candidates.push(fill(toGreenGroups({ green: [...new Set([a, b])] })));
   }
   const seenKeys = new Set(stages.map((stage) => stageKey(toGreenGroups(stage))));

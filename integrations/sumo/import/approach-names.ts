@@ -30,14 +30,16 @@ export const computeApproach = (edge: SumoEdge, centre: Point): Approach => {
 };
 
 /** Returns the compass point of `to` as seen from `from`. */
-export const compassPoint = (from: Point, to: Point): string => toCompassPoint(bearing(from, to), 8);
+export const compassPoint = (from: Point, to: Point): string =>
+  toCompassPoint(bearing(from, to), 8);
 
 /** Returns a unique name for each approach, keyed by edge id. */
 export const nameApproaches = (approaches: readonly Approach[]): Map<string, string> => {
   const sorted = [...approaches].sort(
     (a, b) => a.bearing - b.bearing || (a.edge < b.edge ? -1 : Number(a.edge > b.edge)),
   );
-  const nameWithPoints = (points: 4 | 8) => sorted.map((approach) => toCompassPoint(approach.bearing, points));
+  const nameWithPoints = (points: 4 | 8) =>
+    sorted.map((approach) => toCompassPoint(approach.bearing, points));
   const four = nameWithPoints(4);
   const names = new Set(four).size === four.length ? four : nameWithPoints(8);
   return new Map(sorted.map(({ edge }, k) => [edge, numberDuplicates(names)[k] ?? edge]));

@@ -14,21 +14,21 @@ import {
 import type { Lane } from '../../../protocol/district/lane.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import {
-  type ImportedDistrict,
   buildImportedDistrict,
   type DistrictNameOptions,
+  type ImportedDistrict,
   type Warning,
 } from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoLane, type SumoNetwork } from '../sumo-network.ts';
 import { generateAdaptiveStages } from './adaptive-stages.ts';
-import { type Light, extractLights } from './lights.ts';
+import { findIntersectionLinks, type ImportedLight } from './intersection-links.ts';
+import { extractLights, type Light } from './lights.ts';
 import { checkCoordinateUnits } from './network-in-degrees.ts';
-import { selectSafePhases, filterStagePhases } from './phases.ts';
-import { groupSignals, computeGroupRelations, type SignalGroup } from './signal-groups.ts';
+import { filterStagePhases, selectSafePhases } from './phases.ts';
+import { computeGroupRelations, groupSignals, type SignalGroup } from './signal-groups.ts';
 import { assignSignalNumbers } from './signal-numbers.ts';
-import { type TimingOverrides, computeGroupTimes } from './signal-times.ts';
+import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
 import { buildStages } from './stages.ts';
-import { type ImportedLight, findIntersectionLinks } from './intersection-links.ts';
 import { extractGreens, findChangeTimes, withTimetable } from './timetable.ts';
 
 export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
@@ -128,7 +128,11 @@ const convertLight = (light: Light, roads: Roads, overrides: TimingOverrides): C
     (group): Group => ({
       id: group.id,
       kind: group.kind,
-      ...computeGroupTimes(group, { programs, edges, filed: findChangeTimes(course, group.id) }, overrides),
+      ...computeGroupTimes(
+        group,
+        { programs, edges, filed: findChangeTimes(course, group.id) },
+        overrides,
+      ),
       movements: listMovements(group, programs),
     }),
   );

@@ -14,7 +14,7 @@ import { asOperatorError } from '../operator-errors.ts';
 import { isConfiguration, readScenario } from '../scenario.ts';
 import { NetworkError, readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
 import { importNetwork } from './import-network.ts';
-import { isStreetMap, convertStreetMap } from './street-map.ts';
+import { convertStreetMap, isStreetMap } from './street-map.ts';
 
 /** Options of {@link importSumo}. */
 export interface SumoImportOptions {

@@ -25,7 +25,10 @@ export interface ImportedLight {
 }
 
 /** Returns the links between these traffic lights, in the order of the traffic lights. */
-export const findIntersectionLinks = (lights: readonly ImportedLight[], network: SumoNetwork): Link[] => {
+export const findIntersectionLinks = (
+  lights: readonly ImportedLight[],
+  network: SumoNetwork,
+): Link[] => {
   const roads = buildRoadGraph(network, new Set(lights.map(({ light }) => light)));
   const indexByLight = new Map(lights.map(({ light }, k) => [light, k]));
   const links = lights.flatMap((start) =>
@@ -78,13 +81,17 @@ const lengthOf = (edge: SumoEdge | undefined): number => edge?.lanes[0]?.lengthM
  * Finds the shortest path from a traffic light's stop lines to those of each downstream traffic
  * light (Dijkstra's algorithm).
  */
-const findShortestPaths = ({ light, groups }: ImportedLight, roads: RoadGraph): Map<string, Path> => {
+const findShortestPaths = (
+  { light, groups }: ImportedLight,
+  roads: RoadGraph,
+): Map<string, Path> => {
   const pathsByLight = new Map<string, Path>();
   const visited = new Set<string>();
   const frontier: Path[] = [];
   const enqueue = (edges: readonly string[], lengthM: number) => {
     const edge = edges.at(-1) ?? '';
-    if (isStreet(roads.edges.get(edge)) && lengthM <= STREET_M_MAX) frontier.push({ edges, lengthM });
+    if (isStreet(roads.edges.get(edge)) && lengthM <= STREET_M_MAX)
+      frontier.push({ edges, lengthM });
   };
   for (const { to } of listForwardMovements(groups)) {
     enqueue([to], junctionDistanceM(to, groups, roads) + lengthOf(roads.edges.get(to)));
@@ -121,7 +128,11 @@ const listForwardMovements = (groups: readonly SignalGroup[]): SumoConnection[] 
   movementsOf(groups).filter(({ direction }) => direction !== 't');
 
 /** Returns the distance across the junction to an edge, preferring straight connections. */
-const junctionDistanceM = (edge: string, groups: readonly SignalGroup[], roads: RoadGraph): number => {
+const junctionDistanceM = (
+  edge: string,
+  groups: readonly SignalGroup[],
+  roads: RoadGraph,
+): number => {
   const into = listForwardMovements(groups).filter(({ to }) => to === edge);
   const straight = into.filter(({ direction }) => direction === 's');
   return Math.min(...(straight.length > 0 ? straight : into).map(roads.insideM));
@@ -144,8 +155,12 @@ const buildLink = (
     lengthM: roundToHundredths(way.lengthM),
     speedMps: roundToHundredths(metres / seconds),
     lanes: Math.min(...streets.map((edge) => vehicleLanes(edge).length)),
-    fromGroups: selectIds(start.groups, (group) => listForwardMovements([group]).some(({ to }) => to === first)),
-    toGroups: selectIds(end.groups, (group) => movementsOf([group]).some(({ from }) => from === last)),
+    fromGroups: selectIds(start.groups, (group) =>
+      listForwardMovements([group]).some(({ to }) => to === first),
+    ),
+    toGroups: selectIds(end.groups, (group) =>
+      movementsOf([group]).some(({ from }) => from === last),
+    ),
   };
 };
 

@@ -11,7 +11,7 @@
 import type { Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { flattenRings } from '../nema.ts';
-import { orderPhases, mergePrograms, type SumoProgram } from '../signal-programs.ts';
+import { mergePrograms, orderPhases, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
 
 /** One link index of a traffic light, and the connections that it controls. */
@@ -119,7 +119,9 @@ const buildLight = (id: string, draft: LightDraft, { edges }: SumoNetwork): Ligh
     .sort((a, b) => a - b)
     .map((link) => {
       const controlled = movements.filter(({ signal }) => signal?.link === link);
-      const kinds = new Set(controlled.flatMap((movement) => roadUserKindOf(movement, edges) ?? []));
+      const kinds = new Set(
+        controlled.flatMap((movement) => roadUserKindOf(movement, edges) ?? []),
+      );
       const kind = kinds.size === 1 ? [...kinds][0] : undefined;
       return { link, movements: controlled, kind: kind ?? ('vehicle' as const) };
     });
@@ -210,12 +212,16 @@ const addJunction = (
       if (!conflicts(a.index, b.index) && !conflicts(b.index, a.index)) continue;
       const { from, to } = a.connection;
       const isMerge = from === b.connection.from && to === b.connection.to;
-      const involvesPedestrians = [a, b].some((one) => roadUserKindOf(one.connection, edges) === 'pedestrian');
+      const involvesPedestrians = [a, b].some(
+        (one) => roadUserKindOf(one.connection, edges) === 'pedestrian',
+      );
       mergeRelation(a.draft.relations, `${a.link} ${b.link}`, {
         isFoe: !isMerge,
         isMerge,
         mustYield: !isMerge && yields(a.index, b.index),
-        isSettled: isMerge || (involvesPedestrians && (yields(a.index, b.index) || yields(b.index, a.index))),
+        isSettled:
+          isMerge ||
+          (involvesPedestrians && (yields(a.index, b.index) || yields(b.index, a.index))),
       });
     }
   }
@@ -228,7 +234,9 @@ const mergeRelation = (relations: Map<string, Relation>, key: string, added: Rel
   relations.set(key, {
     isFoe: existing.isFoe || added.isFoe,
     isMerge: existing.isMerge || added.isMerge,
-    mustYield: added.isFoe ? added.mustYield && (existing.mustYield || !existing.isFoe) : existing.mustYield,
+    mustYield: added.isFoe
+      ? added.mustYield && (existing.mustYield || !existing.isFoe)
+      : existing.mustYield,
     isSettled: existing.isSettled && added.isSettled,
   });
 };

@@ -103,7 +103,8 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
     const { lit, isTransition } = analysePhase(light, permissiveTurns, number);
     const conflicts = findUnsafePairs(light, lit).map((pair) => describePair(light, pair));
     // Skip the yellow phase after an unsafe stage, which only repeats that stage's conflicts.
-    if (conflicts.length === 0 || (isTransition && conflicts.every((f) => reported.has(f)))) return [];
+    if (conflicts.length === 0 || (isTransition && conflicts.every((f) => reported.has(f))))
+      return [];
     for (const conflict of conflicts) reported.add(conflict);
     return {
       place: `${light.id} program ${program.id} phase ${number} (${state})`,
@@ -116,18 +117,30 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
  * Removes links from each phase until no foes are lit together, and keeps the rest of the stage.
  * The link with the most conflicts is removed first; on a tie, the link that is green most often.
  */
-const separateFoes = (light: Light, permissiveTurns: PermissiveTurns, conflicts: readonly Warning[]): CheckedProgram => {
+const separateFoes = (
+  light: Light,
+  permissiveTurns: PermissiveTurns,
+  conflicts: readonly Warning[],
+): CheckedProgram => {
   const { program } = permissiveTurns;
   const checked = program.phases.map((_, number) => analysePhase(light, permissiveTurns, number));
   const countGreens = (link: number) => checked.filter(({ lit }) => lit.has(link)).length;
   const removed = new Set<number>();
   const phases = checked.map((phase): CheckedPhase => {
     const lit = new Map(phase.lit);
-    for (let foes = findUnsafePairs(light, lit); foes.length > 0; foes = findUnsafePairs(light, lit)) {
-      const countConflicts = (link: number) => foes.filter(({ a, b }) => a === link || b === link).length;
+    for (
+      let foes = findUnsafePairs(light, lit);
+      foes.length > 0;
+      foes = findUnsafePairs(light, lit)
+    ) {
+      const countConflicts = (link: number) =>
+        foes.filter(({ a, b }) => a === link || b === link).length;
       const [worst = 0] = foes
         .flatMap(({ a, b }) => [a, b])
-        .sort((a, b) => countConflicts(b) - countConflicts(a) || countGreens(b) - countGreens(a) || b - a);
+        .sort(
+          (a, b) =>
+            countConflicts(b) - countConflicts(a) || countGreens(b) - countGreens(a) || b - a,
+        );
       lit.delete(worst);
       removed.add(worst);
     }
@@ -219,7 +232,8 @@ const describeLink = ({ signals }: Light, index: number): string => {
 
 const formatList = (conflicts: readonly string[]): string => {
   const more = conflicts.length - CONFLICTS_SHOWN_MAX;
-  return [...conflicts.slice(0, CONFLICTS_SHOWN_MAX), ...(more > 0 ? [`and ${more} more pairs`] : [])].join(
-    ', ',
-  );
+  return [
+    ...conflicts.slice(0, CONFLICTS_SHOWN_MAX),
+    ...(more > 0 ? [`and ${more} more pairs`] : []),
+  ].join(', ');
 };

@@ -23,7 +23,7 @@
 import type { Group } from '../../../protocol/district/district.ts';
 import { numberDuplicates } from '../../../runtime/import/group-names.ts';
 import type { Point, SumoNetwork } from '../sumo-network.ts';
-import { nameApproaches, computeApproach, compassPoint } from './approach-names.ts';
+import { compassPoint, computeApproach, nameApproaches } from './approach-names.ts';
 import type { Light, Signal } from './lights.ts';
 import { type CheckedPhase, filterStagePhases } from './phases.ts';
 
@@ -54,7 +54,9 @@ export const groupSignals = (
     const key = groupingKey(signal, phases);
     signalsByKey.set(key, [...(signalsByKey.get(key) ?? []), signal]);
   }
-  const candidates = [...signalsByKey.values()].flatMap((signals) => partitionByFoes(light, signals));
+  const candidates = [...signalsByKey.values()].flatMap((signals) =>
+    partitionByFoes(light, signals),
+  );
   const toSplit = findGroupsToSplit(light, phases, candidates);
   const groups = candidates
     .flatMap((signals) => (toSplit.has(signals) ? signals.map((signal) => [signal]) : [signals]))
@@ -68,7 +70,10 @@ export const groupSignals = (
 };
 
 /** Returns a key that is equal for links that may belong to the same signal group. */
-const groupingKey = ({ link, kind, movements }: Signal, phases: readonly CheckedPhase[]): string => {
+const groupingKey = (
+  { link, kind, movements }: Signal,
+  phases: readonly CheckedPhase[],
+): string => {
   const from = [...new Set(movements.map((movement) => movement.from))].sort().join(' ');
   // `Y` and `y` are the same lamp: yellow for a link with and without priority.
   const states = phases

@@ -54,7 +54,8 @@ export const computeGroupTimes = (
   const longestIntervalS = (predicate: (state: string) => boolean) =>
     maxDurationS(programs.flatMap((program) => findIntervals(program, predicate)));
   const programTimes = overrides.asFiled ? filed : undefined;
-  const yellowS = programTimes?.yellowS || longestIntervalS((state) => isYellow(state[link])) || AMBER_S;
+  const yellowS =
+    programTimes?.yellowS || longestIntervalS((state) => isYellow(state[link])) || AMBER_S;
   const walkS = group.kind === 'pedestrian' ? computeCrossingTimeS(group, edges) : 0;
   const redAmberS = longestIntervalS((state) => state[link] === 'u');
   const changeS = (programTimes?.gapS ?? Number.POSITIVE_INFINITY) - redAmberS;
@@ -65,9 +66,18 @@ export const computeGroupTimes = (
   const greenPhases = programs.flatMap(({ phases }) =>
     phases.filter(({ state }) => state[link]?.toLowerCase() === 'g'),
   );
-  const defaultMinGreenS = Math.min(MIN_GREEN_S, ...greenPhases.flatMap(({ minS = 0 }) => (minS > 0 ? minS : [])));
-  const minGreenS = Math.max(overrides.minGreenS ?? defaultMinGreenS, findActuatedMinGreenS(programs, link));
-  const longestS = Math.max(0, ...greenPhases.map(({ durationS, maxS = 0 }) => Math.max(durationS, maxS)));
+  const defaultMinGreenS = Math.min(
+    MIN_GREEN_S,
+    ...greenPhases.flatMap(({ minS = 0 }) => (minS > 0 ? minS : [])),
+  );
+  const minGreenS = Math.max(
+    overrides.minGreenS ?? defaultMinGreenS,
+    findActuatedMinGreenS(programs, link),
+  );
+  const longestS = Math.max(
+    0,
+    ...greenPhases.map(({ durationS, maxS = 0 }) => Math.max(durationS, maxS)),
+  );
   return {
     minGreenS,
     maxGreenS: Math.min(Math.max(MAX_GREEN_S, longestS, minGreenS), SECONDS_MAX),
@@ -113,7 +123,10 @@ interface StateInterval {
  * Returns the uninterrupted intervals in which the state satisfies a predicate, wrapping around the
  * cycle.
  */
-const findIntervals = ({ phases }: SumoProgram, predicate: (state: string) => boolean): StateInterval[] =>
+const findIntervals = (
+  { phases }: SumoProgram,
+  predicate: (state: string) => boolean,
+): StateInterval[] =>
   phases.flatMap((phase, start) => {
     const at = (k: number) => phases[(k + phases.length) % phases.length] ?? phase;
     const { state: before } = at(start - 1);

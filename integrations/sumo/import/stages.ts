@@ -10,7 +10,7 @@ import type { Program, Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { Light } from './lights.ts';
-import { type CheckedProgram, type CheckedPhase, filterStagePhases } from './phases.ts';
+import { type CheckedPhase, type CheckedProgram, filterStagePhases } from './phases.ts';
 import type { GroupRelations, SignalGroup } from './signal-groups.ts';
 
 /** The longest green that a district file allows. */
@@ -45,12 +45,19 @@ export const buildStages = (
   const pedestrianGroups = new Set(
     groupedLight.groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id),
   );
-  const stageByPhase = new Map(filterStagePhases(phases).map((phase) => [phase, getOrAddStage(phase)]));
+  const stageByPhase = new Map(
+    filterStagePhases(phases).map((phase) => [phase, getOrAddStage(phase)]),
+  );
   const programs = [...new Set(phases.map(({ program }) => program))].flatMap((program) => {
     const programPhases = phases.filter((phase) => phase.program === program);
     const cycleS = programPhases.reduce((sum, { phase }) => sum + phase.durationS, 0);
     const { steps, leadS } = computeSplits(
-      mergeWrappedStage(removeBriefSteps(buildSteps(programPhases, (phase) => stageByPhase.get(phase), pedestrianGroups)), cycleS),
+      mergeWrappedStage(
+        removeBriefSteps(
+          buildSteps(programPhases, (phase) => stageByPhase.get(phase), pedestrianGroups),
+        ),
+        cycleS,
+      ),
       cycleS,
     );
     return isWhole && steps.length > 0
@@ -69,7 +76,10 @@ export const buildStages = (
   };
 };
 
-const toStageGreens = (groups: readonly SignalGroup[], { lit }: CheckedPhase): Omit<Stage, 'id'> => {
+const toStageGreens = (
+  groups: readonly SignalGroup[],
+  { lit }: CheckedPhase,
+): Omit<Stage, 'id'> => {
   const selectGroups = (isPermissive: boolean) =>
     groups
       .filter(({ signals: [first] }) => first && lit.get(first.link) === isPermissive)
@@ -108,7 +118,8 @@ const buildSteps = (
     const stage = stageOf(checked);
     const { durationS } = checked.phase;
     const step = steps.at(-1);
-    const isPedestrianClearance = stage && last && endsOnlyPedestrianGreens(last, stage, pedestrianGroups);
+    const isPedestrianClearance =
+      stage && last && endsOnlyPedestrianGreens(last, stage, pedestrianGroups);
     if (step && stage && stage === last) {
       steps.splice(-1, 1, { ...step, greenS: step.greenS + durationS });
     } else if (stage && !isPedestrianClearance) {
@@ -163,7 +174,8 @@ const computeSplits = (
   cycleS: number,
 ): { readonly steps: Program['steps']; readonly leadS: number } => {
   const leadS = steps[0]?.startS ?? 0;
-  const clampSeconds = (seconds: number) => Math.min(Math.round(seconds * 1000) / 1000, GREEN_S_MAX);
+  const clampSeconds = (seconds: number) =>
+    Math.min(Math.round(seconds * 1000) / 1000, GREEN_S_MAX);
   return {
     leadS,
     steps: steps.map(({ stage, startS, greenS }, k) => {
@@ -174,7 +186,11 @@ const computeSplits = (
 };
 
 /** True if stage `to` differs from stage `from` only in that some pedestrian greens have ended. */
-const endsOnlyPedestrianGreens = (from: Stage, to: Stage, pedestrianGroups: ReadonlySet<string>): boolean => {
+const endsOnlyPedestrianGreens = (
+  from: Stage,
+  to: Stage,
+  pedestrianGroups: ReadonlySet<string>,
+): boolean => {
   const ended = from.green.filter((id) => !to.green.includes(id));
   const isSubset = to.green.every((id) => from.green.includes(id));
   const isAlike = `${from.permissive ?? []}` === `${to.permissive ?? []}`;

@@ -13,8 +13,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SumoError } from '../error.ts';
-import { streamNetworkText } from '../files.ts';
 import { findSumo } from '../executables.ts';
+import { streamNetworkText } from '../files.ts';
 import { readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
 import { createXmlReader } from '../xml.ts';
 

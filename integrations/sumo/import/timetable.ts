@@ -10,16 +10,16 @@ import type { Problem } from '../../../protocol/assert.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Program, Timetable } from '../../../protocol/district/district.ts';
 import {
+  checkTimetable,
+  computeGreenRuns,
   type GreenPart,
   RED_S_MIN,
-  computeGreenRuns,
-  checkTimetable,
 } from '../../../protocol/district/timetable.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { isYellow, type SumoProgram } from '../signal-programs.ts';
 import type { CheckedPhase } from './phases.ts';
 import type { GroupRelations, SignalGroup } from './signal-groups.ts';
-import { type ProgramChangeTimes, type TimingOverrides, lowerMinGreen } from './signal-times.ts';
+import { lowerMinGreen, type ProgramChangeTimes, type TimingOverrides } from './signal-times.ts';
 
 /** One green interval of a signal group in the SUMO program. */
 interface GreenInterval {
@@ -118,7 +118,11 @@ const findGroupGreens = (
 type NextFoe = (group: string, permissive: boolean, atS: number) => number;
 
 /** Splits a green where it changes from protected to permissive and a conflicting green starts. */
-const splitAtLostProtection = (green: GreenInterval, cycleS: number, nextFoeS: NextFoe): GreenInterval[] => {
+const splitAtLostProtection = (
+  green: GreenInterval,
+  cycleS: number,
+  nextFoeS: NextFoe,
+): GreenInterval[] => {
   const { group, isEndless } = green;
   const parts = isEndless ? clipParts(green.parts, [0, 2 * cycleS], cycleS) : green.parts;
   const index = parts.findIndex((part, k) => part.permissive && parts[k - 1]?.permissive === false);
@@ -167,7 +171,10 @@ const clipParts = (
  * Returns a signal group's shortest yellow and intergreen times in the program, or undefined if
  * none of its greens ends.
  */
-export const findChangeTimes = ({ shown, gapS }: ProgramGreens, group: string): ProgramChangeTimes | undefined => {
+export const findChangeTimes = (
+  { shown, gapS }: ProgramGreens,
+  group: string,
+): ProgramChangeTimes | undefined => {
   const greens = shown.filter((one) => one.group === group && !one.isEndless && !one.isCut);
   if (greens.length === 0) return undefined;
   return {
@@ -213,7 +220,11 @@ export const withTimetable = (
   });
   const [problem] = checkTimetable({ groups: timedGroups, ...pairs }, timetable);
   // Deviations from the program are reported only if it is meant to run unchanged (`asFiled`).
-  const messages = overrides.asFiled ? (problem ? [formatTimetableProblem(problem)] : describeInsertedAmbers(course, groups)) : [];
+  const messages = overrides.asFiled
+    ? problem
+      ? [formatTimetableProblem(problem)]
+      : describeInsertedAmbers(course, groups)
+    : [];
   const warnings = messages.map((message) => ({ place: `${light} program ${first.id}`, message }));
   if (problem) return { groups, programs: [first, ...others], warnings };
   return { groups: timedGroups, programs: [{ ...first, timetable }, ...others], warnings };
@@ -233,17 +244,22 @@ const describeInsertedAmbers = ({ shown }: ProgramGreens, groups: readonly Group
   const listGroups = (predicate: (green: GreenInterval) => boolean) =>
     groups
       .filter(
-        ({ id, kind }) => kind !== 'pedestrian' && shown.some((g) => g.group === id && predicate(g)),
+        ({ id, kind }) =>
+          kind !== 'pedestrian' && shown.some((g) => g.group === id && predicate(g)),
       )
       .map(({ id }) => id)
       .join(', ');
   const cut = listGroups(({ isCut }) => isCut === true);
-  const withoutYellow = listGroups(({ yellowS, isCut, isEndless }) => yellowS === 0 && !isCut && !isEndless);
+  const withoutYellow = listGroups(
+    ({ yellowS, isCut, isEndless }) => yellowS === 0 && !isCut && !isEndless,
+  );
   return [
     ...(cut
       ? [`changes ${cut} from protected to permissive without yellow; amber is inserted`]
       : []),
-    ...(withoutYellow ? [`has no yellow after the green of ${withoutYellow}; amber is inserted`] : []),
+    ...(withoutYellow
+      ? [`has no yellow after the green of ${withoutYellow}; amber is inserted`]
+      : []),
   ];
 };
 
@@ -265,7 +281,10 @@ const buildTimetable = (
   { cycleS, shown: original, gapS }: ProgramGreens,
   { groups, leadS, amberS: amberSMax = Number.POSITIVE_INFINITY }: TimetableOptions,
 ): Timetable => {
-  const shown = original.map((green) => ({ ...green, yellowS: Math.min(green.yellowS, amberSMax) }));
+  const shown = original.map((green) => ({
+    ...green,
+    yellowS: Math.min(green.yellowS, amberSMax),
+  }));
   const greens: Timetable['greens'] = {};
   for (const group of groups) {
     const groupGreens = shown.filter((green) => green.group === group.id);
@@ -301,7 +320,8 @@ const fitGreens = (
     const { untilS } = green.parts.at(-1) as GreenPart;
     if (green.isEndless) return { endS: untilS, amberS };
     const gap = green.isCut ? 0 : gapS(green);
-    const endS = gap < cycleS ? Math.min(untilS, roundToMs(untilS + gap - clearS - amberS)) : untilS;
+    const endS =
+      gap < cycleS ? Math.min(untilS, roundToMs(untilS + gap - clearS - amberS)) : untilS;
     return { endS, amberS: endS < untilS ? amberS : Math.max(green.yellowS, amberS) };
   });
   return groupGreens.map((green, k) => {
@@ -319,4 +339,5 @@ const fitGreens = (
 };
 
 const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;
-const mod = (value: number, modulus: number): number => roundToMs(((roundToMs(value) % modulus) + modulus) % modulus) % modulus;
+const mod = (value: number, modulus: number): number =>
+  roundToMs(((roundToMs(value) % modulus) + modulus) % modulus) % modulus;

@@ -9,9 +9,9 @@
  * native module, which every host would have to build.
  */
 import {
-  getVersion,
   type Command,
   closeSimulation,
+  getVersion,
   type OutcomesOf,
   parseResponses,
   setOrder,
@@ -19,7 +19,7 @@ import {
   type Version,
 } from './commands.ts';
 import { TraciError } from './error.ts';
-import { MessageReader, encodeMessage } from './frames.ts';
+import { encodeMessage, MessageReader } from './frames.ts';
 import type { Observations } from './observations.ts';
 
 /** A byte stream connection to SUMO. */

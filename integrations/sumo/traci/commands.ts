@@ -48,7 +48,8 @@ export const parseResponses = <C extends readonly Command<unknown>[]>(
   const reader = new ByteReader(message);
   const outcomes = commands.map((command) => readOutcome(reader, command));
   reader.command = '';
-  if (reader.remaining > 0) reader.fail(`${reader.remaining} unexpected bytes after the last response`);
+  if (reader.remaining > 0)
+    reader.fail(`${reader.remaining} unexpected bytes after the last response`);
   return outcomes as unknown as OutcomesOf<C>;
 };
 
@@ -57,7 +58,9 @@ const readOutcome = (reader: ByteReader, command: Command<unknown>): Outcome<unk
   reader.variable = '';
   const status = reader.block((code) => {
     if (code !== command.code)
-      reader.fail(`received the status of command ${formatHex(code)}, expected ${formatHex(command.code)}`);
+      reader.fail(
+        `received the status of command ${formatHex(code)}, expected ${formatHex(command.code)}`,
+      );
     return { result: reader.unsignedByte(), description: reader.text() };
   });
   if (status.result === 0) return { value: command.read(reader) };

@@ -37,7 +37,10 @@ export class TraciError extends Error {
   }
 }
 
-const formatMessage = (message: string, { command, variable, offset }: TraciErrorLocation): string => {
+const formatMessage = (
+  message: string,
+  { command, variable, offset }: TraciErrorLocation,
+): string => {
   const prefix = [command, variable].filter(Boolean).join(', ');
   const suffix = offset === undefined ? '' : ` (byte ${offset})`;
   return `${prefix && `${prefix}: `}${message}${suffix}`;

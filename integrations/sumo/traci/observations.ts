@@ -58,11 +58,13 @@ export const createSubscription = <V extends Variables, K extends keyof V & stri
     for (const name of names) writer.unsignedByte(domain.variables[name]?.code ?? 0);
     return writer;
   };
-  const createHeader = (id: string) => new ByteWriter().double(UNBOUNDED_TIME).double(UNBOUNDED_TIME).text(id);
+  const createHeader = (id: string) =>
+    new ByteWriter().double(UNBOUNDED_TIME).double(UNBOUNDED_TIME).text(id);
   const pick = (objects: readonly ObjectValues[]) => {
     const found = new Map<string, ValuesOf<V, K>>();
     for (const { domain: objectDomain, id, values } of objects) {
-      const isComplete = objectDomain.number === domain.number && names.every((name) => name in values);
+      const isComplete =
+        objectDomain.number === domain.number && names.every((name) => name in values);
       if (isComplete) found.set(id, values as ValuesOf<V, K>);
     }
     return found;
@@ -119,7 +121,8 @@ const readSubscribeResponse = (reader: ByteReader): Observations => {
 export const readObservations = (reader: ByteReader): Observations => {
   const draft = createDraft();
   // The shortest result has 7 bytes: a length, a code, an empty id and a variable count of zero.
-  for (let remaining = reader.count(7); remaining > 0; remaining--) readSubscriptionResult(reader, draft);
+  for (let remaining = reader.count(7); remaining > 0; remaining--)
+    readSubscriptionResult(reader, draft);
   return draft;
 };
 
@@ -162,7 +165,11 @@ interface ResultHeader {
   readonly count: number;
 }
 
-const readValues = (reader: ByteReader, { domain, id, count }: ResultHeader, draft: ObservationsDraft) => {
+const readValues = (
+  reader: ByteReader,
+  { domain, id, count }: ResultHeader,
+  draft: ObservationsDraft,
+) => {
   const values: Record<string, unknown> = {};
   for (let k = 0; k < count; k++) {
     const code = reader.unsignedByte();

@@ -27,7 +27,8 @@ export const createSocketPipe =
         reason = message;
       })
       .on('close', () => {
-        if (!isClosedLocally) void explain(reason).then((explanation) => listener.ended(explanation));
+        if (!isClosedLocally)
+          void explain(reason).then((explanation) => listener.ended(explanation));
       });
     return {
       write: (bytes) => void socket.write(bytes),

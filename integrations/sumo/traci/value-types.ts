@@ -102,8 +102,13 @@ const repeat = <T>(count: number, read: () => T): T[] => {
   return items;
 };
 
-const assertComponentCount = (reader: ByteReader, componentCount: number, expected: number): void => {
-  if (componentCount !== expected) reader.fail(`expected ${expected} components, but found ${componentCount}`);
+const assertComponentCount = (
+  reader: ByteReader,
+  componentCount: number,
+  expected: number,
+): void => {
+  if (componentCount !== expected)
+    reader.fail(`expected ${expected} components, but found ${componentCount}`);
 };
 
 /** An upcoming traffic light on a vehicle's route. */
@@ -207,8 +212,9 @@ const lightProgram: ValueType<LightProgram> = compound('a program', (reader, com
   };
 });
 
-export const lightPrograms: ValueType<LightProgram[]> = compound('programs', (reader, componentCount) =>
-  repeat(componentCount, () => readValue(reader, lightProgram)),
+export const lightPrograms: ValueType<LightProgram[]> = compound(
+  'programs',
+  (reader, componentCount) => repeat(componentCount, () => readValue(reader, lightProgram)),
 );
 
 /** A vehicle that was on an induction loop during the last step. */

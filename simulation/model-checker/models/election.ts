@@ -11,7 +11,7 @@ import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { Disk } from '../disk-model.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
+import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 

@@ -11,13 +11,13 @@
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import {
   type Context,
-  electorateMachine,
   decideNextChange,
+  electorateMachine,
 } from '../../../machines/consensus/electorate.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
+import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeView, storeOf } from '../node-model.ts';
 import { votersOf } from './election.ts';
 

@@ -12,7 +12,7 @@ import { compareBallots, isSameBallot } from '../../../machines/membership/genes
 import type { Ballot, Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
+import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
 
 const DISTRICT = 'd';
@@ -92,7 +92,9 @@ const atMostOneCluster = (clusterIds: readonly unknown[]): string | undefined =>
 
 /** A persisted promise is never withdrawn (Paxos Made Simple, section 2.2, P1a). */
 const promisesAreNeverWithdrawn = ({ before, after }: Transition): string | undefined => {
-  const [previous, current] = [before, after].map(({ local }) => recover(local.disk).ballot?.promised);
+  const [previous, current] = [before, after].map(
+    ({ local }) => recover(local.disk).ballot?.promised,
+  );
   if (compareBallots(current ?? null, previous ?? null) >= 0) return undefined;
   return `${after.local.node} withdraws a persisted promise`;
 };
@@ -159,7 +161,9 @@ export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
   // few of them are actually sent.
   reachabilityStepsMax: 0,
   limits: [
-    ...Object.entries(rounds).map(([node, roundMax]) => `${node} starts ballots up to round ${roundMax}`),
+    ...Object.entries(rounds).map(
+      ([node, roundMax]) => `${node} starts ballots up to round ${roundMax}`,
+    ),
     'no proposer retries a ballot',
     'all nodes keep seeing each other, and none discovers an existing cluster',
     'no node waits beyond its turn to propose',

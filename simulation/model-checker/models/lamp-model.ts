@@ -23,7 +23,9 @@ const OVERRIDE_KEY = ' by order';
  * Creates the lamp environment. Each lamp driver's clock has a constant offset from its node's
  * clock.
  */
-export const createLampEnvironment = (skewMsByNode: Readonly<Record<string, number>>): Environment => ({
+export const createLampEnvironment = (
+  skewMsByNode: Readonly<Record<string, number>>,
+): Environment => ({
   receives: ['lamps.show'],
   initial: {},
   handle: (environment, event, node) => {
@@ -43,7 +45,10 @@ export const createLampEnvironment = (skewMsByNode: Readonly<Record<string, numb
   advance: (environment, by) => shiftIntervals(environment as Lamps, -by),
 });
 
-const computeLitIntervals = ({ timelines, at }: BusEvent & ShowLampsRequest, skewMs: number): Lamps =>
+const computeLitIntervals = (
+  { timelines, at }: BusEvent & ShowLampsRequest,
+  skewMs: number,
+): Lamps =>
   shiftIntervals(
     Object.fromEntries(
       Object.entries(timelines).map(([group, steps]) => {
@@ -98,7 +103,8 @@ export const litWithin = ({ [OVERRIDE_KEY]: _, ...groups }: Lamps, ms: number): 
  * Returns the intervals within the next `ms` milliseconds in which an operator override makes the
  * lamps flash amber or go dark.
  */
-export const overrideWithin = (lamps: Lamps, ms: number): LitIntervals => clipIntervals(lamps[OVERRIDE_KEY] ?? [], ms);
+export const overrideWithin = (lamps: Lamps, ms: number): LitIntervals =>
+  clipIntervals(lamps[OVERRIDE_KEY] ?? [], ms);
 
 /**
  * Returns true if two lists of intervals overlap, given that the second list's clock runs `rate`

@@ -13,7 +13,7 @@ import { type Context as Lease, leaseMachine } from '../../../machines/consensus
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, StateSpaceSize, Model, Transition } from '../model.ts';
+import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
 import { CLUSTER_ID, isWithinTermLimit, votersOf } from './election.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
@@ -115,7 +115,8 @@ export const leaseModel = ({ nodes, termMax, roundsMax, candidates, ...rest }: O
     { node: nodes[0] as string, asks: commitEvent(FIRST_TERM + 1, nodes[0] as string) },
   ],
   disks: () => ({ vote: { term: FIRST_TERM, votedFor: null } }),
-  isWithinBounds: (view) => isWithinTermLimit(view, termMax) && (leaseOf(view)?.round ?? 0) <= roundsMax,
+  isWithinBounds: (view) =>
+    isWithinTermLimit(view, termMax) && (leaseOf(view)?.round ?? 0) <= roundsMax,
   mayFire: ({ local }, { id }) => !id.includes('.place.') || candidates.includes(local.node),
   requests: enabledRequests,
   stepProperties: [votesArePersisted, votesAreStable],

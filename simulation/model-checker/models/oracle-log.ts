@@ -102,7 +102,11 @@ export const createOracleLog = (options: Options): AbstractLog => ({
       log as OracleLog,
     );
     const requests = events.filter((event) => event.type === 'replica.request');
-    return computeOutcomes(afterElection, { node, commands: requests.map(({ command }) => command) }, options);
+    return computeOutcomes(
+      afterElection,
+      { node, commands: requests.map(({ command }) => command) },
+      options,
+    );
   },
   arrivals: (log) => computeArrivals(log as OracleLog, options),
   offers: (log, view) => computeOffers(log as OracleLog, view, options),
@@ -130,13 +134,16 @@ const computeOutcomes = (
 ): readonly LogOutcome[] => {
   const isFromCurrentLeader = (command: Command) =>
     log.leader === node && 'term' in command && command.term === log.term;
-  const accepted = commands.filter((command) => !isLeaderCommand(command) || isFromCurrentLeader(command));
+  const accepted = commands.filter(
+    (command) => !isLeaderCommand(command) || isFromCurrentLeader(command),
+  );
   const append = (some: readonly Command[]): OracleLog =>
     some.reduce((before, command) => withEntry(before, command, options), log);
   const withAllCommands = append(accepted);
   const outcomes: LogOutcome[] = [withoutFault(withAllCommands)];
   const withoutLeaderCommands = append(accepted.filter((command) => !isLeaderCommand(command)));
-  if (withoutLeaderCommands !== withAllCommands) outcomes.push({ log: withoutLeaderCommands, fault: 'drops' });
+  if (withoutLeaderCommands !== withAllCommands)
+    outcomes.push({ log: withoutLeaderCommands, fault: 'drops' });
   const delayed = accepted.filter(isHolderCommand).map((command) => ({ node, command }));
   if (delayed.length > 0 && log.requests.length + delayed.length <= options.requestsMax) {
     const rest = append(accepted.filter((command) => !isHolderCommand(command)));

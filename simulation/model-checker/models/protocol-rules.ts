@@ -22,8 +22,10 @@ export const leadersStepDownOnHigherTerm: StepProperty = ({ before, stimulus, af
   const { message } = stimulus.envelope;
   const leaderTerm = electionOf(before)?.term ?? 0;
   // Pre-vote messages carry a term that may never start, so they are exempt.
-  const hasRealTerm = 'term' in message && !['election.poll', 'election.lean'].includes(message.type);
-  if (!hasRealTerm || message.term <= leaderTerm || after.stateOf('election') !== 'leader') return undefined;
+  const hasRealTerm =
+    'term' in message && !['election.poll', 'election.lean'].includes(message.type);
+  if (!hasRealTerm || message.term <= leaderTerm || after.stateOf('election') !== 'leader')
+    return undefined;
   return `${after.local.node} receives term ${message.term} but remains leader in term ${leaderTerm}`;
 };
 
@@ -93,7 +95,8 @@ export const votersChangeOneByOne: StepProperty = ({ before, after }) => {
   const changes = pending.filter(({ command }) => command.kind === 'voters.change').length;
   if (!isNew || changes === 0) return undefined;
   if (changes > 1) return `${current.id} has two uncommitted voter changes`;
-  const committed = current.log.entries[current.commit - current.log.offset - 1]?.term ?? current.log.offsetTerm;
+  const committed =
+    current.log.entries[current.commit - current.log.offset - 1]?.term ?? current.log.offsetTerm;
   return committed === current.term
     ? undefined
     : `${current.id} changes the voters before committing an entry of its term ${current.term}`;

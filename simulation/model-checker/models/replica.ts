@@ -12,9 +12,9 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Entry } from '../../../protocol/cluster/log-commands.ts';
 import { canonicalText } from '../../canonical-text.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, StateSpaceSize, Model, InitStep, Transition } from '../model.ts';
+import type { Bounds, InitStep, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
-import { CLUSTER_ID, isWithinTermLimit, createNodeInput, votersOf } from './election.ts';
+import { CLUSTER_ID, createNodeInput, isWithinTermLimit, votersOf } from './election.ts';
 import {
   acksArePersisted,
   acksRespectVotes,
@@ -57,7 +57,9 @@ const summary = (view: NodeView): Summary => {
  * identical up to that entry.
  */
 export const logsMatch = (summaries: readonly unknown[]): string | undefined => {
-  const logs = summaries.map((nodeSummary) => (nodeSummary as Summary).log).filter((log) => log !== null);
+  const logs = summaries
+    .map((nodeSummary) => (nodeSummary as Summary).log)
+    .filter((log) => log !== null);
   for (const [k, log] of logs.entries()) {
     for (const other of logs.slice(k + 1)) {
       const violation = findMismatch(log.entries, other.entries);
@@ -98,7 +100,10 @@ export const replicaSometimes: Model['sometimes'] = {
     transition.envelopes.some(({ message }) => message.type === 'replica.prepare'),
   'entries of a former leader are replaced': ({ before, after }) => {
     const [previous, current] = [replicaOf(before)?.log.entries, replicaOf(after)?.log.entries];
-    return previous?.some((entry, k) => current?.[k] !== undefined && current[k].term !== entry.term) ?? false;
+    return (
+      previous?.some((entry, k) => current?.[k] !== undefined && current[k].term !== entry.term) ??
+      false
+    );
   },
   'an entry of a former term is committed': ({ events, after }) =>
     events.some(
@@ -147,7 +152,8 @@ export const replicaModel = ({ name, title, nodes, bounds, ...options }: Options
     isWithinTermLimit(view, options.termMax) &&
     (replicaOf(view)?.log.entries.length ?? 0) <= options.entriesMax &&
     view.local.writes.length <= options.writesMax,
-  mayFire: ({ local }, { id }) => !id.includes('.place.') || options.candidates.includes(local.node),
+  mayFire: ({ local }, { id }) =>
+    !id.includes('.place.') || options.candidates.includes(local.node),
   requests: (view) => (view.stateOf('replica') === 'primary' ? [admitRequest('x')] : []),
   stepProperties: [
     votesArePersisted,

@@ -26,18 +26,18 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { Bounds, StateSpaceSize, Model } from '../model.ts';
+import type { Bounds, Model, StateSpaceSize } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
 import { CLUSTER_ID, votersOf } from './election.ts';
 import {
+  createLampEnvironment,
+  intervalsOverlap,
   type Lamps,
   type LitIntervals,
-  createLampEnvironment,
   litWithin,
-  intervalsOverlap,
   overrideWithin,
 } from './lamp-model.ts';
-import { logMachine, createOracleLog } from './oracle-log.ts';
+import { createOracleLog, logMachine } from './oracle-log.ts';
 
 const TICK_MS = 2000;
 const LATENESS_MAX_MS = 0;
@@ -211,7 +211,10 @@ const sometimesWithPreemption: Model['sometimes'] = {
     rightsOf(before).some(({ group, fromMs, term, untilMs }) =>
       rightsOf(after).some(
         (current) =>
-          current.group === group && current.fromMs === fromMs && current.term === term && current.untilMs > untilMs,
+          current.group === group &&
+          current.fromMs === fromMs &&
+          current.term === term &&
+          current.untilMs > untilMs,
       ),
     ),
   'time that was given up is granted to who calls': ({ after }) =>
@@ -312,7 +315,12 @@ export const rightsModel = (options: Options): Model => {
     bounds,
     ...(counts && { counts }),
     setup: createSetup(options, base),
-    abstractLog: createOracleLog({ leader: 'a', base, requestsMax: REQUESTS_IN_FLIGHT_MAX, ...options }),
+    abstractLog: createOracleLog({
+      leader: 'a',
+      base,
+      requestsMax: REQUESTS_IN_FLIGHT_MAX,
+      ...options,
+    }),
     limits: describeLimits(options),
     initSteps: [
       { node: 'a', asks: electedEvent('a', 1) },

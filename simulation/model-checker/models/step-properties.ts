@@ -53,7 +53,10 @@ export const votesArePersisted = ({ after, envelopes }: Transition): string | un
 export const votesAreStable = ({ before, after }: Transition): string | undefined => {
   const [previous, current] = [readVote(before.local.disk), readVote(after.local.disk)];
   if (current.term > previous.term) return undefined;
-  if (current.term === previous.term && (previous.votedFor === null || previous.votedFor === current.votedFor)) {
+  if (
+    current.term === previous.term &&
+    (previous.votedFor === null || previous.votedFor === current.votedFor)
+  ) {
     return undefined;
   }
   return (

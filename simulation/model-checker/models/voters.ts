@@ -12,7 +12,7 @@
  * entry of its own term on three of the four voters.
  */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Bounds, StateSpaceSize, Model, InitStep, Transition } from '../model.ts';
+import type { Bounds, InitStep, Model, StateSpaceSize, Transition } from '../model.ts';
 import type { NodeView } from '../node-model.ts';
 import { votersOf } from './election.ts';
 import { admitRequest, electionOf, replicaModel, replicaOf } from './replica.ts';
@@ -49,7 +49,13 @@ interface PartitionScenario {
  * change, while `b` is leader in term 2. `laggingNode` has voted for `b` but has not received its
  * entries.
  */
-const createInitSteps = ({ beforePartition, cutOff, firstChange, beforeElection, laggingNode }: PartitionScenario): InitStep[] => [
+const createInitSteps = ({
+  beforePartition,
+  cutOff,
+  firstChange,
+  beforeElection,
+  laggingNode,
+}: PartitionScenario): InitStep[] => [
   { node: 'a', fires: 'place' },
   ...beforePartition,
   ...cutOff.map((node) => ({ cutsOff: node })),
@@ -105,7 +111,9 @@ const sometimes: Model['sometimes'] = {
     return (
       previous?.some(
         ({ command, term }, k) =>
-          command.kind === 'voters.change' && current?.[k] !== undefined && current[k].term !== term,
+          command.kind === 'voters.change' &&
+          current?.[k] !== undefined &&
+          current[k].term !== term,
       ) ?? false
     );
   },
@@ -132,7 +140,11 @@ interface Options {
 const isCandidate = ({ local }: NodeView, candidates: readonly string[]) =>
   candidates.includes(local.node);
 
-export const votersModel = ({ candidates, promotesLearner = false, ...options }: Options): Model => {
+export const votersModel = ({
+  candidates,
+  promotesLearner = false,
+  ...options
+}: Options): Model => {
   const model = replicaModel({
     ...options,
     nodes: promotesLearner ? [...fourNodes, LEARNER] : fourNodes,

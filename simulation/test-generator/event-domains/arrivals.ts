@@ -14,7 +14,12 @@ const vehicle = {
   speedMps: 0,
 };
 
-const sensorReading = receive({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [] });
+const sensorReading = receive({
+  type: 'sensors.read',
+  sensing: 'vehicles',
+  stepS: 1,
+  readings: [],
+});
 const electLeader = (leader: string) => receive({ type: 'election.elected', leader, term: 1 });
 const MINUTE_MS = 60_000;
 
@@ -43,5 +48,10 @@ export const arrivals: EventDomain = {
   },
   // After one minute the machine reports traffic flows: locally if this node is the leader,
   // otherwise to the leader.
-  openings: ['b', 'a'].map((leader) => [electLeader(leader), sensorReading, stall(MINUTE_MS), sensorReading]),
+  openings: ['b', 'a'].map((leader) => [
+    electLeader(leader),
+    sensorReading,
+    stall(MINUTE_MS),
+    sensorReading,
+  ]),
 };

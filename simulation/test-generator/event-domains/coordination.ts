@@ -7,9 +7,9 @@ import type { EventDomain } from '../event-domain.ts';
 import {
   admit,
   committedEvent,
-  receive,
   member,
   plan,
+  receive,
   restoredEvent,
   self,
   soleIntersection,

@@ -54,9 +54,21 @@ export const demand: EventDomain = {
   openings: [
     [lampsReady, lampsRefused, wait],
     [lampsReady, lampsRefused, wait, stall(61_000), wait, wait],
-    [lampsReady, receive(lampInput('call', 'p', true)), lampsRefused, stall(61_000), wait, wait, wait],
+    [
+      lampsReady,
+      receive(lampInput('call', 'p', true)),
+      lampsRefused,
+      stall(61_000),
+      wait,
+      wait,
+      wait,
+    ],
     [lampsReady, receive(lampInput('call', 'p', true))],
     [lampsReady, lampsRefused, receive(lampInput('call', 'p', true))],
-    [lampsReady, receive(lampInput('preempt', 'p', true)), receive(lampInput('preempt', 'p', false))],
+    [
+      lampsReady,
+      receive(lampInput('preempt', 'p', true)),
+      receive(lampInput('preempt', 'p', false)),
+    ],
   ],
 };

@@ -3,7 +3,7 @@
  * unresponsive for different durations.
  */
 import type { Context, EventDomain } from '../event-domain.ts';
-import { receive, messageFrom, self, voters, wait } from './shared-values.ts';
+import { messageFrom, receive, self, voters, wait } from './shared-values.ts';
 
 const joinedEvent = (peer: string, peerIncarnation = 1) => ({
   type: 'membership.joined',

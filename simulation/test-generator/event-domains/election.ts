@@ -1,7 +1,7 @@
 /** Event domain of leader election: terms and log positions equal or adjacent to the node's own. */
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
-import { receive, messageFrom, self, voters, wait } from './shared-values.ts';
+import { messageFrom, receive, self, voters, wait } from './shared-values.ts';
 
 const logEndOf = ({ lastTerm, lastIndex }: Context): [number, number] => [
   Number(lastTerm),
@@ -36,7 +36,13 @@ const winsTerm3: readonly Move[] = [
   voteStored,
   receive(messageFrom('a', { ...voteResponse, term: 3 })),
 ];
-const becomesLeader: readonly Move[] = [votersConfigured, wait, preVoteGranted, voteStored, voteGranted];
+const becomesLeader: readonly Move[] = [
+  votersConfigured,
+  wait,
+  preVoteGranted,
+  voteStored,
+  voteGranted,
+];
 /**
  * Configures a voter set in which node `b` has a different store id, or its store id belongs to
  * another node.
@@ -67,7 +73,11 @@ export const election: EventDomain = {
       logEndOf(context)[1] + 1,
       ...(logEndOf(context)[1] > 0 ? [logEndOf(context)[1] - 1] : []),
     ],
-    'replica.appended term': (context) => [logEndOf(context)[0], termOf(context), termOf(context) + 1],
+    'replica.appended term': (context) => [
+      logEndOf(context)[0],
+      termOf(context),
+      termOf(context) + 1,
+    ],
     'replica.appended index': (context) => [logEndOf(context)[1] + 1],
     'replica.configured voters': [voters, voters.filter(({ node }) => node !== 'b')],
     'replica.configured former': [undefined, voters],
@@ -88,7 +98,13 @@ export const election: EventDomain = {
   events: (context) => {
     const [lastTerm, lastIndex] = logEndOf(context);
     const voteRequest = (from: string, messageTerm: number, transfer: boolean) =>
-      messageFrom(from, { type: 'election.claim', term: messageTerm, transfer, lastTerm, lastIndex });
+      messageFrom(from, {
+        type: 'election.claim',
+        term: messageTerm,
+        transfer,
+        lastTerm,
+        lastIndex,
+      });
     return [
       voteRequest(String(context['id']), termOf(context) + 1, true),
       voteRequest('a', termOf(context) - 1, true),
@@ -113,7 +129,11 @@ export const election: EventDomain = {
     ];
   },
   openings: [
-    [votersConfigured, voteRequested, receive({ type: 'replica.appended', index: 1, term: 1, ...noProgress })],
+    [
+      votersConfigured,
+      voteRequested,
+      receive({ type: 'replica.appended', index: 1, term: 1, ...noProgress }),
+    ],
     [votersConfigured, voteRequested, voteStored, receive(heartbeat('a', 'a'))],
     [votersConfigured, wait, preVoteGranted],
     becomesLeader,

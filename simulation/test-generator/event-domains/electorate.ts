@@ -3,7 +3,15 @@
  * effect.
  */
 import type { EventDomain } from '../event-domain.ts';
-import { admit, committedEvent, member, restoredEvent, self, state, voters } from './shared-values.ts';
+import {
+  admit,
+  committedEvent,
+  member,
+  restoredEvent,
+  self,
+  state,
+  voters,
+} from './shared-values.ts';
 
 const members = ['a', 'b', 'c', 'd'].map((node) => member(node));
 

@@ -3,7 +3,14 @@
  * record is current, outdated or missing.
  */
 import type { EventDomain } from '../event-domain.ts';
-import { admit, committedEvent, member, restoredEvent, self, soleIntersection } from './shared-values.ts';
+import {
+  admit,
+  committedEvent,
+  member,
+  restoredEvent,
+  self,
+  soleIntersection,
+} from './shared-values.ts';
 
 export const enrolment: EventDomain = {
   starts: {

@@ -3,7 +3,7 @@
  * known and unknown peers.
  */
 import { type Context, type EventDomain, voter } from '../event-domain.ts';
-import { receive, messageFrom, self, timing, wait } from './shared-values.ts';
+import { messageFrom, receive, self, timing, wait } from './shared-values.ts';
 
 interface Ballot {
   readonly round: number;
@@ -43,7 +43,8 @@ const peerDiscovered = receive({
   host: '127.0.0.1',
   port: 6000,
 });
-const storageWritten = (ticket: number) => receive({ type: 'storage.written', owner: 'genesis', ticket });
+const storageWritten = (ticket: number) =>
+  receive({ type: 'storage.written', owner: 'genesis', ticket });
 /**
  * Reaches the state in which the node has persisted its own ballot and requested promises from its
  * peers.
@@ -71,7 +72,8 @@ export const genesis: EventDomain = {
   },
   values: {
     ballot: ballots,
-    'genesis.prepare ballot': (context) => ballots(context).slice(1).concat(promisedBallotOf(context)),
+    'genesis.prepare ballot': (context) =>
+      ballots(context).slice(1).concat(promisedBallotOf(context)),
     'genesis.promise accepted': (context) => [
       undefined,
       { ballot: { round: 1, node: 'a', store: 'sa' }, genesis: 'other', voters, quorum: 2 },

@@ -7,13 +7,13 @@ import type { EventDomain } from '../event-domain.ts';
 import {
   callPreemption,
   clearPreemption,
-  registerNode,
-  flashOrder,
-  grantRight,
-  reportReadyToFlash,
-  openTimescale,
-  grantOrderedFlash,
   endOrder,
+  flashOrder,
+  grantOrderedFlash,
+  grantRight,
+  openTimescale,
+  registerNode,
+  reportReadyToFlash,
   startupCommands,
 } from './rights.ts';
 import {
@@ -33,7 +33,9 @@ const input = {
   intersection: sharedIntersection,
   settled: null,
 };
-const committedStartup = startupCommands.map((command, k) => receive(committedEvent(command, k + 1)));
+const committedStartup = startupCommands.map((command, k) =>
+  receive(committedEvent(command, k + 1)),
+);
 const synced = { type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: false };
 
 export const holder: EventDomain = {
@@ -83,9 +85,12 @@ export const holder: EventDomain = {
     // Reaches the state in which all cabinets flash amber.
     [
       ...committedStartup,
-      ...[flashOrder, reportReadyToFlash('a'), reportReadyToFlash('b'), grantOrderedFlash(2_000, 30_000)].map((command, k) =>
-        receive(committedEvent(command, k + 10)),
-      ),
+      ...[
+        flashOrder,
+        reportReadyToFlash('a'),
+        reportReadyToFlash('b'),
+        grantOrderedFlash(2_000, 30_000),
+      ].map((command, k) => receive(committedEvent(command, k + 10))),
       receive({ type: 'genesis.formed', group: 'g' }),
       receive(synced),
       receive({ type: 'lamps.ready' }),

@@ -2,8 +2,8 @@
 import type { EventDomain } from '../event-domain.ts';
 import {
   committedEvent,
-  receive,
   messageFrom,
+  receive,
   restoredEvent,
   self,
   stall,

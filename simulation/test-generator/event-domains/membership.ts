@@ -4,7 +4,7 @@
  */
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { Context, EventDomain } from '../event-domain.ts';
-import { receive, messageFrom, self, timing, wait } from './shared-values.ts';
+import { messageFrom, receive, self, timing, wait } from './shared-values.ts';
 
 const contract = { timing, discovery: discoveryDefault };
 const input = {
@@ -38,7 +38,13 @@ const announcementFrom = (from: string, overrides: object = {}) =>
   });
 const transportOpened = receive({ type: 'wire.opened', host: '127.0.0.1', port: 6000 });
 /** Reaches the state in which the node is a settled member of its cluster. */
-const becomesMember = [transportOpened, wait, wait, receive({ type: 'genesis.formed', group: 'g' }), wait];
+const becomesMember = [
+  transportOpened,
+  wait,
+  wait,
+  receive({ type: 'genesis.formed', group: 'g' }),
+  wait,
+];
 /** A peer declares this incarnation dead. The node responds after a delay. */
 const declaredFailed = receive(
   messageFrom('a', {
@@ -119,7 +125,11 @@ export const membership: EventDomain = {
     [transportOpened, receive({ type: 'lamps.outlived', by: 3 }), wait, wait],
     [transportOpened, ...manyPeers.slice(0, 34)],
     [...becomesMember, receive(announcementFrom('a'))],
-    [...becomesMember, receive(announcementFrom('a')), receive({ type: 'election.elected', leader: 'a', term: 1 })],
+    [
+      ...becomesMember,
+      receive(announcementFrom('a')),
+      receive({ type: 'election.elected', leader: 'a', term: 1 }),
+    ],
     [
       ...becomesMember,
       receive(announcementFrom('a')),

@@ -13,7 +13,10 @@ const orderCommitted = (order: Order, index: number) => ({
   ...committedEvent({ kind: 'order.give', ...order }, index),
   state: stateWith(order),
 });
-const orderEnded = { ...committedEvent({ kind: 'order.end', intersection: 'x' }, 4), state: stateWith() };
+const orderEnded = {
+  ...committedEvent({ kind: 'order.end', intersection: 'x' }, 4),
+  state: stateWith(),
+};
 const wallClockEvent = (wallMs: number) => ({ type: 'clock.told', minute: 0, wallMs });
 const settled = receive({ type: 'membership.settled' });
 
@@ -38,6 +41,12 @@ export const orders: EventDomain = {
   ],
   openings: [
     [settled, receive(orderCommitted(expiringFlash, 3)), receive(wallClockEvent(100_000))],
-    [settled, receive(orderCommitted(expiringFlash, 3)), receive(wallClockEvent(100_000)), wait, receive(wallClockEvent(200_000))],
+    [
+      settled,
+      receive(orderCommitted(expiringFlash, 3)),
+      receive(wallClockEvent(100_000)),
+      wait,
+      receive(wallClockEvent(200_000)),
+    ],
   ],
 };

@@ -8,9 +8,9 @@ import type { EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 import {
   committedEvent,
-  receive,
   messageFrom,
   plan,
+  receive,
   restoredEvent,
   sharedIntersection,
   soleIntersection,
@@ -20,7 +20,10 @@ import {
 } from './shared-values.ts';
 
 const input = { id: 'b', timing };
-const lampsShown = (p: string, q: string): MachineEvent => ({ type: 'lamps.shown', lamps: { p, q } });
+const lampsShown = (p: string, q: string): MachineEvent => ({
+  type: 'lamps.shown',
+  lamps: { p, q },
+});
 const fixedTimeIntersection: Intersection = { ...soleIntersection, control: 'fixed' };
 const arrivalsExpected = (overrides: object): MachineEvent => ({
   type: 'arrivals.expected',
@@ -58,8 +61,16 @@ const statusRequested = receive(
   messageFrom('a', { type: 'phases.ask', reply: { host: '127.0.0.1', port: 7000 }, forMs: 60_000 }),
 );
 
-const greenWithTraffic: readonly Move[] = [...firstGreen, receive(arrivalsExpected(approachingTraffic('p')))];
-const firstAmber: readonly Move[] = [...firstGreen, wait, wait, receive(lampsShown('amber', 'red'))];
+const greenWithTraffic: readonly Move[] = [
+  ...firstGreen,
+  receive(arrivalsExpected(approachingTraffic('p'))),
+];
+const firstAmber: readonly Move[] = [
+  ...firstGreen,
+  wait,
+  wait,
+  receive(lampsShown('amber', 'red')),
+];
 
 export const phases: EventDomain = {
   starts: {
@@ -120,7 +131,12 @@ export const phases: EventDomain = {
     [...firstGreen, receive(preempt('p')), wait, receive(preemptionCleared), wait, wait],
     [...firstGreen, wait, receive(preempt('p')), wait],
     [...greenWithTraffic, stall(5_100), receive(arrivalsExpected(approachingTraffic('q')))],
-    [...greenWithTraffic, stall(5_100), receive(arrivalsExpected(approachingTraffic('q'))), receive(preempt('r'))],
+    [
+      ...greenWithTraffic,
+      stall(5_100),
+      receive(arrivalsExpected(approachingTraffic('q'))),
+      receive(preempt('r')),
+    ],
     [...firstGreen, wait],
     [...firstGreen, wait, receive(preempt('r'))],
     firstAmber,
@@ -138,7 +154,12 @@ export const phases: EventDomain = {
       stall(5_000),
       wait,
     ]),
-    [...greenWithTraffic, receive(transitPriority('q', 20)), wait, receive(arrivalsExpected(approachingTraffic('p')))],
+    [
+      ...greenWithTraffic,
+      receive(transitPriority('q', 20)),
+      wait,
+      receive(arrivalsExpected(approachingTraffic('p'))),
+    ],
     [...firstGreen, receive(transitPriority('q', 20)), wait, wait, wait, wait],
     [lampsReady, receive(lampsShown('flashingAmber', 'flashingAmber')), wait],
     // The lamp driver switches to green late.

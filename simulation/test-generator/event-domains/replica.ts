@@ -5,7 +5,7 @@
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent } from '../machine-run.ts';
 import type { Fields } from '../schema-examples.ts';
-import { admit, receive, messageFrom, self, state, voters, wait } from './shared-values.ts';
+import { admit, messageFrom, receive, self, state, voters, wait } from './shared-values.ts';
 
 const entry = (term: number) => ({ term, command: { kind: 'term.open', leader: 'a' } });
 interface Log {
@@ -14,7 +14,8 @@ interface Log {
   readonly entries: readonly { readonly term: number }[];
 }
 const logOf = (context: Context) => context['log'] as Log;
-const lastIndexOf = (context: Context): number => logOf(context).offset + logOf(context).entries.length;
+const lastIndexOf = (context: Context): number =>
+  logOf(context).offset + logOf(context).entries.length;
 const lastTermOf = (context: Context): number =>
   logOf(context).entries.at(-1)?.term ?? logOf(context).offsetTerm;
 const numberOf = (context: Context, key: string): number => Number(context[key]);
@@ -24,7 +25,8 @@ const indicesNearEnd = (context: Context): number[] => {
 };
 
 const clusterFormed = receive({ type: 'genesis.formed', group: 'g', voters });
-const electLeader = (leader: string, term: number) => receive({ type: 'election.elected', leader, term });
+const electLeader = (leader: string, term: number) =>
+  receive({ type: 'election.elected', leader, term });
 const request: MachineEvent = {
   type: 'replica.request',
   owner: 'x',
@@ -50,7 +52,10 @@ export const replica: EventDomain = {
       numberOf(context, 'term'),
       numberOf(context, 'term') - 1,
     ],
-    'election.advanced term': (context) => [numberOf(context, 'term') + 1, numberOf(context, 'term')],
+    'election.advanced term': (context) => [
+      numberOf(context, 'term') + 1,
+      numberOf(context, 'term'),
+    ],
     'replica.prepare prevIndex': indicesNearEnd,
     'replica.prepare prevTerm': (context) => [lastTermOf(context), lastTermOf(context) + 1],
     'replica.prepare entries': (context) => [

@@ -1,7 +1,22 @@
 /** Event domain of the right-of-way scheduler: a leader's term and the grants in its log. */
 import type { EventDomain } from '../event-domain.ts';
-import { callPreemption, clearPreemption, flashOrder, grantRight, reportReadyToFlash, openTimescale, startupCommands } from './rights.ts';
-import { admit, committedEvent, receive, restoredEvent, self, sharedIntersection } from './shared-values.ts';
+import {
+  callPreemption,
+  clearPreemption,
+  flashOrder,
+  grantRight,
+  openTimescale,
+  reportReadyToFlash,
+  startupCommands,
+} from './rights.ts';
+import {
+  admit,
+  committedEvent,
+  receive,
+  restoredEvent,
+  self,
+  sharedIntersection,
+} from './shared-values.ts';
 
 const timescaleKept = { type: 'timekeeper.kept', term: 1, offsetMs: 0, related: [] };
 
@@ -40,10 +55,15 @@ export const schedule: EventDomain = {
     })),
   ],
   openings: [
-    [...startupCommands.map((command, k) => receive(committedEvent(command, k + 1))), receive(timescaleKept)],
+    [
+      ...startupCommands.map((command, k) => receive(committedEvent(command, k + 1))),
+      receive(timescaleKept),
+    ],
     // Reaches the state in which both cabinets are ready to flash on an operator's order.
     [
-      ...[...startupCommands, flashOrder, reportReadyToFlash('a'), reportReadyToFlash('b')].map((command, k) => receive(committedEvent(command, k + 1))),
+      ...[...startupCommands, flashOrder, reportReadyToFlash('a'), reportReadyToFlash('b')].map(
+        (command, k) => receive(committedEvent(command, k + 1)),
+      ),
       receive(timescaleKept),
     ],
   ],

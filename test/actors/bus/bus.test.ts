@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import {
   createBusQueue,
   createQueue,
-  receiversOf,
   createRoutingTable,
+  receiversOf,
 } from '../../../actors/bus/bus.ts';
 import { concerns } from '../../../machines/node.ts';
 import { TestDistrict } from '../test-district.ts';

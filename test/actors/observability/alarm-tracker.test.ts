@@ -2,12 +2,12 @@
 import { expect, test } from 'vitest';
 import { AlarmTracker } from '../../../actors/observability/alarm-tracker.ts';
 import { buildLossReport } from '../../../machines/consensus/lost-entries.ts';
-import { mergeAlarms, formatAlarm } from '../../../protocol/alarm-rows.ts';
+import { formatAlarm, mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import {
   ALARMS_MAX,
   type AlarmChange,
-  applyAlarmChange,
   alarmTable,
+  applyAlarmChange,
   type DistrictAlarm,
 } from '../../../protocol/alarms.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';

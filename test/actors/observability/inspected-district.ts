@@ -1,11 +1,17 @@
 /** A test district whose nodes have an inspector feed, and a viewer that records its messages. */
 import type { StatelyInspectionEvent } from '@statelyai/inspect';
-import { InspectorFeed, type InspectorOutput } from '../../../actors/observability/inspector-feed.ts';
-import { type TestNode, type TestNodeOptions, TestDistrict } from '../test-district.ts';
+import {
+  InspectorFeed,
+  type InspectorOutput,
+} from '../../../actors/observability/inspector-feed.ts';
+import { TestDistrict, type TestNode, type TestNodeOptions } from '../test-district.ts';
 
 /** An inspection message in the format of `@statelyai/inspect`. */
 export type InspectorMessage = StatelyInspectionEvent;
-export type InspectorMessageOf<K extends InspectorMessage['type']> = Extract<InspectorMessage, { type: K }>;
+export type InspectorMessageOf<K extends InspectorMessage['type']> = Extract<
+  InspectorMessage,
+  { type: K }
+>;
 
 /** A viewer that records its messages. Tests set `state` to simulate a closed or slow viewer. */
 export class RecordingViewer implements InspectorOutput {
@@ -21,7 +27,9 @@ export class RecordingViewer implements InspectorOutput {
   }
 
   messagesOf<K extends InspectorMessage['type']>(type: K): InspectorMessageOf<K>[] {
-    return this.messages().filter((message): message is InspectorMessageOf<K> => message.type === type);
+    return this.messages().filter(
+      (message): message is InspectorMessageOf<K> => message.type === type,
+    );
   }
 }
 

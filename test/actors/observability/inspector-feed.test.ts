@@ -15,7 +15,12 @@ import {
 } from 'xstate';
 import { InspectorFeed } from '../../../actors/observability/inspector-feed.ts';
 import { concerns, nodeMachine } from '../../../machines/node.ts';
-import { RecordingViewer, InspectedDistrict, type InspectorMessage, type InspectorMessageOf } from './inspected-district.ts';
+import {
+  InspectedDistrict,
+  type InspectorMessage,
+  type InspectorMessageOf,
+  RecordingViewer,
+} from './inspected-district.ts';
 
 const EFFECTS = ['bus', 'clock', 'storage', 'lamps', 'sensors', 'wire'];
 const ACTORS = ['node', ...EFFECTS, ...Object.keys(concerns)];
@@ -40,7 +45,9 @@ const machineOf = (sessionId: string) =>
 
 describe('a viewer', () => {
   test('receives every actor of five nodes, each with a unique id', () => {
-    const ids = nodes.map(({ viewer }) => viewer.messagesOf('@xstate.actor').map((a) => a.sessionId));
+    const ids = nodes.map(({ viewer }) =>
+      viewer.messagesOf('@xstate.actor').map((a) => a.sessionId),
+    );
     for (const [k, own] of ids.entries()) {
       expect(own.toSorted()).toEqual(ACTORS.map((name) => `town/n${k + 1}/${name}`).toSorted());
     }
@@ -68,7 +75,8 @@ describe('a viewer', () => {
       }
       const written = new Map<string, string[]>();
       for (const line of lines) {
-        if (line.kind === 'state') appendIfChanged(written, line.machine, JSON.stringify(line.value));
+        if (line.kind === 'state')
+          appendIfChanged(written, line.machine, JSON.stringify(line.value));
       }
       expect(written.size).toBe(Object.keys(concerns).length + 1);
       expect(Object.fromEntries(seen)).toEqual(Object.fromEntries(written));
@@ -82,7 +90,9 @@ describe('a viewer', () => {
       const { definition = '' } =
         viewer.messagesOf('@xstate.actor').find(({ sessionId }) => sessionId === id) ?? {};
       const rebuilt = createMachine(JSON.parse(definition));
-      const last = viewer.messagesOf('@xstate.snapshot').findLast(({ sessionId }) => sessionId === id);
+      const last = viewer
+        .messagesOf('@xstate.snapshot')
+        .findLast(({ sessionId }) => sessionId === id);
       const { value, context } = (last as InspectorMessageOf<'@xstate.snapshot'>)
         .snapshot as AnyMachineSnapshot;
       expect(rebuilt.resolveState({ value, context }).value).toEqual(node.stateOf(name)?.value);
@@ -209,11 +219,15 @@ test('each message equals the message that @statelyai/inspect sends for the same
   const received = viewer.messages();
   const isRelevant = (message: InspectorMessage, k: number, all: InspectorMessage[]) =>
     message.type !== '@xstate.snapshot' || isChange(message, all.slice(0, k));
-  const events = (all: InspectorMessage[]) => all.filter(({ type }) => type !== '@xstate.actor').map(rename);
+  const events = (all: InspectorMessage[]) =>
+    all.filter(({ type }) => type !== '@xstate.actor').map(rename);
   expect(events(received)).toEqual(events(own.filter(isRelevant)));
   const actors = (all: InspectorMessage[]) =>
     all
-      .filter((message): message is InspectorMessageOf<'@xstate.actor'> => message.type === '@xstate.actor')
+      .filter(
+        (message): message is InspectorMessageOf<'@xstate.actor'> =>
+          message.type === '@xstate.actor',
+      )
       .map(({ snapshot: _, ...message }) => rename(message as InspectorMessage));
   expect(actors(received)).toEqual(actors(own));
   expect(received.map(({ _version }) => _version)).toEqual(received.map(() => own[0]?._version));
@@ -223,7 +237,10 @@ test('each message equals the message that @statelyai/inspect sends for the same
  * True if a snapshot differs from its actor's previous snapshot. `@statelyai/inspect` also sends
  * unchanged snapshots.
  */
-const isChange = ({ sessionId, snapshot }: InspectorMessageOf<'@xstate.snapshot'>, before: InspectorMessage[]) => {
+const isChange = (
+  { sessionId, snapshot }: InspectorMessageOf<'@xstate.snapshot'>,
+  before: InspectorMessage[],
+) => {
   const last = before.findLast(
     (message) => message.type === '@xstate.snapshot' && message.sessionId === sessionId,
   ) as InspectorMessageOf<'@xstate.snapshot'> | undefined;
@@ -255,7 +272,9 @@ describe('backpressure', () => {
     viewer.state = 'open';
     await town.advance(1000);
     const received = viewer.messages().slice(before);
-    const at = received.findIndex((message) => 'event' in message && message.event.type === DROPPED);
+    const at = received.findIndex(
+      (message) => 'event' in message && message.event.type === DROPPED,
+    );
     const { event } = received[at] as InspectorMessageOf<'@xstate.event'>;
     expect(event).toEqual({ type: DROPPED, count: expect.any(Number) });
     expect(event['count']).toBeGreaterThan(50);
@@ -312,7 +331,9 @@ describe('backpressure', () => {
     actor.send({ type: 'tick', ring });
     actor.send({ type: 'tick', big: 1n });
     viewer.flush();
-    const received = viewer.messagesOf('@xstate.event').filter(({ event }) => event.type === 'tick');
+    const received = viewer
+      .messagesOf('@xstate.event')
+      .filter(({ event }) => event.type === 'tick');
     expect(received.map(({ event }) => String(event['omitted']))).toEqual([
       expect.stringMatching(/circular/),
       expect.stringMatching(/BigInt/),

@@ -8,7 +8,11 @@ import { Trace } from '../../../actors/bus/causality.ts';
 import { createJournal } from '../../../actors/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
 import { type Fact, facts } from '../../../protocol/cluster/event.ts';
-import { type JournalLine, journalSchema, UNJOURNALED_FACTS } from '../../../protocol/journal/journal.ts';
+import {
+  type JournalLine,
+  journalSchema,
+  UNJOURNALED_FACTS,
+} from '../../../protocol/journal/journal.ts';
 import { TestDistrict } from '../test-district.ts';
 
 const line = Compile(journalSchema);

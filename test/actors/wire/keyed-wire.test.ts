@@ -5,10 +5,13 @@ import { ALL, type Message } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 import { keyring, keySet, withOperator } from '../../transport/keys.ts';
-import { announce, beat, injectMessage, createWireInCluster, sender } from './wire-fixture.ts';
+import { announce, beat, createWireInCluster, injectMessage, sender } from './wire-fixture.ts';
 
-const authenticate = (message: Message, rest: Partial<Sender> = {}, seal: MessageAuthenticator = keyring()) =>
-  seal.seal(encode(message, sender(rest)), 'node');
+const authenticate = (
+  message: Message,
+  rest: Partial<Sender> = {},
+  seal: MessageAuthenticator = keyring(),
+) => seal.seal(encode(message, sender(rest)), 'node');
 
 type World = Awaited<ReturnType<typeof createWireInCluster>>;
 const createKeyedWire = (seal: MessageAuthenticator = keyring()) => createWireInCluster({}, seal);
@@ -18,7 +21,8 @@ const sentByN1 = (world: World) =>
   (world.peers[1]?.received ?? []).filter(({ bytes }) =>
     Buffer.from(bytes).toString().includes('"sender_id":"n1"'),
   );
-const sentChallenges = (world: World) => sentByN1(world).filter(({ type }) => type === 'wire.challenge');
+const sentChallenges = (world: World) =>
+  sentByN1(world).filter(({ type }) => type === 'wire.challenge');
 
 /** Returns the nonce of the last challenge that n1 sent. */
 const nonceIn = (world: World): string => {
@@ -95,7 +99,10 @@ describe('an unknown incarnation', () => {
     const world = await createKeyedWire();
     world.send({ type: 'wire.send', to: ALL, message: announce() });
     const [peer] = world.peers;
-    peer?.port.sendOne({ host: '10.0.0.0', port: 6000 }, authenticate(beat, { counter: 2_000_000 }));
+    peer?.port.sendOne(
+      { host: '10.0.0.0', port: 6000 },
+      authenticate(beat, { counter: 2_000_000 }),
+    );
     world.run();
     expect(world.delivered).toContainEqual(expect.objectContaining({ ...beat, from: 'n2' }));
     expect(deliverBytes(world, authenticate(beat, { counter: 1_999_999 }))).toEqual([]);
@@ -107,7 +114,9 @@ describe('an unknown incarnation', () => {
     proveFreshness(world);
     const recorded = nonceIn(world);
     world.run(300);
-    expect(deliverBytes(world, authenticate(proof('x'.repeat(22)), { incarnation: 2 }))).toHaveLength(1);
+    expect(
+      deliverBytes(world, authenticate(proof('x'.repeat(22)), { incarnation: 2 })),
+    ).toHaveLength(1);
     world.run(6000);
     deliverBytes(world, authenticate(proof(recorded), { incarnation: 2 }));
     deliverBytes(world, authenticate(beat, { incarnation: 2 }));
@@ -147,7 +156,9 @@ describe('a challenge', () => {
     const world = await createKeyedWire();
     world.send({ type: 'wire.send', to: ALL, message: announce({ store: 's1' }) });
     for (const character of ['a', 'b']) {
-      world.peers[0]?.port.sendAll(authenticate(challenge(character.repeat(22)), { incarnation: 9 }));
+      world.peers[0]?.port.sendAll(
+        authenticate(challenge(character.repeat(22)), { incarnation: 9 }),
+      );
     }
     world.run(500);
     expect(sentTypes(world).filter((type) => type !== 'wire.challenge')).toEqual([
@@ -191,7 +202,9 @@ describe('replay logging', () => {
       refusal('more duplicate messages than a network normally produces'),
     );
     world.run(1000);
-    expect(collectRejections(world, one, 100)).toMatchObject(refusal('similar since the last report'));
+    expect(collectRejections(world, one, 100)).toMatchObject(
+      refusal('similar since the last report'),
+    );
   });
 
   test('messages from a stopped node are logged once challenges have gone unanswered for seconds', async () => {

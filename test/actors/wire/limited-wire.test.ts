@@ -4,10 +4,10 @@ import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import {
-  toKeySet,
   buildLimitedKeyFile,
   newDistrictKey,
   newOperatorKey,
+  toKeySet,
 } from '../../../runtime/keys/key-file.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 import { announce, createWireInCluster, sender } from './wire-fixture.ts';
@@ -22,7 +22,13 @@ const call = { id: 'c', group: 'a', forS: 10 };
 const propose = (command: object) =>
   ({ type: 'replica.propose', ticket: 1, command }) as unknown as Message;
 const reply = { host: '127.0.0.1', port: 1 };
-const acknowledgement: Message = { type: 'node.acknowledge', district: 'town', about: 'x1', by: 'ann', reply };
+const acknowledgement: Message = {
+  type: 'node.acknowledge',
+  district: 'town',
+  about: 'x1',
+  by: 'ann',
+  reply,
+};
 
 test.each([
   [
@@ -73,7 +79,10 @@ test.each([
     operator: { public: publicKey, private: privateKey },
   };
   const ringOf = (file: Parameters<typeof toKeySet>[0]) => new Keyring('town', toKeySet(file));
-  const world = await createWireInCluster({}, ringOf({ ...operators, operator: { public: publicKey } }));
+  const world = await createWireInCluster(
+    {},
+    ringOf({ ...operators, operator: { public: publicKey } }),
+  );
   world.send({ type: 'wire.send', to: ALL, message: announce() });
   const limited = ringOf(buildLimitedKeyFile(operators, limits));
   // A message over a connection needs no freshness challenge.

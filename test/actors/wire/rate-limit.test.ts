@@ -10,7 +10,7 @@ import { SeenMacs } from '../../../actors/wire/seen-macs.ts';
 import { encode } from '../../../protocol/cluster/codec.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import { keyring } from '../../transport/keys.ts';
-import { announce, beat, injectMessage, createWireInCluster, sender } from './wire-fixture.ts';
+import { announce, beat, createWireInCluster, injectMessage, sender } from './wire-fixture.ts';
 
 const clock = () => {
   let nowMs = 0;
@@ -23,7 +23,11 @@ const clock = () => {
 };
 
 /** Returns how many of `count` simultaneous messages are accepted. */
-const countAccepted = (limiter: RateLimit, count: number, messageAt: (k: number) => [string, string]) =>
+const countAccepted = (
+  limiter: RateLimit,
+  count: number,
+  messageAt: (k: number) => [string, string],
+) =>
   Array.from({ length: count }, (_, k) => limiter.allows(...messageAt(k))).filter(Boolean).length;
 
 const withPeer = () => {
@@ -173,7 +177,9 @@ describe('the log position in a message', () => {
     const world = await createWireInCluster();
     const far = { ...chunk, indexTerm: 5, index: 2 ** 40 };
     const reason = expect.stringMatching(/log index 1099511627776, more than 16777216 ahead/);
-    expect(injectMessage(world, encode(far, sender()))).toMatchObject([{ type: 'wire.refused', reason }]);
+    expect(injectMessage(world, encode(far, sender()))).toMatchObject([
+      { type: 'wire.refused', reason },
+    ]);
     const near = { ...far, index: 16_777_216 };
     expect(injectMessage(world, encode(near, sender()))).toMatchObject([{ type: 'replica.chunk' }]);
   });

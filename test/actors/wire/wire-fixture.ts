@@ -7,7 +7,12 @@ import { emptyStoredState } from '../../../actors/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
 import type { NodeInput } from '../../../machines/node.ts';
 import { decode, type Sender } from '../../../protocol/cluster/codec.ts';
-import type { BusEvent, Emitted, InboundMessage, Message } from '../../../protocol/cluster/event.ts';
+import type {
+  BusEvent,
+  Emitted,
+  InboundMessage,
+  Message,
+} from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
@@ -122,7 +127,10 @@ export const injectMessage = (world: WireFixture, bytes: Uint8Array) => {
   return world.delivered.slice(first);
 };
 
-export const createWireInCluster = async (rest: Partial<NodeInput> = {}, seal?: MessageAuthenticator) => {
+export const createWireInCluster = async (
+  rest: Partial<NodeInput> = {},
+  seal?: MessageAuthenticator,
+) => {
   const world = await createWire(rest, seal);
   world.send({ type: 'genesis.formed', group: 'g' });
   return world;

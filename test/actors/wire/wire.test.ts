@@ -8,7 +8,15 @@ import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { DATAGRAM_BYTES_MAX, type Port } from '../../../transport/transport.ts';
 import { settle } from '../test-district.ts';
 
-import { announce, beat, injectMessage, createWireInCluster, input, sender, createWire } from './wire-fixture.ts';
+import {
+  announce,
+  beat,
+  createWire,
+  createWireInCluster,
+  injectMessage,
+  input,
+  sender,
+} from './wire-fixture.ts';
 
 test('the wire actor opens its port without a failure', async () => {
   const world = await createWire();

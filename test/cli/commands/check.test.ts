@@ -57,7 +57,9 @@ test('a model is not verified if it exceeds the state limit', () => {
 
 test('a state count that differs from the recorded count is reported', () => {
   const before = { states: 7, transitions: 8, depth: 9 };
-  expect(formatModelResult(run({ ...small, counts: before }))).toContain('expected 7 states and 8 trans');
+  expect(formatModelResult(run({ ...small, counts: before }))).toContain(
+    'expected 7 states and 8 trans',
+  );
   expect(formatModelResult(run(small))).not.toContain('expected');
 });
 

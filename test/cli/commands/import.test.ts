@@ -14,8 +14,8 @@ import {
   hasScenarios,
   type Scenario,
   scenarioFile,
-  warnIfScenariosMissing,
   twoLights,
+  warnIfScenariosMissing,
 } from '../../integrations/sumo/read-fixture.ts';
 
 warnIfScenariosMissing('greenwave import of ingolstadt7 and cologne3');

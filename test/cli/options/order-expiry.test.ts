@@ -3,7 +3,7 @@
  * zone.
  */
 import { describe, expect, test } from 'vitest';
-import { parseLongDuration, parseEndTime } from '../../../cli/options/order-expiry.ts';
+import { parseEndTime, parseLongDuration } from '../../../cli/options/order-expiry.ts';
 import { formatEndTime } from '../../../cli/output/orders-table.ts';
 import { findNextOccurrence } from '../../../runtime/operator/order-expiry.ts';
 

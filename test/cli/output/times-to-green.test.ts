@@ -26,5 +26,7 @@ test('waiting signal groups are listed earliest first, and uncertain times are m
 });
 
 test('elapsed time is subtracted from every prediction, and no time is negative', () => {
-  expect(formatTimesToGreen(advanceForecast(forecast, 10_000))).toBe('E-l W-l 0 s, S after 2 s, N about 14 s');
+  expect(formatTimesToGreen(advanceForecast(forecast, 10_000))).toBe(
+    'E-l W-l 0 s, S after 2 s, N about 14 s',
+  );
 });

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { splitCity } from '../../../integrations/nats/split/split-city.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import { Sandbox, discoveryPort } from '../processes.ts';
+import { discoveryPort, Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 const sandbox = new Sandbox();

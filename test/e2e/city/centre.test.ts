@@ -13,7 +13,7 @@ import type { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { blocksOf } from '../../docs/blocks.ts';
 import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
-import { Sandbox, type Process } from '../processes.ts';
+import { type Process, Sandbox } from '../processes.ts';
 import { createDocumentedServer } from './documented-server.ts';
 import { hasNats } from './nats.ts';
 

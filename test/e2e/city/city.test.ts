@@ -4,7 +4,7 @@ import type { CityEvent, LogChunk, Summary } from '../../../integrations/nats/me
 import { streamsOf } from '../../../integrations/nats/subjects.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
-import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 /** A district name with characters that are special in NATS subjects. */

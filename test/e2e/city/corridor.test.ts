@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { crossroad, crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
-import { Sandbox, discoveryPort } from '../processes.ts';
+import { discoveryPort, Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 const sandbox = new Sandbox();
@@ -45,7 +45,9 @@ test.skipIf(!isAvailable)(
     );
     const committed = /plan (corridor:main\.\d+) committed as entry/;
     const plans = await Promise.all(
-      gateways.map((one) => one.until(`${committed}`, () => committed.exec(one.stdout)?.[1], 300_000)),
+      gateways.map((one) =>
+        one.until(`${committed}`, () => committed.exec(one.stdout)?.[1], 300_000),
+      ),
     );
     expect(plans[0]).toBe(plans[1]);
     for (const { nodes } of districts) {

@@ -10,7 +10,7 @@ import { subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.
 import { createKeys, createLimitedKey } from '../../../runtime/keys/key-creation.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
-import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 const NAME = 'new town';
@@ -74,7 +74,11 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
     expect(recorded).toHaveLength(2);
     for (const bytes of recorded) {
       const order = JSON.parse(Buffer.from(bytes).toString());
-      const answer = await sendRequest(centre, order, { subject, limitMs: 10_000, keys: undefined });
+      const answer = await sendRequest(centre, order, {
+        subject,
+        limitMs: 10_000,
+        keys: undefined,
+      });
       expect(answer).toEqual({ refusal: 'replayed order: its nonce has already been used' });
     }
     expect((await greenwave('order', run.file)).json()).toEqual({ orders: [] });

@@ -10,7 +10,7 @@ import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { blocksOf } from '../../docs/blocks.ts';
 import { summary } from '../../integrations/nats/centre/district-messages.ts';
 import { Sandbox } from '../processes.ts';
-import { hasOpenssl, createCertificate } from '../rsmp/certificates.ts';
+import { createCertificate, hasOpenssl } from '../rsmp/certificates.ts';
 import { createDocumentedServer } from './documented-server.ts';
 import { hasNats } from './nats.ts';
 
@@ -34,14 +34,21 @@ test.skipIf(!isAvailable)(
       'docs/city.md',
       'conf',
     );
-    const [own, unrelated] = [createCertificate(sandbox, 'own'), createCertificate(sandbox, 'strange')];
+    const [own, unrelated] = [
+      createCertificate(sandbox, 'own'),
+      createCertificate(sandbox, 'strange'),
+    ];
     const changes = [
       ['/etc/nats/centre.pem', own.cert],
       ['/etc/nats/centre.key', own.key],
       ['/etc/nats/ca.pem', own.cert],
     ] as const;
     const withTls = (settings: string, tls: string) => settings.replace(/^leafnodes .*$/m, tls);
-    const hub = createDocumentedServer(sandbox, withTls(hubConfig, hubTlsConfig), { port, leafPort, changes });
+    const hub = createDocumentedServer(sandbox, withTls(hubConfig, hubTlsConfig), {
+      port,
+      leafPort,
+      changes,
+    });
     const leaf = createDocumentedServer(sandbox, withTls(leafConfig, leafTlsConfig), {
       port: northPort,
       leafPort,
@@ -65,7 +72,9 @@ test.skipIf(!isAvailable)(
 
     const clientWithWrongCa = sandbox.start('status', ...address, '--nats-ca', unrelated.cert);
     expect(await clientWithWrongCa.ended()).toBe(2);
-    expect(clientWithWrongCa.stderr).toMatch(/cannot connect to the NATS server \S+: .*certificate/);
+    expect(clientWithWrongCa.stderr).toMatch(
+      /cannot connect to the NATS server \S+: .*certificate/,
+    );
   },
   120_000,
 );

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { createKeys } from '../../../runtime/keys/key-creation.ts';
 import { crossroads } from '../crossroads.ts';
-import { Sandbox, discoveryPort } from '../processes.ts';
+import { discoveryPort, Sandbox } from '../processes.ts';
 
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());

@@ -12,7 +12,7 @@ import { cabinetFile } from '../../../integrations/event-log/files/cabinet-files
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { quickCrossing } from '../../cabinet/quick-district.ts';
 import { writeAndReadLogs } from '../../integrations/event-log/written-log.ts';
-import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -83,13 +83,17 @@ test('the event log records the greens that the lamps showed, in every format', 
 
 const httpGet = (url: string, host?: string) =>
   new Promise<{ code: number | undefined; text: string }>((resolve, reject) => {
-    const clientRequest = request(url, { headers: host === undefined ? {} : { host } }, (response) => {
-      let text = '';
-      response.on('data', (data) => {
-        text += data;
-      });
-      response.on('end', () => resolve({ code: response.statusCode, text }));
-    });
+    const clientRequest = request(
+      url,
+      { headers: host === undefined ? {} : { host } },
+      (response) => {
+        let text = '';
+        response.on('data', (data) => {
+          text += data;
+        });
+        response.on('end', () => resolve({ code: response.statusCode, text }));
+      },
+    );
     clientRequest.on('error', reject);
     clientRequest.end();
   });

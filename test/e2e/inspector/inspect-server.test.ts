@@ -5,9 +5,14 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type WebSocket from 'ws';
-import { InspectorServer, type InspectorEvent } from '../../../integrations/inspector/server.ts';
+import { type InspectorEvent, InspectorServer } from '../../../integrations/inspector/server.ts';
 import { NODE_HEADER } from '../../../runtime/inspector-client.ts';
-import { openSocket, Receiver, rejectionStatus, type ReceivedMessageOf } from './inspector-receiver.ts';
+import {
+  openSocket,
+  type ReceivedMessageOf,
+  Receiver,
+  rejectionStatus,
+} from './inspector-receiver.ts';
 
 const MEGABYTE = 2 ** 20;
 let server: InspectorServer;
@@ -84,7 +89,8 @@ test('a node that disconnects is shown as stopped, including to viewers that con
   const early = new Receiver(url);
   await early.until('@xstate.event');
   node.terminate();
-  const isEnd = ({ event }: ReceivedMessageOf<'@xstate.snapshot'>) => event?.type === 'inspector.lost';
+  const isEnd = ({ event }: ReceivedMessageOf<'@xstate.snapshot'>) =>
+    event?.type === 'inspector.lost';
   const lost = await early.until('@xstate.snapshot', isEnd);
   expect(lost.snapshot).toEqual({ status: 'stopped', value: 'on' });
   const late = new Receiver(url);
@@ -176,7 +182,10 @@ describe('the server rejects', () => {
       headers: { origin: 'http://127.0.0.1:1' },
     },
     { name: 'a request with an unexpected Host header', headers: { host: 'rebound.example:80' } },
-    { name: 'a request with an unexpected Host header and a matching origin', headers: dnsRebindingHeaders() },
+    {
+      name: 'a request with an unexpected Host header and a matching origin',
+      headers: dnsRebindingHeaders(),
+    },
   ])('$name', async ({ headers }) => {
     expect(await rejectionStatus(url, { headers })).toBe(403);
     const asNode = { ...headers, [NODE_HEADER]: 'd%2Fn' };

@@ -15,8 +15,8 @@ import { crossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { beatsOf, expectBeats } from '../heartbeats.ts';
 import { commitManyPlans } from '../many-plans.ts';
-import { Sandbox, discoveryPort, type Process } from '../processes.ts';
-import { Receiver, type ReceivedMessageOf } from './inspector-receiver.ts';
+import { discoveryPort, type Process, Sandbox } from '../processes.ts';
+import { type ReceivedMessageOf, Receiver } from './inspector-receiver.ts';
 
 const ACTORS_PER_NODE = 6 + Object.keys(concerns).length;
 let sandbox: Sandbox;
@@ -55,7 +55,10 @@ test('the inspector shows all machines of five nodes, the leader, its failure an
   const { sessionId: leading } = await receiver.until('@xstate.snapshot', isLeading);
   expect(leading).toBe(`crossroads/${run.leader}/election`);
 
-  const definitions = receiver.messages.slice(0, 5 * ACTORS_PER_NODE) as ReceivedMessageOf<'@xstate.actor'>[];
+  const definitions = receiver.messages.slice(
+    0,
+    5 * ACTORS_PER_NODE,
+  ) as ReceivedMessageOf<'@xstate.actor'>[];
   expect(new Set(definitions.map(({ type }) => type))).toEqual(new Set(['@xstate.actor']));
   expect(new Set(definitions.map(({ sessionId }) => sessionId)).size).toBe(definitions.length);
   for (const { sessionId, definition = '', rootId } of definitions) {

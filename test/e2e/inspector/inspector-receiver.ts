@@ -7,7 +7,10 @@ import { createWebSocketReceiver, type StatelyInspectionEvent } from '@statelyai
 import WebSocket from 'ws';
 
 export type ReceivedMessage = StatelyInspectionEvent;
-export type ReceivedMessageOf<K extends ReceivedMessage['type']> = Extract<ReceivedMessage, { type: K }>;
+export type ReceivedMessageOf<K extends ReceivedMessage['type']> = Extract<
+  ReceivedMessage,
+  { type: K }
+>;
 
 /** A generous timeout costs nothing, because each wait ends as soon as its message arrives. */
 const WAIT_MS = 30_000;
@@ -50,7 +53,9 @@ export class Receiver {
   }
 
   messagesOf<K extends ReceivedMessage['type']>(type: K): ReceivedMessageOf<K>[] {
-    return this.messages.filter((message): message is ReceivedMessageOf<K> => message.type === type);
+    return this.messages.filter(
+      (message): message is ReceivedMessageOf<K> => message.type === type,
+    );
   }
 }
 
@@ -64,7 +69,10 @@ export const openSocket = async (
 };
 
 /** Returns the HTTP status with which the server rejects a connection. */
-export const rejectionStatus = async (url: string, options: WebSocket.ClientOptions): Promise<number> => {
+export const rejectionStatus = async (
+  url: string,
+  options: WebSocket.ClientOptions,
+): Promise<number> => {
   const socket = new WebSocket(url, options);
   socket.on('error', () => {});
   const [, response] = (await once(socket, 'unexpected-response')) as [

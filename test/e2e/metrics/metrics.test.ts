@@ -13,7 +13,7 @@ import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { promtool, runPromtool } from '../../integrations/prometheus/prometheus-tools.ts';
 import { crossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
-import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 import { httpRequest, metricValue } from './http-client.ts';
 
 if (!promtool) console.log('skipping metric validation: promtool is not installed');
@@ -48,7 +48,9 @@ test('reports running nodes, the leader, failed nodes and host readiness', async
     expect(
       metricValue(first, 'greenwave_process_resident_memory_bytes', `node="${node}"`),
     ).toBeGreaterThan(1e7);
-    expect(metricValue(first, 'greenwave_sent_bytes_total', `node="${node}"`)).toBeGreaterThan(1000);
+    expect(metricValue(first, 'greenwave_sent_bytes_total', `node="${node}"`)).toBeGreaterThan(
+      1000,
+    );
   }
   expect(metricValue(first, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(0);
   if (promtool) expect(runPromtool(['check', 'metrics'], first)).toBe('');
@@ -59,7 +61,8 @@ test('reports running nodes, the leader, failed nodes and host readiness', async
   run.nodes.get(killed)?.signal('SIGKILL');
   await expect
     .poll(
-      async () => metricValue(await read(), 'greenwave_alarm', 'alarm="nodeLost"', `about="${killed}"`),
+      async () =>
+        metricValue(await read(), 'greenwave_alarm', 'alarm="nodeLost"', `about="${killed}"`),
       {
         timeout: 30_000,
       },
@@ -78,9 +81,9 @@ test('reports running nodes, the leader, failed nodes and host readiness', async
     by: 'ann',
     alarms: [{ alarm: 'nodeLost', nodes: [survivor] }],
   });
-  expect(metricValue(await read(), 'greenwave_alarm', `about="${killed}"`, 'acknowledged="true"')).toBe(
-    1,
-  );
+  expect(
+    metricValue(await read(), 'greenwave_alarm', `about="${killed}"`, 'acknowledged="true"'),
+  ).toBe(1);
   const ready = await httpRequest(new URL('/readyz', url));
   expect(ready.status).toBe(503);
   expect(ready.body).toContain(`${killed} is not responding\n`);
@@ -142,7 +145,9 @@ test('slow, suspended or killed readers do not affect the lamps', async () => {
   expect(flashing).toEqual([]);
   expect(lines.filter(({ kind }) => ['error', 'refused', 'alarm'].includes(kind))).toEqual([]);
   const restarted = await startMetrics(run.file);
-  expect(metricValue((await httpRequest(restarted.url)).body, 'greenwave_node_up', 'node="n1"')).toBe(1);
+  expect(
+    metricValue((await httpRequest(restarted.url)).body, 'greenwave_node_up', 'node="n1"'),
+  ).toBe(1);
 }, 120_000);
 
 test('prom-client is imported lazily on request, so nodes never load it', () => {
@@ -164,7 +169,13 @@ test('a lamp fault raises an alarm that stays active until an operator clears th
   const district = crossroads(1, discoveryPort(8));
   const file = sandbox.file('fault.json', district);
   const latch = ['--latch', sandbox.path('latches')];
-  const lamps = sandbox.start('lamps', file, '--driver', `files:${sandbox.path('bulbs')}`, ...latch);
+  const lamps = sandbox.start(
+    'lamps',
+    file,
+    '--driver',
+    `files:${sandbox.path('bulbs')}`,
+    ...latch,
+  );
   await lamps.until('the lamp driver to start', () =>
     lamps.stdout.includes('controlling the lamps'),
   );
@@ -194,5 +205,7 @@ test('a lamp fault raises an alarm that stays active until an operator clears th
     .poll(() => sandbox.start('clear', 'x1', file, ...latch).ended(), { timeout: 20_000 })
     .toBe(0);
   await waitForAlarm('ended');
-  expect(metricValue((await httpRequest(url)).body, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(0);
+  expect(
+    metricValue((await httpRequest(url)).body, 'greenwave_lamps_latched', 'intersection="x1"'),
+  ).toBe(0);
 }, 120_000);

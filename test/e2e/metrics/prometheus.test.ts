@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { prometheus } from '../../integrations/prometheus/prometheus-tools.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
-import { Sandbox, discoveryPort, type Process } from '../processes.ts';
+import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 import { httpRequest } from './http-client.ts';
 
 if (!prometheus) console.log('skipping the Prometheus test: prometheus is not installed');

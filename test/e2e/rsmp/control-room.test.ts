@@ -8,8 +8,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
-import { Sandbox, discoveryPort, type Process } from '../processes.ts';
-import { hasOpenssl, createCertificate } from './certificates.ts';
+import { discoveryPort, type Process, Sandbox } from '../processes.ts';
+import { createCertificate, hasOpenssl } from './certificates.ts';
 
 const PORT = discoveryPort(17);
 const SITE = 'controlled+x1=001TC000';
@@ -85,7 +85,10 @@ test('without TLS, a supervisor has read-only access unless --insecure is set', 
 test.runIf(hasOpenssl('RSMP TLS tests'))(
   'over TLS, a supervisor can send commands only if its certificate is trusted',
   async () => {
-    const [own, untrusted] = [createCertificate(sandbox, 'room'), createCertificate(sandbox, 'stranger')];
+    const [own, untrusted] = [
+      createCertificate(sandbox, 'room'),
+      createCertificate(sandbox, 'stranger'),
+    ];
     const room = supervisor('command M0007 status=False securityCode=two');
     room.signal('SIGTERM');
     await room.ended();

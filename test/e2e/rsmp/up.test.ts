@@ -3,7 +3,7 @@
  */
 import { afterAll, expect, test } from 'vitest';
 import { crossroads } from '../crossroads.ts';
-import { Sandbox, discoveryPort } from '../processes.ts';
+import { discoveryPort, Sandbox } from '../processes.ts';
 
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());

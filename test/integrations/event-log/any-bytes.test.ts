@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
-import { mutateInput, createRandom } from '../../../tools/fuzz/byte-mutator.ts';
+import { createRandom, mutateInput } from '../../../tools/fuzz/byte-mutator.ts';
 import { asCsv, asEconolite, asEconoliteZ, asMaxtimeXml } from './log-writers.ts';
 import { writeAndReadLogs } from './written-log.ts';
 

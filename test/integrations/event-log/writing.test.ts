@@ -3,15 +3,15 @@ import { expect, test } from 'vitest';
 import { compareEvents, type LogEvent } from '../../../integrations/event-log/log-event.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../../integrations/event-log/writing/csv-text.ts';
 import {
+  econoliteFileName,
   encodeEconoliteEvents,
   encodeEconoliteHeader,
-  econoliteFileName,
   hourOf,
 } from '../../../integrations/event-log/writing/econolite-bytes.ts';
 import {
+  formatMaxtimeEvents,
   MAXTIME_BEGIN,
   MAXTIME_END,
-  formatMaxtimeEvents,
 } from '../../../integrations/event-log/writing/maxtime-text.ts';
 import { writeAndReadLogs } from './written-log.ts';
 
@@ -25,13 +25,18 @@ const events: LogEvent[] = Array.from({ length: 400 }, (_, k) => ({
 })).sort(compareEvents);
 
 test('CSV', async () => {
-  const { events: read, notes } = await writeAndReadLogs({ 'log.csv': CSV_HEADER + formatEventsCsv(events) });
+  const { events: read, notes } = await writeAndReadLogs({
+    'log.csv': CSV_HEADER + formatEventsCsv(events),
+  });
   expect(read).toEqual(events);
   expect(notes).toEqual([]);
 });
 
 test('MAXTIME XML, written in several chunks', async () => {
-  const pieces = [formatMaxtimeEvents(events.slice(0, 9), 1), formatMaxtimeEvents(events.slice(9), 10)];
+  const pieces = [
+    formatMaxtimeEvents(events.slice(0, 9), 1),
+    formatMaxtimeEvents(events.slice(9), 10),
+  ];
   const text = [MAXTIME_BEGIN, ...pieces, MAXTIME_END].join('');
   const { events: read, notes } = await writeAndReadLogs({ 'log.xml': text }, '12');
   expect(read).toEqual(events);

@@ -44,12 +44,18 @@ describe('outgoing border forecasts', () => {
     const none = { intersection: 'x1', streets: [departures('x2', 1)] };
     expect(east.exportForecast(none, NOW_MS)).toEqual([]);
     east.exportForecast({ intersection: 'x1', streets: [departures('y1', 2)] }, NOW_MS);
-    expect(east.exportForecast(none, NOW_MS)).toEqual([{ district: 'west', message: forecast('x1') }]);
+    expect(east.exportForecast(none, NOW_MS)).toEqual([
+      { district: 'west', message: forecast('x1') },
+    ]);
     expect(east.exportForecast(none, NOW_MS)).toEqual([]);
   });
 
   test('a received forecast is not echoed back to its sender', () => {
-    const received = createEast().importForecast(encodeJson(forecast('y1', departures('x1', 2))), 'west', NOW_MS);
+    const received = createEast().importForecast(
+      encodeJson(forecast('y1', departures('x1', 2))),
+      'west',
+      NOW_MS,
+    );
     expect(received).toBeDefined();
     expect(received && createEast().exportForecast(received, NOW_MS)).toEqual([]);
   });
@@ -88,7 +94,9 @@ describe('a forecast from another district', () => {
   });
 
   test('is dropped if it is not valid JSON', () => {
-    expect(createEast().importForecast(new Uint8Array([123, 0, 255]), 'west', NOW_MS)).toBeUndefined();
+    expect(
+      createEast().importForecast(new Uint8Array([123, 0, 255]), 'west', NOW_MS),
+    ).toBeUndefined();
   });
 
   test('applies only to streets that lead from the sender’s intersection into this district', () => {

@@ -9,7 +9,8 @@ import { JoinedDistricts } from '../../../tools/bench/city/joined-districts.ts';
 
 /** The signal groups at a4 that serve the street from a3, which belongs to the other district. */
 const BORDER_GROUPS = ['W-s', 'W-l'];
-const includesBorderGroup = (groups: readonly string[] = []) => groups.some((group) => BORDER_GROUPS.includes(group));
+const includesBorderGroup = (groups: readonly string[] = []) =>
+  groups.some((group) => BORDER_GROUPS.includes(group));
 
 /**
  * True if the node at a4 plans a green that it would not plan without the other district's

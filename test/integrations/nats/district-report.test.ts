@@ -4,14 +4,14 @@
  */
 import { expect, test } from 'vitest';
 import {
-  entryToEvent,
-  diffAlarms,
-  type ObservedDistrict,
   buildDistrictMap,
-  summaryChangeKey,
   buildSummary,
+  diffAlarms,
+  entryToEvent,
+  type ObservedDistrict,
+  summaryChangeKey,
 } from '../../../integrations/nats/district-report.ts';
-import { encodeJson, messageChecks, decodeJson } from '../../../integrations/nats/messages.ts';
+import { decodeJson, encodeJson, messageChecks } from '../../../integrations/nats/messages.ts';
 import { streamsOf, subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
@@ -26,7 +26,10 @@ const members = district.intersections.map((intersection) => ({
   intersection,
   links: [],
 }));
-const observedState = (state: Partial<State> = {}, more: Partial<ObservedDistrict> = {}): ObservedDistrict => ({
+const observedState = (
+  state: Partial<State> = {},
+  more: Partial<ObservedDistrict> = {},
+): ObservedDistrict => ({
   state: { voters: [], members, ...state },
   view: ['n1', 'n2', 'n3'],
   leader: 'n1',
@@ -51,7 +54,10 @@ test('a summary lists exactly the intersections that are not in normal operation
     preemptions: [{ id: 'p', intersection: 'x2', group: 'NS', forS: 60 }],
   };
   const view = ['n1', 'n2'];
-  const some = buildSummary(sender, observedState(state, { view, leader: null, alarms: [latched] }));
+  const some = buildSummary(
+    sender,
+    observedState(state, { view, leader: null, alarms: [latched] }),
+  );
   expect(some).toMatchObject({
     present: 2,
     orders: 2,
@@ -64,7 +70,8 @@ test('a summary lists exactly the intersections that are not in normal operation
     preempted: ['x2'],
   });
   expect(some).not.toHaveProperty('leader');
-  for (const one of [all, some]) expect(decodeJson(encodeJson(one), messageChecks.summary)).toEqual(one);
+  for (const one of [all, some])
+    expect(decodeJson(encodeJson(one), messageChecks.summary)).toEqual(one);
 });
 
 test('a new leader counts as a summary change, but a new timestamp or commit index does not', () => {
@@ -119,7 +126,9 @@ test('names with dots, wildcards or non-ASCII characters are encoded as distinct
   const tokens = names.map(toSubjectToken);
   for (const token of tokens) expect(token).toMatch(/^[A-Za-z0-9_=-]+$/);
   expect(new Set(tokens).size).toBe(names.length);
-  expect(subjectsOf(toSubjectToken('old.town')).event('x 1')).toBe('greenwave.old=2etown.event.x=201');
+  expect(subjectsOf(toSubjectToken('old.town')).event('x 1')).toBe(
+    'greenwave.old=2etown.event.x=201',
+  );
   expect(streamsOf('old.town').past).toBe('greenwave-old=2etown');
 });
 

@@ -4,20 +4,20 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
+  buildSignedText,
   LIFETIME_MS_MAX,
   OrderAuthoriser,
   type RemoteCommand,
-  buildSignedText,
   type SignedOrder,
 } from '../../../integrations/nats/order-authoriser.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import {
-  type KeyFile,
-  toKeySet,
   buildLimitedKeyFile,
+  type KeyFile,
   newDistrictKey,
   newOperatorKey,
+  toKeySet,
 } from '../../../runtime/keys/key-file.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 
@@ -37,7 +37,12 @@ const state: State = { voters: [], members: [], preemptions: [call] };
 
 const createValidator = (keys: Keyring | undefined, isOpen = false) => {
   let issued = 0;
-  return new OrderAuthoriser({ district: 'town', keys, acceptsUnsignedOrders: isOpen, nonce: () => `n${++issued}` });
+  return new OrderAuthoriser({
+    district: 'town',
+    keys,
+    acceptsUnsignedOrders: isOpen,
+    nonce: () => `n${++issued}`,
+  });
 };
 
 const signed = (
@@ -48,7 +53,11 @@ const signed = (
   const order = { id: 'q', gateway: 'g', number, district, lifetimeMs, command };
   if (!by) return order;
   const { grant } = by;
-  return { ...order, proof: by.signText(buildSignedText(order)), ...(grant !== undefined && { grant }) };
+  return {
+    ...order,
+    proof: by.signText(buildSignedText(order)),
+    ...(grant !== undefined && { grant }),
+  };
 };
 
 /**
@@ -194,6 +203,8 @@ describe('a gateway', () => {
     expect(validator.issueNonce(LIFETIME_MS_MAX)).toBeUndefined();
     expect(validator.issueNonce(LIFETIME_MS_MAX + 1)).toBeDefined();
     const old = signed(operator, issued[0] ?? '');
-    expect(validator.checkOrder(old, { nowMs: LIFETIME_MS_MAX + 2, state })).toContain('unknown nonce');
+    expect(validator.checkOrder(old, { nowMs: LIFETIME_MS_MAX + 2, state })).toContain(
+      'unknown nonce',
+    );
   });
 });

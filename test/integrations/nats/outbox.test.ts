@@ -3,7 +3,7 @@
  * outages.
  */
 import { describe, expect, test } from 'vitest';
-import { type StorageEngine, Gateway } from '../../../integrations/nats/gateway.ts';
+import { Gateway, type StorageEngine } from '../../../integrations/nats/gateway.ts';
 import type { CityEvent, DistrictMap, Summary } from '../../../integrations/nats/messages.ts';
 import { QUEUED_EVENTS_MAX } from '../../../integrations/nats/outbox.ts';
 import { withDefaults } from '../../../protocol/district/resolved-district.ts';

@@ -6,14 +6,14 @@
 import { type Actor, createActor } from 'xstate';
 import { corridorMachine } from '../../../integrations/nats/corridor/corridor.ts';
 import { corridorCheck } from '../../../integrations/nats/corridor/corridor-messages.ts';
-import { encodeJson, decodeJson } from '../../../integrations/nats/messages.ts';
+import { decodeJson, encodeJson } from '../../../integrations/nats/messages.ts';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Border, Intersection, Link } from '../../../protocol/district/district.ts';
-import { discoveryDefault, lan, type Timing } from '../../../protocol/district/timing.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { discoveryDefault, lan, type Timing } from '../../../protocol/district/timing.ts';
 import { createCrossroads } from '../../../simulation/district/generated-district.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import type { GreenWindow, Street } from '../../machines/coordination/exhaustive-bandwidth.ts';
 
 const SPEED_MPS = 14;

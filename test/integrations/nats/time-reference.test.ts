@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
-  parseChronyBound,
   isAccurateEnough,
+  parseChronyBound,
 } from '../../../integrations/nats/corridor/time-reference.ts';
 
 const line = (fields: Readonly<Record<number, string>> = {}) =>

@@ -5,7 +5,7 @@ import {
   persistedSiteStateSchema,
 } from '../../../integrations/rsmp/session/persisted-state.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
-import { SiteHarness, type RsmpMessage } from './site-harness.ts';
+import { type RsmpMessage, SiteHarness } from './site-harness.ts';
 
 const component = { kind: 'detector', number: 1 } as const;
 const alarm = { component, code: 'A0302', details: { type: 'loop' }, isAcknowledged: false };

@@ -5,8 +5,8 @@ import { commands } from '../../../integrations/rsmp/exchange-list/commands.ts';
 import { statuses } from '../../../integrations/rsmp/exchange-list/statuses.ts';
 import type { Component } from '../../../integrations/rsmp/session/equipment.ts';
 import { hasOfficialSchemas, officialErrors } from './official-schemas.ts';
-import { SiteHarness, type RsmpMessage } from './site-harness.ts';
 import { names } from './sample-equipment.ts';
+import { type RsmpMessage, SiteHarness } from './site-harness.ts';
 
 if (!hasOfficialSchemas) {
   console.log(
@@ -103,7 +103,9 @@ test('a subscription sends an update on every change, and otherwise at its inter
   const subscribe = (uRt: string, sOc: boolean) =>
     harness.send({ type: 'StatusSubscribe', cId: MAIN, sS: [{ ...item, uRt, sOc }] });
   subscribe('5', true);
-  expect(harness.takeMessages()).toMatchObject([{ type: 'StatusUpdate', sS: [{ ...item, s: '1' }] }]);
+  expect(harness.takeMessages()).toMatchObject([
+    { type: 'StatusUpdate', sS: [{ ...item, s: '1' }] },
+  ]);
   await harness.advance(4_000);
   expect(harness.takeMessages()).toEqual([]);
   harness.equipment.controllerOverrides = { stage: 2 };
@@ -227,7 +229,8 @@ test('alarms can be raised, acknowledged, suspended, resumed and cleared', async
     });
   const states = () =>
     harness.takeMessages().flatMap((one) => {
-      const { type, aSp, aS, ack, sS } = one as RsmpMessage & Record<'aSp' | 'aS' | 'ack' | 'sS', string>;
+      const { type, aSp, aS, ack, sS } = one as RsmpMessage &
+        Record<'aSp' | 'aS' | 'ack' | 'sS', string>;
       return type === 'Alarm' ? [`${aSp} ${aS} ${ack} ${sS}`] : [];
     });
   harness.equipment.activeAlarms = [alarm];
@@ -256,14 +259,18 @@ test('changes that occur while disconnected are sent once after reconnecting', a
   harness.site.handleClose();
   harness.takeMessages();
   const component = { kind: 'controller', number: 0 } as const;
-  harness.equipment.activeAlarms = [{ component, code: 'A0005', details: {}, isAcknowledged: false }];
+  harness.equipment.activeAlarms = [
+    { component, code: 'A0005', details: {}, isAcknowledged: false },
+  ];
   await harness.advance(1_000);
   harness.equipment.activeAlarms = [];
   harness.equipment.controllerOverrides = { plan: 2, stage: 2 };
   await harness.advance(1_000);
   expect(harness.takeMessages()).toEqual([]);
   await harness.connect();
-  const messages = harness.takeMessages().filter(({ type }) => type === 'Alarm' || type === 'StatusUpdate');
+  const messages = harness
+    .takeMessages()
+    .filter(({ type }) => type === 'Alarm' || type === 'StatusUpdate');
   expect(messages).toMatchObject([
     { aCId: 'A0005', aS: 'inActive' },
     { aCId: 'A0005', aS: 'Active' },

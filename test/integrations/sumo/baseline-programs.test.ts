@@ -3,7 +3,10 @@
  * the other control modes.
  */
 import { expect, test } from 'vitest';
-import { type BaselineTiming, formatBaselinePrograms } from '../../../integrations/sumo/baseline-programs.ts';
+import {
+  type BaselineTiming,
+  formatBaselinePrograms,
+} from '../../../integrations/sumo/baseline-programs.ts';
 import type { SumoPhase } from '../../../integrations/sumo/signal-programs.ts';
 
 const phase = (durationS: number, state: string): SumoPhase => ({ durationS, state });

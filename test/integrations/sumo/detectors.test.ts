@@ -1,7 +1,11 @@
 /** Tests the placement of detectors, and the content of the generated detector file. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type ApproachLane, findApproachLanes } from '../../../integrations/sumo/approach.ts';
-import { computeAreaSites, formatDetectorsFile, computeLoopSites } from '../../../integrations/sumo/detectors.ts';
+import {
+  computeAreaSites,
+  computeLoopSites,
+  formatDetectorsFile,
+} from '../../../integrations/sumo/detectors.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import { importText, twoLights } from './read-fixture.ts';
 
@@ -87,10 +91,14 @@ describe('loops', () => {
       return { ...about, id, stretches, reachM: endM };
     };
     const distances = (lanes: readonly ApproachLane[]) =>
-      computeLoopSites(lanes).flatMap(({ place, distanceM }) => (place === 'advance' ? [distanceM] : []));
+      computeLoopSites(lanes).flatMap(({ place, distanceM }) =>
+        place === 'advance' ? [distanceM] : [],
+      );
 
     test('are aligned across all lanes of a street', () => {
-      expect(distances([approach('a', [[200, false]]), approach('b', [[40, false]])])).toEqual([26, 26]);
+      expect(distances([approach('a', [[200, false]]), approach('b', [[40, false]])])).toEqual([
+        26, 26,
+      ]);
     });
 
     test('are placed downstream of a merge, unless the merge is too close to the stop line', () => {

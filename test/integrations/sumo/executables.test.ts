@@ -3,7 +3,10 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { explainNewerNetwork, explainUnknownOption } from '../../../integrations/sumo/executables.ts';
+import {
+  explainNewerNetwork,
+  explainUnknownOption,
+} from '../../../integrations/sumo/executables.ts';
 
 test('versions are compared numerically, and an unknown option is reported with the installed version', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-program-'));
@@ -18,8 +21,8 @@ test('versions are compared numerically, and an unknown option is reported with 
     expect(await explainNewerNetwork(version, environment)).toBeUndefined();
   }
   expect(await explainNewerNetwork('1.20', { PATH: '' })).toBeUndefined();
-  expect(await explainUnknownOption("No option with the name 'output.format' exists.", environment)).toBe(
-    'SUMO 1.15.0 is installed; remove the option, or install a version that supports it',
-  );
+  expect(
+    await explainUnknownOption("No option with the name 'output.format' exists.", environment),
+  ).toBe('SUMO 1.15.0 is installed; remove the option, or install a version that supports it');
   expect(await explainUnknownOption('another error', environment)).toBeUndefined();
 });

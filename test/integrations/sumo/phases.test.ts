@@ -68,5 +68,7 @@ test('otherwise, the link with the most conflicts is removed from the stage', ()
   const trafficLight = light('lsss', ['0 1', '0 2'], ['GGGr', 'GrrG']);
   expect(shown(trafficLight)).toEqual(['rGGr', 'GrrG']);
   expect(selectSafePhases(trafficLight)).toMatchObject({ isWhole: true });
-  expect(selectSafePhases(light('lsss', ['0 1', '0 2'], ['GGGr']))).toMatchObject({ isWhole: false });
+  expect(selectSafePhases(light('lsss', ['0 1', '0 2'], ['GGGr']))).toMatchObject({
+    isWhole: false,
+  });
 });

@@ -17,7 +17,8 @@ export const twoLights = readFileSync(new URL('two-lights.net.xml', import.meta.
 export const importText = async (
   text: string,
   options: Partial<ImportOptions> = {},
-): Promise<ImportedDistrict> => importNetwork(await readSumoNetwork([text]), { name: 'test', ...options });
+): Promise<ImportedDistrict> =>
+  importNetwork(await readSumoNetwork([text]), { name: 'test', ...options });
 
 export const SCENARIOS = [
   'arterial4x4',
@@ -39,7 +40,8 @@ export const scenarioFile = (name: Scenario): string =>
 
 /** Warns that the described tests are skipped if the shared scenarios are missing. */
 export const warnIfScenariosMissing = (description: string): void => {
-  if (!hasScenarios) console.warn(`skipped because ${folder.pathname} does not exist: ${description}`);
+  if (!hasScenarios)
+    console.warn(`skipped because ${folder.pathname} does not exist: ${description}`);
 };
 
 /** Imports the two-light network, and returns the district, both intersections and the warnings. */

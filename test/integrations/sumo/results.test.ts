@@ -34,10 +34,7 @@ const run = async (options: Record<string, string>, prefix = '', times = 1) => {
     ['--statistic-output', STATISTICS],
   ] as const) {
     const path = results.args[results.args.indexOf(option) + 1] ?? '';
-    writeFileSync(
-      join(dirname(path), `${prefix}${path.slice(dirname(path).length + 1)}`),
-      content,
-    );
+    writeFileSync(join(dirname(path), `${prefix}${path.slice(dirname(path).length + 1)}`), content);
   }
   return { around, results, figures: await results.read() };
 };

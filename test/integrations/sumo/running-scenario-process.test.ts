@@ -26,8 +26,8 @@ import {
   type LoopReading,
   type Reading,
   readingSchema,
-  SENSOR_RANGE_M,
   SENSING,
+  SENSOR_RANGE_M,
   type Sensing,
   type VehicleReading,
 } from '../../../protocol/cabinet/sensor-readings.ts';

@@ -18,7 +18,9 @@ import {
   warnIfScenariosMissing,
 } from './read-fixture.ts';
 
-warnIfScenariosMissing('the check of the seven imported scenarios against their right-of-way matrices');
+warnIfScenariosMissing(
+  'the check of the seven imported scenarios against their right-of-way matrices',
+);
 
 /**
  * Number of conflicting pairs in which a `g` link yields to a `G` link, according to the scenarios'

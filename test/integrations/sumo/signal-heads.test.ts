@@ -3,7 +3,6 @@
  * is rejected.
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { SumoTrafficLight } from '../../../integrations/sumo/traffic-light.ts';
 import {
   type ControlledLinksByLight,
   type MatchedLight,
@@ -12,6 +11,7 @@ import {
 } from '../../../integrations/sumo/signal-heads.ts';
 import { readSumoNetwork, type SumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import type { ControlledLink } from '../../../integrations/sumo/traci/value-types.ts';
+import { SumoTrafficLight } from '../../../integrations/sumo/traffic-light.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { importText, twoLights } from './read-fixture.ts';

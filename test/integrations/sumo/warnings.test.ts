@@ -1,6 +1,6 @@
 /** Each kind of SUMO warning is reported only once. */
 import { expect, test } from 'vitest';
-import { WarningCollector, formatSumoWarning } from '../../../integrations/sumo/warnings.ts';
+import { formatSumoWarning, WarningCollector } from '../../../integrations/sumo/warnings.ts';
 
 test('warnings that differ only in ids and numbers are grouped and counted', () => {
   const collector = new WarningCollector();

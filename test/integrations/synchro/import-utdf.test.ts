@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 
 const text = readFileSync(new URL('main-street.csv', import.meta.url), 'utf8');
 const districtOf = (from: string) => importUtdf(from, { name: 'main' }).district;

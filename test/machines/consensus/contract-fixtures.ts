@@ -49,4 +49,5 @@ export const change = (to = second, from = first): Command[] => [
   ...['a', 'b', 'c'].map((node) => ready(node, to)),
   switching(to),
 ];
-export const problemText = (state: State, command: Command) => validateCommand(state, command).join('; ');
+export const problemText = (state: State, command: Command) =>
+  validateCommand(state, command).join('; ');

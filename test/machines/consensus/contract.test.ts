@@ -6,8 +6,16 @@ import { describe, expect, test } from 'vitest';
 import { type ContractInput, contractMachine } from '../../../machines/consensus/contract.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { MachineRunner } from '../machine-runner.ts';
-import { isPlain, prove, type Row, type Step, runSteps } from '../table.ts';
-import { stateWith, change, first, prepare, ready, second, switching } from './contract-fixtures.ts';
+import { isPlain, prove, type Row, runSteps, type Step } from '../table.ts';
+import {
+  change,
+  first,
+  prepare,
+  ready,
+  second,
+  stateWith,
+  switching,
+} from './contract-fixtures.ts';
 import { elected, lost } from './replica-fixtures.ts';
 
 type ContractStep = Step<typeof contractMachine>;
@@ -129,7 +137,9 @@ describe('the leader', () => {
   });
 
   test('proposes the switch when all members in its view are ready, and lists the absent members', () => {
-    expect(requestsWithin([...PENDING, committed(ready('a'))], settleMs * 2)).toMatchObject([switched('c')]);
+    expect(requestsWithin([...PENDING, committed(ready('a'))], settleMs * 2)).toMatchObject([
+      switched('c'),
+    ]);
   });
 
   test('waits indefinitely for a live member that is not ready', () => {
@@ -137,7 +147,9 @@ describe('the leader', () => {
   });
 
   test('proposes the switch once a member that is not ready has left the view', () => {
-    expect(requestsWithin([...PENDING, left('a')], settleMs * 2)).toMatchObject([switched('a', 'c')]);
+    expect(requestsWithin([...PENDING, left('a')], settleMs * 2)).toMatchObject([
+      switched('a', 'c'),
+    ]);
   });
 
   test('waits settleMs for absent members, and restarts the wait in each term', () => {
@@ -145,12 +157,16 @@ describe('the leader', () => {
     expect(requestsWithin(all, settleMs - 1)).toEqual([]);
     const reelected = [...all, settleMs - 1, lost(2), elected('b', 3)];
     expect(requestsWithin(reelected, settleMs - 1)).toEqual([]);
-    expect(requestsWithin([...all, committed(ready('c'))], settleMs * 2)).toMatchObject([switched()]);
+    expect(requestsWithin([...all, committed(ready('c'))], settleMs * 2)).toMatchObject([
+      switched(),
+    ]);
   });
 
   test('proposes nothing after losing leadership', () => {
     expect(requestsWithin([...PENDING, committed(ready('a')), lost(2)], 60_000)).toEqual([]);
-    expect(requestsWithin([...PENDING, committed(ready('a')), elected('a', 3)], 60_000)).toEqual([]);
+    expect(requestsWithin([...PENDING, committed(ready('a')), elected('a', 3)], 60_000)).toEqual(
+      [],
+    );
   });
 });
 

@@ -6,8 +6,8 @@ import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, sent } from '../machine-runner.ts';
-import { prove, sends, runStep, runSteps } from '../table.ts';
+import { only, receivedFrom, sent } from '../machine-runner.ts';
+import { prove, runStep, runSteps, sends } from '../table.ts';
 import {
   ack,
   admitting,

@@ -5,8 +5,8 @@
 import { type ElectionInput, electionMachine } from '../../../machines/consensus/election.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, MachineRunner } from '../machine-runner.ts';
-import { prove, type Row, type Step, sends, runSteps } from '../table.ts';
+import { MachineRunner, receivedFrom } from '../machine-runner.ts';
+import { prove, type Row, runSteps, type Step, sends } from '../table.ts';
 
 export const timing = lan();
 export const voter = (node: string) => ({ node, store: `s${node}` });
@@ -47,7 +47,14 @@ export const beat = (
     ...rest,
   } satisfies Message);
 export const prepare = (from: string, term: number) =>
-  receivedFrom(from, { type: 'replica.prepare', term, prevIndex: 5, prevTerm: 2, entries: [], commit: 0 });
+  receivedFrom(from, {
+    type: 'replica.prepare',
+    term,
+    prevIndex: 5,
+    prevTerm: 2,
+    entries: [],
+    commit: 0,
+  });
 export const appended = ([term, index]: LogEnd) => ({
   type: 'replica.appended' as const,
   index,

@@ -6,9 +6,9 @@
 import { describe, expect, test } from 'vitest';
 import { runSteps } from '../table.ts';
 import {
-  REQUESTING_VOTES,
   appended,
   beat,
+  CAMPAIGNING,
   claim,
   configured,
   denial,
@@ -17,10 +17,10 @@ import {
   LEADING,
   leaderless,
   OURS,
+  outputs,
+  REQUESTING_VOTES,
   refusal,
   rows,
-  CAMPAIGNING,
-  outputs,
   started,
   timing,
   VOTING,

@@ -5,11 +5,11 @@
 import { describe, expect, test } from 'vitest';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { receivedFrom } from '../machine-runner.ts';
-import { isPlain, sends, runStep, runSteps } from '../table.ts';
+import { isPlain, runStep, runSteps, sends } from '../table.ts';
 import {
-  REQUESTING_VOTES,
   appended,
   beat,
+  CAMPAIGNING,
   claim,
   configured,
   end,
@@ -19,11 +19,11 @@ import {
   leaderless,
   lean,
   OURS,
+  outputs,
   poll,
   prepare,
+  REQUESTING_VOTES,
   rows,
-  CAMPAIGNING,
-  outputs,
   started,
   suspected,
   timing,

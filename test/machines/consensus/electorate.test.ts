@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { withPair } from '../../../machines/collections/immutable-map.ts';
 import {
   type Context,
-  electorateMachine,
   decideNextChange,
+  electorateMachine,
   type PeerStatus,
 } from '../../../machines/consensus/electorate.ts';
 import type { Command, Member, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import { isPlain, runStep, runSteps } from '../table.ts';
 import { admitting, changing, elected, lost, voter } from './replica-fixtures.ts';
 

@@ -44,7 +44,9 @@ describe('a learner', () => {
 
   test('requests missing entries when it receives the leader’s heartbeat', () => {
     const runner = learner();
-    expect(runStep(runner, beat('a', 1, { leader: 'a', index: 2 }))).toMatchObject([nacked('a', 0)]);
+    expect(runStep(runner, beat('a', 1, { leader: 'a', index: 2 }))).toMatchObject([
+      nacked('a', 0),
+    ]);
     runner.pass(timing.repairMs);
     expect(runStep(runner, prepare('a', 1, [1, 1], [entry(1)]))).toMatchObject([nacked('a', 0)]);
   });
@@ -89,6 +91,8 @@ describe('the leader', () => {
     const runner = primary();
     const four = [...['a', 'b', 'c'].map((node) => voter(node)), voter('x')];
     runSteps(runner, [ack('a', 1, 2), request(changing(four)), written(3), ack('a', 1, 3)]);
-    expect(only(runStep(runner, ack('x', 1, 3)), 'replica.committed')).toMatchObject([committed(3, 1)]);
+    expect(only(runStep(runner, ack('x', 1, 3)), 'replica.committed')).toMatchObject([
+      committed(3, 1),
+    ]);
   });
 });

@@ -6,8 +6,8 @@ import { expect } from 'vitest';
 import { formerLeaseMs, leaseMachine } from '../../../machines/consensus/lease.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, MachineRunner } from '../machine-runner.ts';
-import { type Step, sends, runSteps } from '../table.ts';
+import { MachineRunner, receivedFrom } from '../machine-runner.ts';
+import { runSteps, type Step, sends } from '../table.ts';
 
 export type LeaseStep = Step<typeof leaseMachine>;
 

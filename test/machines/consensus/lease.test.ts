@@ -5,26 +5,26 @@
  */
 import { describe, expect, test } from 'vitest';
 import { leaseMachine } from '../../../machines/consensus/lease.ts';
-import { only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
-import { isPlain, prove, type Row, sends, runSteps } from '../table.ts';
+import { MachineRunner, only, sent, typesOf } from '../machine-runner.ts';
+import { isPlain, prove, type Row, runSteps, sends } from '../table.ts';
 import {
   advanced,
   ask,
-  LEASE_WAIT_MS,
   committed,
   configured,
   elected,
   grant,
+  LEADING,
   LEASE_HELD,
+  LEASE_WAIT_MS,
   leaseMs,
   lost,
-  LEADING,
-  startLease,
   read,
   refused,
   renew,
   renewed,
   retryMs,
+  startLease,
   stopping,
   timing,
   voter,
@@ -141,7 +141,9 @@ describe('a new leader', () => {
     const drift = timing.clockDriftPpmMax / 1e6;
     // Worst case: the previous leader's clock is as slow as allowed, and the new leader's is as
     // fast as allowed.
-    expect(LEASE_WAIT_MS / (1 + drift)).toBeGreaterThanOrEqual((leaseMs / (1 - drift)) * (1 - 1e-12));
+    expect(LEASE_WAIT_MS / (1 + drift)).toBeGreaterThanOrEqual(
+      (leaseMs / (1 - drift)) * (1 - 1e-12),
+    );
     expect(LEASE_WAIT_MS).toBeLessThan(leaseMs * 1.01);
   });
 });
@@ -247,7 +249,11 @@ describe('a renewal round', () => {
   );
 
   test('does not succeed if the grant arrives after the lease would have expired', () => {
-    const late = new MachineRunner(leaseMachine, { id: 'b', store: 'sb', timing }, { lateMs: () => 9_999 });
+    const late = new MachineRunner(
+      leaseMachine,
+      { id: 'b', store: 'sb', timing },
+      { lateMs: () => 9_999 },
+    );
     runSteps(late, [configured(), ...LEADING, ask()]);
     late.pass(leaseMs - 1);
     expect(late.send(grant('x', 3, 1))).toEqual([]);

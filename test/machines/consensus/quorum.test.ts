@@ -5,24 +5,24 @@
 import { describe, expect, test } from 'vitest';
 import { candidateRank } from '../../../machines/consensus/quorum.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
-import { sends, runStep, runSteps } from '../table.ts';
+import { runStep, runSteps, sends } from '../table.ts';
 import {
-  REQUESTING_VOTES,
   appended,
   beat,
   claim,
   configured,
   denial,
-  type LogEnd,
   FOLLOWING,
   LEADERLESS,
+  type LogEnd,
   leaderless,
   lean,
   OURS,
+  outputs,
   poll,
+  REQUESTING_VOTES,
   refusal,
   rows,
-  outputs,
   started,
   suspected,
   timing,

@@ -7,8 +7,8 @@ import type { StoredLog } from '../../../machines/consensus/replica-state.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import type { Command, Entry, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, MachineRunner } from '../machine-runner.ts';
-import { type Row, type Step, sends, runSteps } from '../table.ts';
+import { MachineRunner, receivedFrom } from '../machine-runner.ts';
+import { type Row, runSteps, type Step, sends } from '../table.ts';
 
 export const voter = (node: string, store = `s${node}`): Voter => ({ node, store });
 export const voters = ['a', 'b', 'c'].map((node) => voter(node));
@@ -125,7 +125,13 @@ export const replica = ({
 }: Partial<ReplicaInput> & {
   steps?: readonly ReplicaStep[];
 } = {}) => {
-  const runner = new MachineRunner(replicaMachine, { id: 'b', store: 'sb', timing: lan(), stored, ...rest });
+  const runner = new MachineRunner(replicaMachine, {
+    id: 'b',
+    store: 'sb',
+    timing: lan(),
+    stored,
+    ...rest,
+  });
   runSteps(runner, steps);
   return runner;
 };

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { only } from '../machine-runner.ts';
-import { isPlain, prove, sends, runStep, runSteps } from '../table.ts';
+import { isPlain, prove, runStep, runSteps, sends } from '../table.ts';
 import {
   acked,
   advanced,

@@ -7,8 +7,8 @@ import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
-import { receivedFrom, only, sent } from '../machine-runner.ts';
-import { isPlain, prove, sends, runStep, runSteps } from '../table.ts';
+import { only, receivedFrom, sent } from '../machine-runner.ts';
+import { isPlain, prove, runStep, runSteps, sends } from '../table.ts';
 import {
   ack,
   admitting,

@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
-import { prove, sends, runStep, runSteps } from '../table.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
+import { prove, runStep, runSteps, sends } from '../table.ts';
 import {
   acked,
   advanced,

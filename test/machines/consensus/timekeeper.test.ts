@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { boundAt } from '../../../machines/consensus/clock-estimate.ts';
 import { timekeeperMachine } from '../../../machines/consensus/timekeeper.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 
 const timing = lan();
 const INCARNATION = 7;
@@ -20,7 +20,13 @@ type Timekeeper = ReturnType<typeof startTimekeeper>;
  * The leader's response to the request sent at `sentMs`. `groupMs` is the leader's clock reading.
  */
 const timeResponse = (sentMs: number, groupMs: number, term = 1, incarnation = INCARNATION) =>
-  receivedFrom('n2', { type: 'timekeeper.tell', term, sentMs, groupMs, life: incarnation } as const);
+  receivedFrom('n2', {
+    type: 'timekeeper.tell',
+    term,
+    sentMs,
+    groupMs,
+    life: incarnation,
+  } as const);
 
 /** Triggers a time request immediately, and returns the time at which it was sent. */
 const requestTime = (runner: Timekeeper): number => {
@@ -60,7 +66,9 @@ describe('a follower', () => {
   test('requests the time immediately, then a few times at short intervals, then every timeSyncMs', () => {
     const runner = startTimekeeper();
     const emitted = runner.send(elected('n2', 1));
-    expect(sent(emitted)).toEqual([{ to: 'n2', message: { type: 'timekeeper.ask', sentMs: 1000 } }]);
+    expect(sent(emitted)).toEqual([
+      { to: 'n2', message: { type: 'timekeeper.ask', sentMs: 1000 } },
+    ]);
     for (const waitMs of [200, 200, 200, 200, 2000, 2000]) {
       expect(sent(runner.pass(waitMs - 1))).toEqual([]);
       expect(typesOf(runner.pass(1))).toContain('timekeeper.ask');
@@ -97,7 +105,9 @@ describe('a follower', () => {
     const madeUp = [timeResponse(sentMs, sentMs + 9000), timeResponse(sentMs - 1, sentMs + 9000)];
     for (const answer of madeUp) expect(runner.send(answer)).toEqual([]);
     requestTime(runner);
-    expect(typesOf(runner.send(timeResponse(sentMs, sentMs + 5000)))).toEqual(['timekeeper.synced']);
+    expect(typesOf(runner.send(timeResponse(sentMs, sentMs + 5000)))).toEqual([
+      'timekeeper.synced',
+    ]);
     expect(runner.send(timeResponse(sentMs, sentMs + 9000))).toEqual([]);
   });
 
@@ -216,9 +226,9 @@ describe('a follower', () => {
       exchange(runner, 1, 1);
       runner.pass(10_000);
       const mostMs = 5000 + 1 + drift(10_002) - 0.001;
-      expect(typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + mostMs)))).toEqual([
-        'timekeeper.synced',
-      ]);
+      expect(
+        typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + mostMs))),
+      ).toEqual(['timekeeper.synced']);
     });
 
     test('discards all estimates and requests the time again when the host reports the jump', () => {
@@ -255,9 +265,9 @@ describe('a follower', () => {
         expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
         runner.pass(1);
         expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
-        expect(typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + 9000)))).toEqual([
-          'timekeeper.synced',
-        ]);
+        expect(
+          typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + 9000))),
+        ).toEqual(['timekeeper.synced']);
       },
     );
   });

@@ -13,7 +13,13 @@ import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
-import { findOptimum, type GreenWindow, measureBands, type Street, type Widths } from './exhaustive-bandwidth.ts';
+import {
+  findOptimum,
+  type GreenWindow,
+  measureBands,
+  type Street,
+  type Widths,
+} from './exhaustive-bandwidth.ts';
 
 /** Minimum acceptable fraction of the optimal bandwidth. */
 const SHARE = 0.95;
@@ -138,10 +144,19 @@ describe('on the bundled arterial', () => {
       const intersection = district.intersections.find((one) => one.id === id);
       if (!intersection) return [];
       return [
-        { intersection, splits, turns: computeStageWindows(intersection, splits), flows: undefined },
+        {
+          intersection,
+          splits,
+          turns: computeStageWindows(intersection, splits),
+          flows: undefined,
+        },
       ];
     });
-    const offsets = computePlanOffsets(timings, findCorridors(district.intersections, district.links), cycleS);
+    const offsets = computePlanOffsets(
+      timings,
+      findCorridors(district.intersections, district.links),
+      cycleS,
+    );
     const street = streetOf(configured);
     const widths = measureBands(
       street,

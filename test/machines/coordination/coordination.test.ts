@@ -1,7 +1,7 @@
 /** Tests that only the leader proposes plans, and when it proposes them. */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
-import { selectNextPlan, markPlanReleased } from '../../../machines/coordination/plan-selection.ts';
+import { markPlanReleased, selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
@@ -9,7 +9,7 @@ import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 
 const timing = lan();
 
@@ -193,9 +193,9 @@ describe('an operator plan', () => {
 
   test('stays active after its release if the leader would select the same plan', () => {
     const { commit, pass } = startLeader({ ...filed, id: 'same' });
-    expect(commit({ kind: 'plan.adopt', plan: markPlanReleased({ ...filed, id: 'same' }) })).toEqual(
-      [],
-    );
+    expect(
+      commit({ kind: 'plan.adopt', plan: markPlanReleased({ ...filed, id: 'same' }) }),
+    ).toEqual([]);
     expect(pass(600_000)).toEqual([]);
   });
 

@@ -3,9 +3,16 @@
  * plans of random districts.
  */
 import { describe, expect, test } from 'vitest';
-import { computeWebsterCycle, computeWebsterSplits } from '../../../machines/coordination/cycle-and-splits.ts';
+import {
+  computeWebsterCycle,
+  computeWebsterSplits,
+} from '../../../machines/coordination/cycle-and-splits.ts';
 import { estimateDelayS } from '../../../machines/coordination/delay-estimate.ts';
-import { buildPlan, selectNeededStages, stagesOf } from '../../../machines/coordination/plan-builder.ts';
+import {
+  buildPlan,
+  selectNeededStages,
+  stagesOf,
+} from '../../../machines/coordination/plan-builder.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
@@ -129,7 +136,8 @@ describe('stage selection', () => {
       { id: 'east', green: ['e'] },
     ],
   };
-  const needed = (of: Record<string, number>) => selectNeededStages(both, flows(of)).map(({ id }) => id);
+  const needed = (of: Record<string, number>) =>
+    selectNeededStages(both, flows(of)).map(({ id }) => id);
 
   test('omits a stage whose signal groups are served by other stages, if that saves green time', () => {
     expect(needed({ e: 500, w: 500, left: 100, b: 500 })).toEqual(['both', 'west', 'cross']);

@@ -37,7 +37,9 @@ describe('a modified plan', () => {
     const minimums = junction.stages.map((stage) => stageSecondsMin(junction, stage));
     const [leastA = 0, leastB = 0] = minimums;
     const before = plan(leastA + 20, leastB + 10, 25);
-    const changed = applyPlanChanges(before, { ...NOTHING, cycleS: leastA + leastB + 15 }, [junction]);
+    const changed = applyPlanChanges(before, { ...NOTHING, cycleS: leastA + leastB + 15 }, [
+      junction,
+    ]);
     expect(splitsOf(changed)).toEqual([leastA + 10, leastB + 5]);
     const short = applyPlanChanges(plan(40, 30, 65), { ...NOTHING, cycleS: 60 }, [junction]);
     expect(short.intersections[0]?.offsetS).toBe(5);

@@ -12,7 +12,7 @@ import type { Command, Member, State } from '../../../protocol/cluster/log-comma
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 /** Converts `HH:MM` to minutes since midnight. */
@@ -134,7 +134,9 @@ describe('over one day, a leader adopts no more plans than the plan hours requir
     const { adopted, inForce } = simulateDay(filed, random);
     expect(adopted.length).toBeLessThanOrEqual(countChanges(filed));
     for (const { minute, plan } of inForce.slice(1)) {
-      expect(isSamePlan(plan, planDueAt(filed, minute)), `${clockTime(minute)} ${plan?.id}`).toBe(true);
+      expect(isSamePlan(plan, planDueAt(filed, minute)), `${clockTime(minute)} ${plan?.id}`).toBe(
+        true,
+      );
     }
   });
 

@@ -6,7 +6,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const timing = lan();
@@ -170,7 +170,9 @@ describe('measured traffic', () => {
     leader.runner.send({ type: 'arrivals.counted', intersection: 'x1', flows: flows(1800) });
     leader.measure(4, 0, 0);
     for (let k = 0; k < 12; k += 1) {
-      leader.runner.send(receivedFrom('n2', { type: 'arrivals.tell', intersection: 'x2', flows: flows(0) }));
+      leader.runner.send(
+        receivedFrom('n2', { type: 'arrivals.tell', intersection: 'x2', flows: flows(0) }),
+      );
       leader.pass(MINUTE);
     }
     expect(leader.proposed).toHaveLength(1);

@@ -4,14 +4,14 @@
  */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
-import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
+import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Timetable } from '../../../protocol/cluster/timetable.ts';
 import { computePrecedence } from '../../../protocol/district/calendar.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const NAMES = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
@@ -28,7 +28,12 @@ const filed = [
 ];
 
 /** Returns the id of the plan that is due, using the same rule as the leader. */
-const dueAt = (plans: readonly ConfiguredPlan[], minute: number, today: string, yesterday: string) => {
+const dueAt = (
+  plans: readonly ConfiguredPlan[],
+  minute: number,
+  today: string,
+  yesterday: string,
+) => {
   const days = { today: [today], yesterday: [yesterday] };
   const due = plans.flatMap(({ id, hours }) => {
     const rank = hours && computePrecedence(hours, minute, days);
@@ -52,7 +57,11 @@ const workdays: Timetable = {
 /**
  * Reference implementation: returns the plan of the most recent switch, searching back one week.
  */
-const referencePlanAt = ({ week, tables }: Timetable, day: number, minute: number): string | undefined => {
+const referencePlanAt = (
+  { week, tables }: Timetable,
+  day: number,
+  minute: number,
+): string | undefined => {
   for (let back = 0; back <= 7; back += 1) {
     const table = tables.find(({ number }) => number === week[(day - back + 14) % 7]);
     const before = (table?.switches ?? []).filter((one) => back > 0 || one.minute <= minute);
@@ -109,7 +118,9 @@ test('the leader follows an operator timetable, and returns to the district file
       const { timetable: _, ...rest } = current;
       current = { ...rest, ...(command.timetable && { timetable: command.timetable }) };
     }
-    return follow(runner.send({ type: 'replica.committed', index, term: 1, command, state: current }));
+    return follow(
+      runner.send({ type: 'replica.committed', index, term: 1, command, state: current }),
+    );
   };
   /**
    * Answers clock requests with noon on a Monday, commits proposals, and returns the adopted plan

@@ -4,11 +4,14 @@
  * must not lengthen a plan's cycle, and must be reflected in the web UI and in the planners.
  */
 import { describe, expect, test } from 'vitest';
-import { computeGreenWindows, computeStageWindows } from '../../../machines/coordination/green-windows.ts';
 import {
+  computeGreenWindows,
+  computeStageWindows,
+} from '../../../machines/coordination/green-windows.ts';
+import {
+  buildSequence,
   changeMs,
   type Green,
-  buildSequence,
 } from '../../../machines/intersection-model/stage-sequence.ts';
 import { coordinatedGreenMs } from '../../../machines/signal-control/splits.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
@@ -63,7 +66,8 @@ test('the turn shows amber and red, and oncoming traffic waits for the clearance
   const fromMs = now.untilMs + changeMs(leading(), arrow, both);
   const next: Green = { stage: both, fromMs, untilMs: fromMs + 10_000 };
   const { timelines } = buildSequence(leading(), { current: now, next });
-  const timelineOf = (id: string) => timelines[id]?.map(({ lamp, untilMs }) => `${lamp} ${untilMs}`);
+  const timelineOf = (id: string) =>
+    timelines[id]?.map(({ lamp, untilMs }) => `${lamp} ${untilMs}`);
   expect(timelineOf('left')?.slice(0, 5)).toEqual([
     'green 10000',
     'amber 13000',

@@ -5,12 +5,12 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
+  buildSequence,
   changeMs,
   clearanceMs,
   type Green,
   maxGreenMs,
   minGreenMs,
-  buildSequence,
 } from '../../../machines/intersection-model/stage-sequence.ts';
 import { checkIntersection } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -22,7 +22,9 @@ const INTERSECTIONS = 150;
 const RUN_MS = 240_000;
 
 test('the random intersections are valid and varied', () => {
-  const generated = Array.from({ length: INTERSECTIONS }, (_, seed) => anyIntersection(seeded(seed)));
+  const generated = Array.from({ length: INTERSECTIONS }, (_, seed) =>
+    anyIntersection(seeded(seed)),
+  );
   expect(generated.flatMap(checkIntersection)).toEqual([]);
   expect(
     generated.filter(({ stages }) => stages.some(({ permissive }) => permissive)).length,

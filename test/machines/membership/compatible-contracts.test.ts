@@ -8,7 +8,7 @@ import type { Message, Only } from '../../../protocol/cluster/event.ts';
 import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import { type Contract, contractDigest, type Timing } from '../../../protocol/district/timing.ts';
 import { first, second, third } from '../consensus/contract-fixtures.ts';
-import { contract, receivedFrom, only, sent } from '../machine-runner.ts';
+import { contract, only, receivedFrom, sent } from '../machine-runner.ts';
 import { announce, memberOf } from './membership-fixtures.ts';
 
 const ofTiming = (timing: Timing): Contract => ({ ...contract(), timing });

@@ -13,7 +13,7 @@ import {
 } from '../../../machines/membership/monitor-ring.ts';
 import { ALL, type Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 
 const timing = lan();
 const { beatMs, heartbeatTimeoutMs } = timing;
@@ -41,7 +41,11 @@ const joined = (peer: string) =>
  * neighbours.
  */
 const district = ({ leader = nonNeighbour, votes = false } = {}) => {
-  const runner = new MachineRunner(detectorMachine, { id: 'n1', store: 's1', timing }, { nowMs: 10_000 });
+  const runner = new MachineRunner(
+    detectorMachine,
+    { id: 'n1', store: 's1', timing },
+    { nowMs: 10_000 },
+  );
   for (const peer of others) runner.send(joined(peer));
   if (votes) {
     const voters = [{ node: 'n1', store: 's1' }];
@@ -64,7 +68,12 @@ const leaderBeat = (from: string) =>
   } as const);
 
 /** Advances the clock while the leader and the nodes in `living` send heartbeats on schedule. */
-const runWithHeartbeats = (runner: Detector, living: readonly string[], ms: number, leader = nonNeighbour) => {
+const runWithHeartbeats = (
+  runner: Detector,
+  living: readonly string[],
+  ms: number,
+  leader = nonNeighbour,
+) => {
   const first = runner.emitted.length;
   for (let passed = 0, turn = 0; passed < ms; passed += beatMs, turn += 1) {
     runner.pass(beatMs);
@@ -128,15 +137,18 @@ describe('a monitor', () => {
   const silenced = () => {
     const runner = district();
     runWithHeartbeats(runner, watched, 64 * beatMs);
-    return { play: runner, said: runWithHeartbeats(runner, watched.slice(1), heartbeatTimeoutMs + beatMs * 4) };
+    return {
+      play: runner,
+      said: runWithHeartbeats(runner, watched.slice(1), heartbeatTimeoutMs + beatMs * 4),
+    };
   };
 
   test('marks an unreachable peer as failed within T_hb, and multicasts one dead notice', () => {
     const { play: runner, said: emitted } = silenced();
     expect(only(emitted, 'detector.failed')).toMatchObject([{ peer: victim }]);
-    expect(sent(emitted).filter(({ message }) => message.type === 'detector.obituary')).toMatchObject([
-      { to: ALL, message: { peer: victim, peerIncarnation: 1 } },
-    ]);
+    expect(
+      sent(emitted).filter(({ message }) => message.type === 'detector.obituary'),
+    ).toMatchObject([{ to: ALL, message: { peer: victim, peerIncarnation: 1 } }]);
     const times = runner.emitted.flatMap(({ atMs, event }) =>
       event.type === 'detector.failed' ? [atMs] : [],
     );
@@ -160,7 +172,11 @@ describe('a monitor', () => {
 
   test('multicasts a dead notice immediately if the peer’s host refuses the connection', () => {
     const emitted = district().send({ type: 'wire.lost', peer: victim, why: 'refused' });
-    expect(typesOf(emitted)).toEqual(['detector.suspected', 'detector.failed', 'detector.obituary']);
+    expect(typesOf(emitted)).toEqual([
+      'detector.suspected',
+      'detector.failed',
+      'detector.obituary',
+    ]);
   });
 
   test('takes over monitoring when a neighbour leaves, and probes the new neighbour to connect to it', () => {
@@ -204,7 +220,12 @@ describe('a node that does not monitor a peer', () => {
 
 describe('a dead notice', () => {
   const obituary = (peer: string, peerIncarnation = 1) =>
-    receivedFrom('n9', { type: 'detector.obituary', peer, peerIncarnation, reason: 'silent' } as const);
+    receivedFrom('n9', {
+      type: 'detector.obituary',
+      peer,
+      peerIncarnation,
+      reason: 'silent',
+    } as const);
 
   test('is accepted by a node with no newer information, and the reason includes the sender', () => {
     const emitted = district().send(obituary(monitors[0] ?? ''));

@@ -7,7 +7,7 @@ import { detectorMachine } from '../../../machines/membership/detector.ts';
 import { timeToPhiMs } from '../../../machines/membership/phi-accrual.ts';
 import { ALL, type Emitted, type Message, type Only } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 
 const timing = lan();
 const { beatMs, heartbeatTimeoutMs, probeTimeoutMs } = timing;
@@ -142,7 +142,9 @@ describe('an unresponsive peer', () => {
   test('is no longer monitored after it has left the view', () => {
     const runner = startMonitoring(['n2']);
     runner.send({ type: 'membership.left', peer: 'n2', how: 'goodbye', reason: '' });
-    expect(runWithHeartbeats(runner, [], 10_000).filter(({ event }) => 'peer' in event)).toEqual([]);
+    expect(runWithHeartbeats(runner, [], 10_000).filter(({ event }) => 'peer' in event)).toEqual(
+      [],
+    );
   });
 });
 

@@ -61,7 +61,11 @@ test('an observer does not request admission', () => {
 
 describe('a node', () => {
   rows(
-    { proves: 'requests admission when a leader is elected', when: elected('a', 1), emits: [admissionRequest] },
+    {
+      proves: 'requests admission when a leader is elected',
+      when: elected('a', 1),
+      emits: [admissionRequest],
+    },
     {
       proves: 'repeats the request until it is admitted',
       given: [elected('a', 1)],

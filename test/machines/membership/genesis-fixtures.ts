@@ -3,7 +3,7 @@ import { type GenesisInput, genesisMachine } from '../../../machines/membership/
 import type { Ballot, Proposal } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { voter } from '../consensus/replica-fixtures.ts';
-import { receivedFrom, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, receivedFrom } from '../machine-runner.ts';
 
 export const timing = lan();
 export const input: GenesisInput = {

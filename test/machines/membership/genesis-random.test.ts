@@ -10,7 +10,7 @@ import { genesisMachine } from '../../../machines/membership/genesis.ts';
 import type { Emitted, Message, Write } from '../../../protocol/cluster/event.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { applyWrite, type Disk, recover } from '../../../simulation/model-checker/disk-model.ts';
-import { receivedFrom, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, receivedFrom } from '../machine-runner.ts';
 import { input, settled, sighted } from './genesis-fixtures.ts';
 
 interface Node {
@@ -165,7 +165,8 @@ class Bootstrap {
       const others = this.nodes.filter(({ id }) => id !== node.id);
       this.#inFlight.push(...others.map(({ id: to }) => ({ from: node.id, to, message })));
       // The oldest messages are dropped when too many are in flight.
-      if (this.#isInjectingFaults) this.#inFlight = this.#inFlight.slice(-IN_FLIGHT_MAX * this.nodes.length);
+      if (this.#isInjectingFaults)
+        this.#inFlight = this.#inFlight.slice(-IN_FLIGHT_MAX * this.nodes.length);
     }
   }
 }

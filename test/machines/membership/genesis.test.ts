@@ -7,16 +7,16 @@ import type { genesisMachine } from '../../../machines/membership/genesis.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import { voter } from '../consensus/replica-fixtures.ts';
 import { only } from '../machine-runner.ts';
-import { prove, type Row, sends, runStep, runSteps } from '../table.ts';
+import { prove, type Row, runStep, runSteps, sends } from '../table.ts';
 import {
   ballot,
-  clusterWrite,
   ballotWrite,
-  runner,
+  clusterWrite,
   prepare,
   promise,
   proposal,
   propose,
+  runner,
   settled,
   sighted,
   timing,
@@ -328,7 +328,9 @@ describe('an acceptor (section 2.2, phases 1b and 2b)', () => {
       proves: 'includes its previously accepted proposal in a promise',
       given: [settled, propose(ofA), written(1), prepare(ballot(2, 'c'))],
       when: written(2),
-      emits: [sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c'), accepted: { ...ofA } })],
+      emits: [
+        sends(ALL, { type: 'genesis.promise', ballot: ballot(2, 'c'), accepted: { ...ofA } }),
+      ],
     },
     {
       proves: 'persists its acceptance of the promised ballot before sending it',

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
 import { ALL, type Message, type Only } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 describe('with a duplicate node id,', () => {

@@ -7,12 +7,12 @@ import { membershipMachine } from '../../../machines/membership/membership.ts';
 import {
   ALL_TO_ALL_MAX,
   computeChecksum,
-  entryOf,
   computePartChecksums,
+  entryOf,
   partOf,
 } from '../../../machines/membership/monitor-ring.ts';
 import { ALL, type Message, type Only, VIEW_PARTS } from '../../../protocol/cluster/event.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 type Member = ReturnType<typeof memberOf>;
@@ -168,7 +168,9 @@ describe('a view that differs from the leader’s', () => {
     const leader = startInCluster(20, 'n1');
     const theirs = nodeIds(1, 19).map((id) => entryOf(id, 1));
     const compare = (prints: number[]) =>
-      leader.send(receivedFrom('n7', { type: 'membership.compare', prints, reply: address(7) } as const));
+      leader.send(
+        receivedFrom('n7', { type: 'membership.compare', prints, reply: address(7) } as const),
+      );
     const answers = sent(compare(computePartChecksums(theirs)));
     expect(answers).toMatchObject([
       { to: address(7), message: { type: 'membership.view', part: partOf('n20') } },
@@ -180,7 +182,11 @@ describe('a view that differs from the leader’s', () => {
     expect(sent(compare(new Array<number>(VIEW_PARTS).fill(0))).length).toBeGreaterThan(5);
     expect(compare(computePartChecksums([...theirs, entryOf('n20', 1)]))).toEqual([]);
     const prints = computePartChecksums(theirs);
-    const ask = receivedFrom('n7', { type: 'membership.compare', prints, reply: address(7) } as const);
+    const ask = receivedFrom('n7', {
+      type: 'membership.compare',
+      prints,
+      reply: address(7),
+    } as const);
     expect(startInCluster(20).send(ask)).toEqual([]);
   });
 
@@ -209,7 +215,9 @@ describe('a view that differs from the leader’s', () => {
   test('retains nodes that the leader lacks until they are known to have failed', () => {
     const runner = startInCluster(20);
     const emitted = runner.send(viewPart('n20', nodeIds(1, 19)));
-    expect(only(emitted, 'membership.doubted')).toEqual([{ type: 'membership.doubted', peer: 'n20' }]);
+    expect(only(emitted, 'membership.doubted')).toEqual([
+      { type: 'membership.doubted', peer: 'n20' },
+    ]);
     expect(viewOf(runner)).toContain('n20');
   });
 

@@ -10,7 +10,7 @@ import {
   INCARNATION_BUMPS_MAX,
   INCARNATION_STEP_MAX,
 } from '../../../protocol/cluster/incarnation.ts';
-import { receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 /**
@@ -90,7 +90,9 @@ describe('when a copy of the node is running,', () => {
     const runner = memberOf({ incarnation: 5 });
     runner.send(incarnationReport(7, { announced: 5 }));
     const emitted = runner.send(receivedFrom('n1', announce(9), 4));
-    expect(sent(emitted)).toMatchObject([{ message: { type: 'membership.announce', store: 's1' } }]);
+    expect(sent(emitted)).toMatchObject([
+      { message: { type: 'membership.announce', store: 's1' } },
+    ]);
     expect(only(runner.pass(WAIT_MS), 'membership.outlived')).toHaveLength(1);
   });
 
@@ -123,12 +125,24 @@ describe('reports of a newer incarnation are validated:', () => {
 
   test.each([
     ['that supersedes the current incarnation is accepted', incarnationReport(7), true],
-    ['in response to a different incarnation is ignored', incarnationReport(7, { announced: 3 }), false],
+    [
+      'in response to a different incarnation is ignored',
+      incarnationReport(7, { announced: 3 }),
+      false,
+    ],
     ['about another node is ignored', incarnationReport(7, { peer: 'n5' }), false],
     ['from another district is ignored', incarnationReport(7, { district: 'village' }), false],
     ['of an older incarnation is ignored', incarnationReport(0), false],
-    ['within the maximum plausible clock error is accepted', incarnationReport(1 + INCARNATION_STEP_MAX), true],
-    ['beyond the maximum plausible clock error is ignored', incarnationReport(2 + INCARNATION_STEP_MAX), false],
+    [
+      'within the maximum plausible clock error is accepted',
+      incarnationReport(1 + INCARNATION_STEP_MAX),
+      true,
+    ],
+    [
+      'beyond the maximum plausible clock error is ignored',
+      incarnationReport(2 + INCARNATION_STEP_MAX),
+      false,
+    ],
     ['with the largest safe integer is ignored', incarnationReport(Number.MAX_SAFE_INTEGER), false],
   ])('a report %s: %s', (_, report, expected) => {
     expect(isAccepted(report)).toBe(expected);
@@ -171,7 +185,9 @@ describe('a node that announces an outdated incarnation', () => {
     const runner = memberOf();
     runner.send(receivedFrom('n2', announce(2), 7));
     expect(sent(runner.send(receivedFrom('n2', announce(3), 6)))).toEqual([answer(6)]);
-    expect(sent(runner.send(receivedFrom('n2', announce(3, { phase: 'joining' }), 2)))).toEqual([answer(2)]);
+    expect(sent(runner.send(receivedFrom('n2', announce(3, { phase: 'joining' }), 2)))).toEqual([
+      answer(2),
+    ]);
   });
 
   test('is still notified after the newer incarnation has left gracefully', () => {

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
 import type { Contract } from '../../../protocol/district/timing.ts';
-import { contract, receivedFrom, only, MachineRunner, sent, typesOf } from '../machine-runner.ts';
+import { contract, MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 const viewOf = (runner: ReturnType<typeof memberOf>) =>
@@ -124,7 +124,9 @@ describe('a peer leaves the view', () => {
   test('and is not added again by an announcement that arrives after its leave message', () => {
     const runner = memberOf();
     runner.send(receivedFrom('n2', announce(2)));
-    runner.send(receivedFrom('n2', { type: 'membership.goodbye', district: 'town', why: 'goodbye' }));
+    runner.send(
+      receivedFrom('n2', { type: 'membership.goodbye', district: 'town', why: 'goodbye' }),
+    );
     expect(runner.send(receivedFrom('n2', announce(2)))).toEqual([]);
     expect(viewOf(runner)).toEqual({});
     expect(typesOf(runner.send(receivedFrom('n2', announce(2), 2)))).toEqual([

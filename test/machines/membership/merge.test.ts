@@ -4,11 +4,15 @@
  */
 import { describe, expect, test } from 'vitest';
 import { mergeMachine } from '../../../machines/membership/merge.ts';
+import {
+  createClusterName,
+  parseClusterRank,
+  ranksAbove,
+} from '../../../protocol/cluster/cluster-name.ts';
 import { ALL } from '../../../protocol/cluster/event.ts';
-import { createClusterName, ranksAbove, parseClusterRank } from '../../../protocol/cluster/cluster-name.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { receivedFrom, MachineRunner } from '../machine-runner.ts';
-import { isPlain, prove, type Row, sends, runStep } from '../table.ts';
+import { MachineRunner, receivedFrom } from '../machine-runner.ts';
+import { isPlain, prove, type Row, runStep, sends } from '../table.ts';
 
 const timing = lan();
 const OURS = '1.3.b.00000000';
@@ -40,7 +44,8 @@ const welcome = (group: string) => ({
   group,
 });
 const reply = { host: 'y', port: 3 };
-const ask = (wanted: string) => receivedFrom('y', { type: 'merge.ask', district: 'town', wanted, reply });
+const ask = (wanted: string) =>
+  receivedFrom('y', { type: 'merge.ask', district: 'town', wanted, reply });
 const written = { type: 'storage.written' as const, owner: 'merge', ticket: 1 };
 const leaderlessTimeoutMs = timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
 
@@ -195,7 +200,9 @@ describe('the rank of a cluster', () => {
     names.push(createClusterName({ ...origin, store: 't' }));
     expect(new Set(names).size).toBe(4);
     for (const name of names) expect(name).toMatch(/^1\.3\.n1\.[0-9a-f]{8}$/);
-    expect(createClusterName({ ...origin, node: 'n'.repeat(64), founders: 1000 }).length).toBeLessThan(64);
+    expect(
+      createClusterName({ ...origin, node: 'n'.repeat(64), founders: 1000 }).length,
+    ).toBeLessThan(64);
     expect(parseClusterRank(names[0] as string)).toEqual({ generation: 1, founders: 3 });
   });
 

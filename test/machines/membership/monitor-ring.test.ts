@@ -6,13 +6,13 @@ import { describe, expect, test } from 'vitest';
 import {
   ALL_TO_ALL_MAX,
   computeChecksum,
-  findEntry,
+  computePartChecksums,
   entryOf,
+  findEntry,
   isSmall,
   MONITORS,
   monitoredBy,
   monitorsOf,
-  computePartChecksums,
   type Ring,
   type RingEntry,
   withEntry,
@@ -140,8 +140,12 @@ describe('the checksum of a view', () => {
 
   test('changes when any node is missing or has a different incarnation', () => {
     const prints = entries.map((entry) => computeChecksum(without(entry)));
-    const others = entries.map((entry) => computeChecksum([...without(entry), entryOf(entry.id, 2)]));
-    expect(new Set([computeChecksum(entries), ...prints, ...others]).size).toBe(2 * entries.length + 1);
+    const others = entries.map((entry) =>
+      computeChecksum([...without(entry), entryOf(entry.id, 2)]),
+    );
+    expect(new Set([computeChecksum(entries), ...prints, ...others]).size).toBe(
+      2 * entries.length + 1,
+    );
   });
 
   test('differs only for the part in which the views differ', () => {

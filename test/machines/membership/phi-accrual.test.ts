@@ -3,7 +3,11 @@
  * Katayama: "The φ accrual failure detector", SRDS 2004, section IV).
  */
 import { describe, expect, test } from 'vitest';
-import { computeIntervalStats, phiAfter, timeToPhiMs } from '../../../machines/membership/phi-accrual.ts';
+import {
+  computeIntervalStats,
+  phiAfter,
+  timeToPhiMs,
+} from '../../../machines/membership/phi-accrual.ts';
 
 const arrivals = { meanMs: 1000, deviationMs: 100 };
 
@@ -55,10 +59,16 @@ describe('heartbeat interval statistics', () => {
   });
 
   test('use the measured mean and standard deviation once there are enough samples', () => {
-    expect(computeIntervalStats([200, 400, 200, 400], limits)).toEqual({ meanMs: 300, deviationMs: 100 });
+    expect(computeIntervalStats([200, 400, 200, 400], limits)).toEqual({
+      meanMs: 300,
+      deviationMs: 100,
+    });
   });
 
   test('have a minimum deviation on a network without jitter, so that φ does not jump', () => {
-    expect(computeIntervalStats([320, 320, 320, 320], limits)).toEqual({ meanMs: 320, deviationMs: 40 });
+    expect(computeIntervalStats([320, 320, 320, 320], limits)).toEqual({
+      meanMs: 320,
+      deviationMs: 40,
+    });
   });
 });

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const HOUR_MS = 3_600_000;

@@ -44,7 +44,9 @@ const startNode = (stored = none as ReturnType<typeof recoverOrders>) => {
     return [...emitted, ...answerClockRequests(runner.send(answer))];
   };
   const committed = (index: number, after: State, command: Command, term = 1) =>
-    answerClockRequests(runner.send({ type: 'replica.committed', index, term, command, state: after }));
+    answerClockRequests(
+      runner.send({ type: 'replica.committed', index, term, command, state: after }),
+    );
   const pass = (ms: number) => {
     const emitted: Emitted[] = [];
     for (let k = 0; k < ms / 1000; k += 1) emitted.push(...answerClockRequests(runner.pass(1000)));
@@ -132,7 +134,12 @@ describe('the replicated state', () => {
   });
 
   test('removes an expired order, but not a newer order that replaced it', () => {
-    const end: Command = { kind: 'order.end', intersection: intersectionId, order: 'flash', untilMs: 5 };
+    const end: Command = {
+      kind: 'order.end',
+      intersection: intersectionId,
+      order: 'flash',
+      untilMs: 5,
+    };
     expect(kinds(state(admit, until(5), end))).toEqual([]);
     expect(validateCommand(state(admit, until(5), until(6)), end)).toEqual([
       `no active flash order at ${intersectionId}`,

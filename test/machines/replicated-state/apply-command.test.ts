@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import {
   apply,
+  applyEventToState,
   initialState,
   intersectionsOf,
   validateCommand,
-  applyEventToState,
 } from '../../../machines/replicated-state/apply-command.ts';
 import {
   type Command,
@@ -219,8 +219,8 @@ describe('the state after an event', () => {
   });
   test('is the restored state if the event is a snapshot', () => {
     const state = stateWith(admit(2));
-    expect(applyEventToState(stateWith(), { type: 'replica.restored', index: 1, term: 1, state })).toBe(
-      state,
-    );
+    expect(
+      applyEventToState(stateWith(), { type: 'replica.restored', index: 1, term: 1, state }),
+    ).toBe(state);
   });
 });

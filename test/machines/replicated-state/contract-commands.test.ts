@@ -7,15 +7,15 @@ import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { FORMER_CONTRACTS_MAX } from '../../../protocol/cluster/timing-change.ts';
 import {
-  stateWith,
   change,
   first,
   prepare,
+  problemText,
   ready,
   second,
+  stateWith,
   switching,
   third,
-  problemText,
   withdraw,
 } from '../consensus/contract-fixtures.ts';
 import { admitting } from '../consensus/replica-fixtures.ts';
@@ -54,7 +54,10 @@ describe('the cluster configuration', () => {
   });
 
   test('retains the longest lease permanently, and a limited number of former configurations', () => {
-    const steps = Array.from({ length: FORMER_CONTRACTS_MAX + 2 }, (_, k) => ({ ...first, beatMs: 319 - k }));
+    const steps = Array.from({ length: FORMER_CONTRACTS_MAX + 2 }, (_, k) => ({
+      ...first,
+      beatMs: 319 - k,
+    }));
     const all = [first, second, ...steps, first];
     const state = stateWith(...all.slice(1).flatMap((to, k) => change(to, all[k])));
     expect(state.contract).toMatchObject({ timing: first, longest: { leaseMs: 1100 } });
@@ -90,7 +93,12 @@ describe('a command is rejected', () => {
       'timing.retryMs: must be less than leaseMs, or a lease round expires before it can be retried (is 1000)',
     ],
     ['if it reports readiness while no change is pending', stateWith(), ready('a'), none],
-    ['if it reports readiness for a different change', stateWith(prepare()), ready('a', third), none],
+    [
+      'if it reports readiness for a different change',
+      stateWith(prepare()),
+      ready('a', third),
+      none,
+    ],
     [
       'if it reports readiness for a node that is not a member',
       stateWith(prepare()),

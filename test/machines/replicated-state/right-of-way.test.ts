@@ -1,12 +1,15 @@
 /** Tests how each right-of-way command changes the replicated state, and when it is rejected. */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
-import { computeClearTimeMs, maxDriftMs, computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
+import {
+  computeClearTimeMs,
+  computeSettlingTimeMs,
+  maxDriftMs,
+} from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Timescale } from '../../../protocol/cluster/right-of-way.ts';
 import { RIGHT_OF_WAY_KEYS } from '../../../protocol/cluster/timing-change.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
-import { admissions, admit } from './rights-intersection.ts';
 import {
   dismiss,
   enter,
@@ -18,12 +21,13 @@ import {
   NODES,
   open,
   PPM,
-  stateWith,
+  problemText,
   release,
   spans,
+  stateWith,
   UP,
-  problemText,
 } from './rights-fixtures.ts';
+import { admissions, admit } from './rights-intersection.ts';
 
 describe('a node', () => {
   test('registers each new incarnation, and cannot register an older one', () => {
@@ -84,7 +88,8 @@ describe('a timescale', () => {
     const others =
       'the horizon, clock bound or drift differs from the active cluster configuration';
     expect(validateWith(inForce)).toBe('');
-    for (const key of RIGHT_OF_WAY_KEYS) expect(validateWith({ ...inForce, [key]: 1 })).toBe(others);
+    for (const key of RIGHT_OF_WAY_KEYS)
+      expect(validateWith({ ...inForce, [key]: 1 })).toBe(others);
   });
 
   test('cannot be related to an unknown timescale', () => {
@@ -159,7 +164,9 @@ describe('the earliest safe start after a right of way that ends at 10,000 ms', 
   });
 
   test('is infinite if the timescale of the right is unknown', () => {
-    expect(computeClearTimeMs(stateWith(...LIT), { term: 9, untilMs: 0 })).toBe(Number.POSITIVE_INFINITY);
+    expect(computeClearTimeMs(stateWith(...LIT), { term: 9, untilMs: 0 })).toBe(
+      Number.POSITIVE_INFINITY,
+    );
   });
 });
 
@@ -242,8 +249,15 @@ describe('a release', () => {
     if (!intersection) throw new Error('the admission has no intersection');
     const nodes = { a: 'n2', b: 'n1', c: 'n3', d: 'n4' };
     const described = { intersection: { ...intersection, nodes } };
-    const readmissions = NODES.map((node): Command => ({ ...first, node, store: node, ...described }));
-    const state = stateWith(...LIT, ...NODES.map(dismiss), ...readmissions, ...NODES.map((n) => enter(n, 2)));
+    const readmissions = NODES.map(
+      (node): Command => ({ ...first, node, store: node, ...described }),
+    );
+    const state = stateWith(
+      ...LIT,
+      ...NODES.map(dismiss),
+      ...readmissions,
+      ...NODES.map((n) => enter(n, 2)),
+    );
     expect(problemText(state, release({ node: 'n2', incarnation: 2 }))).toBe(
       'n2 is not the holder of signal group a',
     );

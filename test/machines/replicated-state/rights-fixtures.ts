@@ -87,7 +87,8 @@ export const spans = (state: State) =>
   (rightOf(state, 'x')?.intervals ?? []).map(
     ({ group, term, fromMs, untilMs }) => `${group}${term} ${fromMs}–${untilMs}`,
   );
-export const problemText = (state: State, command: Command) => validateCommand(state, command).join('; ');
+export const problemText = (state: State, command: Command) =>
+  validateCommand(state, command).join('; ');
 
 /**
  * The four nodes are admitted and registered. The timescale of term 1 starts at 1000 ms and equals

@@ -4,7 +4,6 @@ import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import { computeClearTimeMs, rightOf } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
-import { admissions } from './rights-intersection.ts';
 import {
   dismiss,
   enter,
@@ -14,13 +13,14 @@ import {
   LIT,
   NODES,
   open,
+  problemText,
   type Rest,
-  stateWith,
   release,
   spans,
+  stateWith,
   UP,
-  problemText,
 } from './rights-fixtures.ts';
+import { admissions } from './rights-intersection.ts';
 
 describe('a grant', () => {
   const far = (n: number): Rest => ({
@@ -196,7 +196,9 @@ describe('a grant', () => {
   });
 
   test('extends the right of way that has the same start time', () => {
-    expect(spans(stateWith(...LIT, grantAt(2000, [['a', 1000, 12_000]])))).toEqual(['a1 1000–12000']);
+    expect(spans(stateWith(...LIT, grantAt(2000, [['a', 1000, 12_000]])))).toEqual([
+      'a1 1000–12000',
+    ]);
   });
 
   test('records the holder of the right of way', () => {

@@ -7,7 +7,7 @@
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import { type Copy, copyOf, type Sabotage } from '../../simulation/model-checker/sabotaged-copy.ts';
-import { type Rules, RightsSimulation, STEPS } from './rights-simulation.ts';
+import { RightsSimulation, type Rules, STEPS } from './rights-simulation.ts';
 
 const file = 'machines/replicated-state/right-of-way.ts';
 const cases: Record<string, Omit<Sabotage, 'file'>> = {

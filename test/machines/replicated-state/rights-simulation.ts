@@ -10,8 +10,15 @@ import type * as DistrictState from '../../../machines/replicated-state/apply-co
 import type * as Rights from '../../../machines/replicated-state/right-of-way.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
-import { type Random, createRandom } from '../../../simulation/district/random.ts';
-import { admissions, admit, Clock, INTERSECTION, areCompatible, NODES } from './rights-intersection.ts';
+import { createRandom, type Random } from '../../../simulation/district/random.ts';
+import {
+  admissions,
+  admit,
+  areCompatible,
+  Clock,
+  INTERSECTION,
+  NODES,
+} from './rights-intersection.ts';
 
 export interface Rules {
   readonly state: typeof DistrictState;
@@ -106,7 +113,8 @@ export class RightsSimulation {
     this.#clusters = ['one', 'two'].map((name) => this.#createCluster(name));
     const [first, second] = this.#clusters as [Cluster, Cluster];
     this.#holders = NODES.map((node, k) => {
-      const home = this.#isSingleCluster || (this.#isWorstCase ? k > 0 : rng.chance(0.6)) ? first : second;
+      const home =
+        this.#isSingleCluster || (this.#isWorstCase ? k > 0 : rng.chance(0.6)) ? first : second;
       const cuts = new Map<string, number>();
       return { node, incarnation: 1, group: home, record: home.name, settlesMs: 0, cuts };
     });
@@ -170,7 +178,9 @@ export class RightsSimulation {
 
   /** Clears a holder's local record of a release once the release is committed. */
   #clearRelease(at: Cluster, { node, incarnation, term, group: of, fromMs }: Release): void {
-    const holder = this.#holders.find((one) => one.node === node && one.incarnation === incarnation);
+    const holder = this.#holders.find(
+      (one) => one.node === node && one.incarnation === incarnation,
+    );
     if (holder?.group === at) holder.cuts.delete(keyOf(at, { term, group: of, fromMs }));
   }
 
@@ -298,7 +308,9 @@ export class RightsSimulation {
       const { group: of, permissive, fromMs } = rng.pick(own);
       return { group: of, permissive, fromMs, untilMs: rng.pick(far) };
     }
-    const clear = intervals.map((interval) => this.#rules.rights.computeClearTimeMs(at.state, interval));
+    const clear = intervals.map((interval) =>
+      this.#rules.rights.computeClearTimeMs(at.state, interval),
+    );
     const fromMs = Math.max(nowMs, rng.pick([nowMs, ...clear, ...clear]));
     const gapMs = 2 * this.#timing.clockBoundMsMax;
     const until = [...own.map((other) => other.fromMs - gapMs).filter((ms) => ms > fromMs), ...far];
@@ -317,7 +329,9 @@ export class RightsSimulation {
   /** Selects the nodes that move to the other cluster, because nodes often move together. */
   #movers(holder: Holder): Holder[] {
     if (this.#isSingleCluster) return [];
-    const others = this.#holders.filter((other) => other !== holder && other.group === holder.group);
+    const others = this.#holders.filter(
+      (other) => other !== holder && other.group === holder.group,
+    );
     return [holder, ...this.#rng.shuffle(others).slice(0, this.#rng.below(2))];
   }
 

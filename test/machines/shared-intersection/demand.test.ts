@@ -5,7 +5,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
-import { only, MachineRunner, sent } from '../machine-runner.ts';
+import { MachineRunner, only, sent } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
 import { committed, crossing, timing } from './four-node-intersection.ts';
 
@@ -31,7 +31,11 @@ const refused = { type: 'lamps.refused', reason: 'latched' } as const;
  * signal group N and the crossing.
  */
 const startNode = (id = 'n1n'): Runner => {
-  const runner = new MachineRunner(demandMachine, { id, timing, intersection: quiet }, { nowMs: 1_000 });
+  const runner = new MachineRunner(
+    demandMachine,
+    { id, timing, intersection: quiet },
+    { nowMs: 1_000 },
+  );
   runner.send(elected('n1e'));
   runner.send(ready);
   return runner;
@@ -50,9 +54,11 @@ test('a node reports nothing unless it serves a shared intersection', () => {
   for (const intersection of [createDistrict(1).intersections[0] ?? null, null]) {
     const runner = new MachineRunner(demandMachine, { id: 'n1', timing, intersection });
     runner.send(elected('n2'));
-    expect([...runner.send(press('walk')), ...runner.send(input('NS')), ...runner.pass(9_000)]).toEqual(
-      [],
-    );
+    expect([
+      ...runner.send(press('walk')),
+      ...runner.send(input('NS')),
+      ...runner.pass(9_000),
+    ]).toEqual([]);
   }
 });
 
@@ -70,7 +76,9 @@ describe('a pedestrian call', () => {
   test('is sent to a new leader immediately', () => {
     const runner = startNode();
     runner.send(press('walk'));
-    expect(demandReports(runner.send(elected('n1s')))).toMatchObject([{ to: 'n1s', calls: ['walk'] }]);
+    expect(demandReports(runner.send(elected('n1s')))).toMatchObject([
+      { to: 'n1s', calls: ['walk'] },
+    ]);
   });
 
   test('is delivered locally if the node is the leader', () => {
@@ -78,7 +86,9 @@ describe('a pedestrian call', () => {
     runner.send(elected('n1n'));
     const emitted = runner.send(press('walk'));
     expect(demandReports(emitted)).toEqual([]);
-    expect(only(emitted, 'demand.changed')).toMatchObject([{ calls: ['walk'], intersection: 'x1' }]);
+    expect(only(emitted, 'demand.changed')).toMatchObject([
+      { calls: ['walk'], intersection: 'x1' },
+    ]);
   });
 
   test('is not reported for a signal group that is already green or is served without calls', () => {
@@ -121,7 +131,9 @@ describe('unavailable lamps', () => {
     runner.send(refused);
     runner.pass(1_000);
     runner.send(refused);
-    expect(demandReports(runner.pass(timing.heartbeatTimeoutMs - 1_000))).toMatchObject([{ isDark: true }]);
+    expect(demandReports(runner.pass(timing.heartbeatTimeoutMs - 1_000))).toMatchObject([
+      { isDark: true },
+    ]);
     const emitted = demandReports(runner.pass(timing.rightHorizonMs));
     expect(emitted.at(-1)).toMatchObject({ isDark: false });
     expect(runner.pass(10_000)).toEqual([]);

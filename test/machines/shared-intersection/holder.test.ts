@@ -7,14 +7,14 @@ import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-
 import { holderMachine } from '../../../machines/shared-intersection/holder.ts';
 import type { Emitted, ShowLampsRequest } from '../../../protocol/cluster/event.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
 import {
-  replicatedState,
   committed,
   crossing,
   interval,
   NODES,
+  replicatedState,
   restored,
   TAIL_MS,
   timescale,
@@ -60,7 +60,10 @@ describe('settling', () => {
   test('the machine is inactive unless the node serves a shared intersection', () => {
     const whole = createDistrict(1).intersections[0];
     for (const intersection of [whole, null]) {
-      const runner = new MachineRunner(holderMachine, { ...input, intersection: intersection ?? null });
+      const runner = new MachineRunner(holderMachine, {
+        ...input,
+        intersection: intersection ?? null,
+      });
       expect(runner.send(formed)).toEqual([]);
       expect(runner.value).toBe('inactive');
     }
@@ -103,7 +106,9 @@ describe('settling', () => {
   });
 
   test('a node waits for the horizon in its own district file if that is longer than the cluster’s', () => {
-    const runner = startNode({ timing: { ...timing, rightHorizonMs: timing.rightHorizonMs - 10_000 } });
+    const runner = startNode({
+      timing: { ...timing, rightHorizonMs: timing.rightHorizonMs - 10_000 },
+    });
     runner.send(formed);
     expect(only(runner.pass(computeSettlingTimeMs(timing) - 1), 'storage.write')).toEqual([]);
     expect(only(runner.pass(1), 'storage.write')).toHaveLength(1);
@@ -174,7 +179,9 @@ describe('registration', () => {
     const before = lastTimelineOfN(runner);
     const intervals = [interval(2_000, 20_000)];
     const others = NODES.slice(1);
-    const emitted = runner.send(restored(replicatedState({ intervals, entered: others, members: others })));
+    const emitted = runner.send(
+      restored(replicatedState({ intervals, entered: others, members: others })),
+    );
     expect(activeStateOf(runner)).toMatchObject({ standing: 'entering', lamps: 'silent' });
     expect(only(emitted, 'replica.request')).toHaveLength(1);
     expect(shows(emitted)).toEqual([]);

@@ -11,12 +11,12 @@ import { computeNextGrant } from '../../../machines/shared-intersection/next-gra
 import { findBlockingNodes } from '../../../machines/shared-intersection/preemptions.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import {
-  replicatedState,
   BOUND_MS,
   crossing,
   interval,
   lastStage,
   NODES,
+  replicatedState,
   TAIL_MS,
   timescale,
   timing,
@@ -137,7 +137,9 @@ describe('the schedule', () => {
   });
 
   test('grants nothing before its timescale starts, or without a timescale', () => {
-    expect(proposeGrant(replicatedState({ timescales: [timescale(1, 60_000)] }), 50_000)).toBeUndefined();
+    expect(
+      proposeGrant(replicatedState({ timescales: [timescale(1, 60_000)] }), 50_000),
+    ).toBeUndefined();
     const { timescales: _, ...none } = replicatedState();
     expect(proposeGrant(none, 50_000)).toBeUndefined();
   });
@@ -153,7 +155,11 @@ describe('absent nodes', () => {
 
   test('a stage is skipped if all of its nodes are absent', () => {
     const here = ['n1n', 'n1s'];
-    expect(groupsOf(proposeGrant(replicatedState(), 10_000, { availableNodes: here }))).toEqual(['N', 'S', 'walk']);
+    expect(groupsOf(proposeGrant(replicatedState(), 10_000, { availableNodes: here }))).toEqual([
+      'N',
+      'S',
+      'walk',
+    ]);
   });
 
   test('the remaining stage stays green without a gap if the other stage is skipped', () => {
@@ -168,7 +174,9 @@ describe('absent nodes', () => {
   });
 
   test('a node that joins late does not delay the schedule, and gets green with its next stage', () => {
-    const without = fillSchedule(replicatedState(), 10_000, { availableNodes: ['n1n', 'n1e', 'n1s'] });
+    const without = fillSchedule(replicatedState(), 10_000, {
+      availableNodes: ['n1n', 'n1e', 'n1s'],
+    });
     const { grants } = run(without, [10_600, 60_000]);
     const ew = grants.filter(({ grant }) => grant.last.stage === 'ew');
     expect(ew.some(({ grant }) => groupsOf(grant)?.includes('W'))).toBe(true);
@@ -212,7 +220,9 @@ describe('earlier rights of way', () => {
 describe('a preemption', () => {
   const call = { id: 'c', group: 'N' };
   const called = (state: State, nowMs: number, isLate = false) => {
-    const grant = computeNextGrant(outlook(state, nowMs), crossing, { caller: { ...call, isReleaseOverdue: isLate } });
+    const grant = computeNextGrant(outlook(state, nowMs), crossing, {
+      caller: { ...call, isReleaseOverdue: isLate },
+    });
     if (grant) expect(validateCommand(state, grant)).toEqual([]);
     return grant;
   };
@@ -236,7 +246,9 @@ describe('a preemption', () => {
 
   test('lists the nodes that block it', () => {
     const released = interval(12_000, 20_000, { group: 'W', node: 'n1w', released: true });
-    const state = replicatedState({ intervals: [held, released, interval(12_000, untilMs, { group: 'S' })] });
+    const state = replicatedState({
+      intervals: [held, released, interval(12_000, untilMs, { group: 'S' })],
+    });
     expect(findBlockingNodes(state, crossing, { ...call, nowMs: 15_000 })).toEqual(['n1e']);
     expect(findBlockingNodes(state, crossing, { ...call, nowMs: clear })).toEqual([]);
   });

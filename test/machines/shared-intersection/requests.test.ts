@@ -5,16 +5,19 @@
 import { describe, expect, test } from 'vitest';
 import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import type { GrantCommand } from '../../../machines/shared-intersection/grant.ts';
-import { computeNextGrant, type GrantRequests } from '../../../machines/shared-intersection/next-grant.ts';
+import {
+  computeNextGrant,
+  type GrantRequests,
+} from '../../../machines/shared-intersection/next-grant.ts';
 import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import {
-  replicatedState,
   committed,
   crossing,
   NODES,
+  replicatedState,
   restored,
   timescale,
   timing,

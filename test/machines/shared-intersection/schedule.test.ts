@@ -4,9 +4,16 @@ import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
-import { replicatedState, committed, NODES, restored, timescale, timing } from './four-node-intersection.ts';
+import {
+  committed,
+  NODES,
+  replicatedState,
+  restored,
+  timescale,
+  timing,
+} from './four-node-intersection.ts';
 
 const OFFSET_MS = 5_000;
 const START_MS = 10_000;
@@ -41,7 +48,8 @@ const startNode = (state: State = replicatedState()): Runner => {
 };
 
 const requests = (emitted: readonly Emitted[]) => only(emitted, 'replica.request');
-const commandOf = (emitted: readonly Emitted[]): Command | undefined => requests(emitted)[0]?.command;
+const commandOf = (emitted: readonly Emitted[]): Command | undefined =>
+  requests(emitted)[0]?.command;
 const newest = (state: State = replicatedState()): State => ({
   ...state,
   timescales: [timescale(2, START_MS + OFFSET_MS)],
@@ -120,7 +128,8 @@ describe('a leader', () => {
     const runner = scheduling({ ...newest(), plan });
     let command = commandOf(runner.pass(timing.retryMs));
     let grants = 0;
-    for (; command && grants < 50; grants += 1) command = commandOf(runner.send(committed(command)));
+    for (; command && grants < 50; grants += 1)
+      command = commandOf(runner.send(committed(command)));
     expect(grants).toBeGreaterThan(1);
     expect(grants).toBeLessThan(50);
     expect(requests(runner.pass(timing.retryMs))).toEqual([]);

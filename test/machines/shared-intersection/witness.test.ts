@@ -34,7 +34,11 @@ const grant = (stage: string, atMs: number, more: { plan?: string; call?: string
 };
 
 const startNode = (): Runner => {
-  const runner = new MachineRunner(witnessMachine, { id: 'n1n', intersection: crossing }, { nowMs: 10_000 });
+  const runner = new MachineRunner(
+    witnessMachine,
+    { id: 'n1n', intersection: crossing },
+    { nowMs: 10_000 },
+  );
   runner.send({
     type: 'timekeeper.synced',
     term: 1,
@@ -50,7 +54,8 @@ const startSubscribed = (): Runner => {
   runner.send(subscribe());
   return runner;
 };
-const reports = (emitted: Parameters<typeof sent>[0]) => sent(emitted).map(({ message }) => message);
+const reports = (emitted: Parameters<typeof sent>[0]) =>
+  sent(emitted).map(({ message }) => message);
 
 test('a node reports nothing unless it serves a shared intersection', () => {
   for (const intersection of [createDistrict(1).intersections[0] ?? null, null]) {
@@ -68,7 +73,9 @@ describe('a subscribed operator', () => {
     runner.send(grant('ns', 11_000, { plan: 'p' }));
     runner.pass(1_000);
     runner.send(shown({ N: 'green' }));
-    expect(reports(runner.send(subscribe()))).toMatchObject([{ moment: 'asked', stage: 'ns', plan: 'p' }]);
+    expect(reports(runner.send(subscribe()))).toMatchObject([
+      { moment: 'asked', stage: 'ns', plan: 'p' },
+    ]);
   });
 
   test('also receives a `lit` report for a stage that starts at the time of subscription', () => {

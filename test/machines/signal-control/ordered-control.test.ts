@@ -7,7 +7,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import { SensedIntersection } from './sensed-intersection.ts';
 import { traffic } from './traffic-estimates.ts';
-import { adopt, greensOf, type ControllerRunner, plan, ready } from './two-stage-intersection.ts';
+import { adopt, type ControllerRunner, greensOf, plan, ready } from './two-stage-intersection.ts';
 
 const setOrders = (runner: ControllerRunner, ...orders: Pick<Order, 'order' | 'of'>[]): Emitted[] =>
   runner.send({
@@ -16,7 +16,9 @@ const setOrders = (runner: ControllerRunner, ...orders: Pick<Order, 'order' | 'o
   });
 
 const flashes = (emitted: readonly Emitted[]) =>
-  emitted.flatMap((event) => (event.type === 'lamps.show' && event.flash ? [event.flash.lamps] : []));
+  emitted.flatMap((event) =>
+    event.type === 'lamps.show' && event.flash ? [event.flash.lamps] : [],
+  );
 const sequences = (emitted: readonly Emitted[]) =>
   emitted.filter((event) => event.type === 'lamps.show' && !event.flash);
 

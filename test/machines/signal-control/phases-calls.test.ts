@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { call, clear, input, priority } from './preemption-events.ts';
-import { SensedIntersection, findViolations } from './sensed-intersection.ts';
+import { findViolations, SensedIntersection } from './sensed-intersection.ts';
 import { traffic } from './traffic-estimates.ts';
 import { greensOf, timing } from './two-stage-intersection.ts';
 

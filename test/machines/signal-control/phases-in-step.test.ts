@@ -14,9 +14,9 @@ import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
 import {
   adopt,
+  type ControllerRunner,
   greensOf,
   LATE_MS,
-  type ControllerRunner,
   plan,
   ready,
   time,

@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { seeded } from '../../transport/seeded-random.ts';
-import { SensedIntersection, findViolations } from './sensed-intersection.ts';
+import { findViolations, SensedIntersection } from './sensed-intersection.ts';
 import { junction, traffic } from './traffic-estimates.ts';
 import { adopt, greensOf, plan, time } from './two-stage-intersection.ts';
 

@@ -12,10 +12,10 @@ import {
   greensOf,
   LATE_MS,
   plan,
-  startController,
   ready,
   shared,
   shown,
+  startController,
   time,
   timing,
 } from './two-stage-intersection.ts';

@@ -6,7 +6,7 @@
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { only } from '../machine-runner.ts';
-import { crossroads, greensOf, type ControllerRunner, ready } from './two-stage-intersection.ts';
+import { type ControllerRunner, crossroads, greensOf, ready } from './two-stage-intersection.ts';
 
 export const committed = <C>(command: C) =>
   ({ type: 'replica.committed', index: 9, term: 1, command }) as const;

@@ -26,7 +26,9 @@ const SLACK_MS = 1800;
 /** Upper bound on the wait for a preemption: two stage changes and the longest minimum green. */
 const longestWaitMs = (intersection: Intersection): number => {
   const redAmberMs = Math.max(...intersection.groups.map(({ redAmberS = 0 }) => redAmberS * 1000));
-  const greens = intersection.stages.map((stage) => minGreenMs(intersection, stage) + TIMER_MARGIN_MS);
+  const greens = intersection.stages.map(
+    (stage) => minGreenMs(intersection, stage) + TIMER_MARGIN_MS,
+  );
   return 2 * (clearanceMs(intersection) + redAmberMs) + Math.max(...greens) + SLACK_MS;
 };
 

@@ -7,21 +7,21 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { only } from '../machine-runner.ts';
 import {
   call,
+  callTarget,
   clear,
   committed,
   inGreenOf,
   input,
   lastShow,
   pass,
-  callTarget,
   priority,
 } from './preemption-events.ts';
 import {
   adopt,
+  type ControllerRunner,
   crossroads,
   greensOf,
   LATE_MS,
-  type ControllerRunner,
   plan,
   ready,
   time,
@@ -194,7 +194,9 @@ describe('an active preemption', () => {
 
   test('is ignored if it is for another intersection or an unknown signal group', () => {
     const { runner } = inGreenOf('B');
-    runner.send(committed({ kind: 'preempt.call', ...callTarget('a'), intersection: 'y', forS: 60 }));
+    runner.send(
+      committed({ kind: 'preempt.call', ...callTarget('a'), intersection: 'y', forS: 60 }),
+    );
     runner.send(call('z'));
     runner.send(input('z', true));
     pass(runner, 5000);
@@ -260,7 +262,8 @@ describe('a transit vehicle', () => {
     runner.send(adopt(plan(25, 30)));
     runner.send(time(0));
     pass(runner, 5 * 60_000);
-    while (greensOf(runner).at(-1)?.stage !== 'A' || runner.nowMs % 55_000 > 1000) pass(runner, 100);
+    while (greensOf(runner).at(-1)?.stage !== 'A' || runner.nowMs % 55_000 > 1000)
+      pass(runner, 100);
     return runner;
   };
   /** Returns the position in the cycle at which the last green of a stage started. */

@@ -3,7 +3,13 @@ import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { sent } from '../machine-runner.ts';
 import { button, call, inGreenOf, lastShow, pass } from './preemption-events.ts';
-import { adopt, crossroads, greensOf, type ControllerRunner, plan } from './two-stage-intersection.ts';
+import {
+  adopt,
+  type ControllerRunner,
+  crossroads,
+  greensOf,
+  plan,
+} from './two-stage-intersection.ts';
 
 describe('an on-call crossing', () => {
   const walk = { ...crossroads.groups[0], id: 'p', kind: 'pedestrian', onCall: true } as never;

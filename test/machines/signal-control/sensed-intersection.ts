@@ -24,7 +24,11 @@ export class SensedIntersection {
 
   constructor(control?: Control, described = junction) {
     const intersection = { ...described, ...(control && { control }) };
-    this.runner = new MachineRunner(phasesMachine, { id: 'n1', timing, intersection }, { nowMs: 100_000 });
+    this.runner = new MachineRunner(
+      phasesMachine,
+      { id: 'n1', timing, intersection },
+      { nowMs: 100_000 },
+    );
     this.runner.send({ type: 'lamps.shown', lamps: { a: 'red', b: 'red' } });
     this.runner.send({ type: 'lamps.ready' });
   }

@@ -6,7 +6,10 @@ import { describe, expect, test } from 'vitest';
 import { computeNodeForecast } from '../../../actors/observability/node-forecast.ts';
 import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
 import { call, inGreenOf, input, pass } from '../signal-control/preemption-events.ts';
-import { type ControllerRunner, startController } from '../signal-control/two-stage-intersection.ts';
+import {
+  type ControllerRunner,
+  startController,
+} from '../signal-control/two-stage-intersection.ts';
 
 const forecast = (runner: ControllerRunner): Record<string, GroupForecast> => {
   const { value, context } = runner.snapshot;

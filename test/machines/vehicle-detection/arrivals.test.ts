@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import { receivedFrom, only, MachineRunner, sent } from '../machine-runner.ts';
+import { MachineRunner, only, receivedFrom, sent } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 const car = (vehicle: string, distanceM: number, rest: Partial<VehicleReading> = {}) => ({
@@ -24,10 +24,13 @@ const read = (...readings: VehicleReading[]) =>
 const lamps = (a: 'red' | 'green' | 'greenPermissive') =>
   ({ type: 'lamps.shown', lamps: { a, b: 'red' } }) as const;
 
-const startNode = () => new MachineRunner(arrivalsMachine, { id: 'n1', intersection: crossroads, links: [] });
+const startNode = () =>
+  new MachineRunner(arrivalsMachine, { id: 'n1', intersection: crossroads, links: [] });
 type Runner = ReturnType<typeof startNode>;
 const expected = (runner: Runner) =>
-  runner.emitted.map(({ event }) => event).findLast((event) => event.type === 'arrivals.expected') as
+  runner.emitted
+    .map(({ event }) => event)
+    .findLast((event) => event.type === 'arrivals.expected') as
     | FactOf<'arrivals.expected'>
     | undefined;
 /** Sends the same readings for `count` one-second steps. */

@@ -7,11 +7,11 @@ import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts
 import type {
   LoopReading,
   PedestrianReading,
-  SensorFrame,
   Reading,
+  SensorFrame,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
-import { only, MachineRunner } from '../machine-runner.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
 import { junction } from '../signal-control/traffic-estimates.ts';
 
 const loop = (rest: Partial<LoopReading> = {}): LoopReading => ({
@@ -48,7 +48,11 @@ const car: Reading = {
 };
 
 class Street {
-  readonly #runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection: junction, links: [] });
+  readonly #runner = new MachineRunner(arrivalsMachine, {
+    id: 'n1',
+    intersection: junction,
+    links: [],
+  });
 
   constructor() {
     this.#runner.send({ type: 'lamps.shown', lamps: { a: 'red', b: 'red' } });
@@ -142,7 +146,12 @@ test('a forced lane that has never reported calls the signal groups from the dis
   const order: Order = { intersection: junction.id, order: 'sensor', of: 'N_1', on: true };
   runner.send({ type: 'orders.changed', orders: [order] });
   runner.pass(1000);
-  const emitted = runner.send({ type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [] });
+  const emitted = runner.send({
+    type: 'sensors.read',
+    sensing: 'vehicles',
+    stepS: 1,
+    readings: [],
+  });
   expect(only(emitted, 'arrivals.expected')[0]?.lanes).toMatchObject([
     { vehicles: [{ groups: [first?.id] }] },
   ]);

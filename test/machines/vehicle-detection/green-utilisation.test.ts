@@ -28,7 +28,12 @@ const intersection: Intersection = {
 /**
  * The first vehicle on each lane, with its earliest arrival at the stop line and its waiting time.
  */
-type FirstVehicles = readonly (readonly [lane: string, group: string, etaS: number, waitedS?: number])[];
+type FirstVehicles = readonly (readonly [
+  lane: string,
+  group: string,
+  etaS: number,
+  waitedS?: number,
+])[];
 
 const measureUtilisation = (group: string, steps: readonly (readonly [Lamps, FirstVehicles])[]) => {
   const after = steps.reduce(

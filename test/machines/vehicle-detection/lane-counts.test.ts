@@ -66,7 +66,11 @@ const estimateWithLamps = (sensing: Sensing, steps: readonly SensorStep[]) => {
 };
 
 /** Returns the traffic estimate after the given readings, with constant lamp states. */
-const estimateAfter = (sensing: Sensing, steps: readonly Reading[][], lamps: Lamps = { a: 'red' }) =>
+const estimateAfter = (
+  sensing: Sensing,
+  steps: readonly Reading[][],
+  lamps: Lamps = { a: 'red' },
+) =>
   estimateWithLamps(
     sensing,
     steps.map((readings) => ({ readings, lamps })),
@@ -79,7 +83,9 @@ describe('with a camera on a lane segment', () => {
   test('an arriving vehicle is assumed to advance until it joins the queue', () => {
     expect(etas(estimateAfter('lanes', [[stretch(1, 0)]]))).toEqual([11]);
     expect(etas(estimateAfter('lanes', times(4, [stretch(1, 0)])))).toEqual([8]);
-    expect(etas(estimateAfter('lanes', [...times(2, [stretch(2, 0)]), [stretch(2, 1)]]))).toEqual([0, 9]);
+    expect(etas(estimateAfter('lanes', [...times(2, [stretch(2, 0)]), [stretch(2, 1)]]))).toEqual([
+      0, 9,
+    ]);
   });
 
   test('the first vehicle is removed when the count drops by one', () => {
@@ -101,7 +107,8 @@ describe('a leading vehicle that stays stopped while its lane has green', () => 
 
   test('is assumed to need a different signal group after a few seconds', () => {
     const first = (seconds: number) =>
-      estimateAfter('lanes', times(seconds, [both]), { a: 'green', b: 'red' })?.lanes[0]?.vehicles[0];
+      estimateAfter('lanes', times(seconds, [both]), { a: 'green', b: 'red' })?.lanes[0]
+        ?.vehicles[0];
     expect(first(2)?.groups).toHaveLength(1);
     // No vehicle has left for three seconds, and the first vehicle has been stopped for four.
     expect(first(8)?.groups).toEqual(['b']);
@@ -200,7 +207,9 @@ describe('the turning movements of arriving vehicles', () => {
     lamps: { a: 'red', b: 'red' } as Lamps,
   };
   const turns = (steps: SensorStep[]) =>
-    estimateWithLamps('lanes', [...steps, queue])?.lanes[0]?.vehicles.map(({ groups }) => groups.join()) ?? [];
+    estimateWithLamps('lanes', [...steps, queue])?.lanes[0]?.vehicles.map(({ groups }) =>
+      groups.join(),
+    ) ?? [];
   const [onlyA, onlyB] = [
     { a: 'green', b: 'red' },
     { a: 'red', b: 'green' },
@@ -219,8 +228,8 @@ describe('the turning movements of arriving vehicles', () => {
 
   test('do not change while a vehicle stays in the queue', () => {
     const first = turns([]);
-    const later = estimateWithLamps('lanes', [queue, queue, queue])?.lanes[0]?.vehicles.map(({ groups }) =>
-      groups.join(),
+    const later = estimateWithLamps('lanes', [queue, queue, queue])?.lanes[0]?.vehicles.map(
+      ({ groups }) => groups.join(),
     );
     expect(later).toEqual(first);
   });
@@ -290,7 +299,9 @@ describe('loops', () => {
 
     test('distributes arrivals in proportion to earlier departures', () => {
       const busy = times(60, [...lines({ passed: 1, gapS: 0 }, {}), upstream(1)]);
-      const expected = estimateAfter('loops', [...busy, [...lines({}, {}), upstream(10)]], { a: 'green' });
+      const expected = estimateAfter('loops', [...busy, [...lines({}, {}), upstream(10)]], {
+        a: 'green',
+      });
       expect(expected?.lanes.find(({ lane }) => lane === 'W_0')?.vehicles.length).toBeGreaterThan(
         8,
       );

@@ -103,6 +103,9 @@ describe('a vehicle that was expected on another lane', () => {
 });
 
 test('a lane never holds more vehicles than fit between its loops, regardless of the count', () => {
-  const steps = Array.from({ length: 60 }, (): Counted => ({ came: [1, 0], stopped: [true, true] }));
+  const steps = Array.from(
+    { length: 60 },
+    (): Counted => ({ came: [1, 0], stopped: [true, true] }),
+  );
   expect(vehiclesAfter(sideBySide, steps, 'red')[0]).toBe(10);
 });

@@ -58,7 +58,9 @@ describe('the forecast for a neighbour', () => {
   });
 
   test('covers only the period for which the green is certain to last', () => {
-    expect(departures(traffic([0, 9.9, 10.1], []), 'green')).toEqual([{ to: 'y', departS: [0, 9.9] }]);
+    expect(departures(traffic([0, 9.9, 10.1], []), 'green')).toEqual([
+      { to: 'y', departS: [0, 9.9] },
+    ]);
     const queue = Array.from({ length: 20 }, () => 0);
     expect(departures(traffic(queue, []), 'green')[0]?.departS).toEqual([0, 2, 4, 6, 8, 10]);
   });
@@ -171,7 +173,8 @@ describe('a vehicle announced by a neighbour', () => {
 
   test('is weighted by the fraction of announced vehicles that recently arrived', () => {
     const many = forecast(...Array.from({ length: 40 }, (_, k) => k / 10));
-    const part = (perS: number) => vehicles(withHistory([{ group: 'a', perS }]).at(32, many)).length;
+    const part = (perS: number) =>
+      vehicles(withHistory([{ group: 'a', perS }]).at(32, many)).length;
     expect(part(0.1)).toBeGreaterThanOrEqual(40);
     expect(part(0.05) / part(0.1)).toBeCloseTo(0.5, 1);
   });

@@ -10,7 +10,7 @@ import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.t
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Control, Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { MachineRunner } from '../machine-runner.ts';
-import { SensedIntersection, findViolations } from '../signal-control/sensed-intersection.ts';
+import { findViolations, SensedIntersection } from '../signal-control/sensed-intersection.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 import { greensOf } from '../signal-control/two-stage-intersection.ts';
 
@@ -107,7 +107,9 @@ describe('a signal group on minimum recall', () => {
 
   test('extends its green for arriving vehicles like any other signal group', () => {
     const coming: Demand = () => ['a'];
-    const [first = 0] = lengthsOf(runClosedLoop(90, { recall: { a: minimum, b: minimum }, coming }));
+    const [first = 0] = lengthsOf(
+      runClosedLoop(90, { recall: { a: minimum, b: minimum }, coming }),
+    );
     expect(first).toBeGreaterThan(45);
   });
 
@@ -153,7 +155,11 @@ describe('a signal group on maximum recall', () => {
   });
 
   test('is also called during every red', () => {
-    expect(runClosedLoop(80, { recall, coming: once('b') }).stages.slice(0, 3)).toEqual(['A', 'B', 'A']);
+    expect(runClosedLoop(80, { recall, coming: once('b') }).stages.slice(0, 3)).toEqual([
+      'A',
+      'B',
+      'A',
+    ]);
   });
 
   test('rests in green beyond its maximum while no other group calls', () => {

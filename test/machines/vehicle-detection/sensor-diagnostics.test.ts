@@ -22,7 +22,11 @@ type Expected = FactOf<'arrivals.expected'>;
 
 /** Test harness for an intersection with one kind of sensor. All lamps are red by default. */
 class Street {
-  readonly #runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection: junction, links: [] });
+  readonly #runner = new MachineRunner(arrivalsMachine, {
+    id: 'n1',
+    intersection: junction,
+    links: [],
+  });
   readonly #sensing: Sensing;
 
   constructor(sensing: Sensing, lamps: { a: 'red' | 'green'; b: 'red' | 'green' } = allRed) {

@@ -54,7 +54,8 @@ describe('a street', () => {
 });
 
 describe('a signal group', () => {
-  const reportedFull = (from: string, at = 0) => applyFullStreets([], street, { from, full: ['x'], at });
+  const reportedFull = (from: string, at = 0) =>
+    applyFullStreets([], street, { from, full: ['x'], at });
 
   test('is blocked while all streets that it leads to are full', () => {
     expect(findBlockedGroups(reportedFull('y'), street, 1000)).toEqual(['a']);
@@ -93,7 +94,11 @@ describe('a short street between two junctions of one intersection', () => {
   };
   const red = { a: 'red', b: 'red', c: 'red' } as const;
   const blocked = (count: number, waitedS: number, lamps = {}) =>
-    findInternallyBlockedGroups(wide, { lanes: [lane('middle_0', count, waitedS)] }, { ...red, ...lamps });
+    findInternallyBlockedGroups(
+      wide,
+      { lanes: [lane('middle_0', count, waitedS)] },
+      { ...red, ...lamps },
+    );
 
   test('blocks the signal groups that lead only into it while it is full and its exit is red', () => {
     expect(blocked(4, 9)).toEqual(['a']);

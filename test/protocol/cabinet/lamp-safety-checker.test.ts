@@ -189,12 +189,22 @@ describe('the safety checker reports', () => {
     ],
     [
       'a short amber',
-      [allRed, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [17.9, 'red', 'red', 'red']],
+      [
+        allRed,
+        [5, 'green', 'red', 'red'],
+        [15, 'amber', 'red', 'red'],
+        [17.9, 'red', 'red', 'red'],
+      ],
       '17.9: main: amber lasted 2900 ms, less than the minimum of 3 s',
     ],
     [
       'a change from amber to green',
-      [allRed, [5, 'green', 'red', 'red'], [15, 'amber', 'red', 'red'], [19, 'green', 'red', 'red']],
+      [
+        allRed,
+        [5, 'green', 'red', 'red'],
+        [15, 'amber', 'red', 'red'],
+        [19, 'green', 'red', 'red'],
+      ],
       '19: main: changed from amber to green without red',
     ],
     [

@@ -84,7 +84,9 @@ describe('decoding never throws', () => {
       const bytes = encode(anyMessage(random, types[round % types.length] as MessageType), sender);
       const copy = Uint8Array.from(bytes);
       copy[Math.floor(random() * copy.length)] = Math.floor(random() * 256);
-      checkDecode(copy.subarray(0, random() < 0.2 ? Math.floor(random() * copy.length) : undefined));
+      checkDecode(
+        copy.subarray(0, random() < 0.2 ? Math.floor(random() * copy.length) : undefined),
+      );
     }
   });
 

@@ -5,9 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import {
   checkTimingChange,
+  describeEffectiveTime,
   listTimingChanges,
   RIGHT_OF_WAY_KEYS,
-  describeEffectiveTime,
 } from '../../../protocol/cluster/timing-change.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
 
@@ -65,6 +65,7 @@ describe('a configuration change', () => {
     expect(listTimingChanges(lan(), to)).toEqual(['beatMs 320 → 300', 'retryMs 600 → 500']);
     expect(describeEffectiveTime('beatMs')).toMatch(/next starts the timer/);
     expect(describeEffectiveTime('leaseMs')).toMatch(/longest lease ever configured/);
-    for (const key of RIGHT_OF_WAY_KEYS) expect(describeEffectiveTime(key)).toMatch(/timescale of the next leader/);
+    for (const key of RIGHT_OF_WAY_KEYS)
+      expect(describeEffectiveTime(key)).toMatch(/timescale of the next leader/);
   });
 });

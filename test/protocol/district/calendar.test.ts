@@ -1,7 +1,11 @@
 /** Tests which plans are due on which days, and which plan hours conflict. */
 import { describe, expect, test } from 'vitest';
 import { getDayNames } from '../../../actors/bus/clock.ts';
-import { hoursConflict, computePrecedence, type Hours } from '../../../protocol/district/calendar.ts';
+import {
+  computePrecedence,
+  type Hours,
+  hoursConflict,
+} from '../../../protocol/district/calendar.ts';
 
 const HOLIDAYS = ['12-25', '2026-04-03'];
 const hours = (from: string, to: string, ...days: string[]): Hours => ({
@@ -74,7 +78,9 @@ describe('a plan', () => {
 test('in the night between two holidays, the hours that started last take precedence', () => {
   const days = getDayNames('2026-12-26', ['12-25', '12-26']);
   const [night, early] = [hours('22:00', '02:00', 'holiday'), hours('01:00', '03:00', 'holiday')];
-  expect(computePrecedence(early, 90, days)).toBeGreaterThan(computePrecedence(night, 90, days) ?? Infinity);
+  expect(computePrecedence(early, 90, days)).toBeGreaterThan(
+    computePrecedence(night, 90, days) ?? Infinity,
+  );
 });
 
 describe('the hours of two plans conflict', () => {

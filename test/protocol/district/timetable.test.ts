@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Group, Timetable } from '../../../protocol/district/district.ts';
-import { computeGreenRuns, checkTimetable } from '../../../protocol/district/timetable.ts';
+import { checkTimetable, computeGreenRuns } from '../../../protocol/district/timetable.ts';
 
 const group = (id: string, rest: Partial<Group> = {}): Group => ({
   id,

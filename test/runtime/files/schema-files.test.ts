@@ -8,9 +8,12 @@ const published = (name: string) =>
   readFileSync(new URL(`../../../protocol/schema/${name}`, import.meta.url), 'utf8');
 const shipped = new URL('../../../districts/arterial.json', import.meta.url);
 
-test.each([...buildSchemaFiles()])('protocol/schema/%s is up to date (npm run schema)', (name, text) => {
-  expect(published(name)).toBe(text);
-});
+test.each([...buildSchemaFiles()])(
+  'protocol/schema/%s is up to date (npm run schema)',
+  (name, text) => {
+    expect(published(name)).toBe(text);
+  },
+);
 
 test('the published district schema, as plain JSON, accepts the shipped district', () => {
   const schema = Compile(JSON.parse(published('district.json')));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { createKeys, createLimitedKey } from '../../../runtime/keys/key-creation.ts';
-import { type KeyFile, toKeySet, readKeyFile } from '../../../runtime/keys/key-file.ts';
+import { type KeyFile, readKeyFile, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { rotateKeys } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';
 import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';

@@ -2,8 +2,8 @@
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { discoveryDefault } from '../../../protocol/district/timing.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { latchFolder } from '../../../runtime/files/state-folder.ts';
 import { clearLatch } from '../../../runtime/operator/clear-latch.ts';

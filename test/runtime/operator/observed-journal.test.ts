@@ -1,7 +1,7 @@
 /** Tests that an observer's journal shows the running nodes, the leader and the committed log. */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { mergeAlarms, formatAlarm } from '../../../protocol/alarm-rows.ts';
+import { formatAlarm, mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import { type JournalLine, journalSchema } from '../../../protocol/journal/journal.ts';
 import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

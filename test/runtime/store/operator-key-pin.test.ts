@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { toKeySet, newDistrictKey, newOperatorKey } from '../../../runtime/keys/key-file.ts';
+import { newDistrictKey, newOperatorKey, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
 import { Keyring } from '../../../transport/keyring.ts';
 
@@ -28,7 +28,9 @@ test('if the district has an operator key, a store can be recovered only with th
   expect(() => assertCanRecover(data, undefined, {})).toThrow(
     /requires the district's operator key: pass it/,
   );
-  expect(() => assertCanRecover(data, nodeKeyring, {})).toThrow(/the given key is a node key: pass it/);
+  expect(() => assertCanRecover(data, nodeKeyring, {})).toThrow(
+    /the given key is a node key: pass it/,
+  );
   expect(() => assertCanRecover(data, ring(newOperatorKey()), {})).toThrow(
     /the given key is a different operator key/,
   );
@@ -52,5 +54,7 @@ test('an unreadable pin file prevents recovery', () => {
 test('an unwritable directory is reported and is not fatal', () => {
   const reports: string[] = [];
   pinOperatorKey(join(data, 'none'), nodeKeyring, (message) => reports.push(message));
-  expect(reports).toEqual([expect.stringMatching(/OPERATORS cannot be written: no such directory/)]);
+  expect(reports).toEqual([
+    expect.stringMatching(/OPERATORS cannot be written: no such directory/),
+  ]);
 });

@@ -99,7 +99,9 @@ test('a second recovery creates another generation', async () => {
 test('a store with an unfinished bootstrap ballot can be recovered, but an empty store cannot', async () => {
   const store = await open();
   await store.close();
-  await expect(recoverStore('b', { data: data() })).rejects.toThrow(/belongs to no cluster.*start b/);
+  await expect(recoverStore('b', { data: data() })).rejects.toThrow(
+    /belongs to no cluster.*start b/,
+  );
   const reopened = await open();
   const ballot = { round: 1, node: 'a', store: 'sa' };
   const accepted = { ballot, genesis: '1.3.a.0a1b2c3d', voters, quorum: 2 };

@@ -10,12 +10,12 @@ import type { Command, Entry, State } from '../../../protocol/cluster/log-comman
 import { lan } from '../../../protocol/district/timing.ts';
 import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts';
 import { Invariants, invariants } from '../../../simulation/checks/invariants.ts';
-import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 import {
   CONVERGENCE_MS_MAX,
-  progressOf,
   findConvergenceProblem,
+  progressOf,
 } from '../../../simulation/scenarios/convergence.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 
@@ -145,7 +145,9 @@ test('acknowledged is durable: detects an acknowledgement beyond the persisted l
     message: { type: 'replica.ack', term: 1, store: 's', index },
   });
   expect(findViolations([[node('n1', { lastIndex: 5 }), ack(5)]])).toEqual([]);
-  expect(findViolations([[node('n1', { lastIndex: 5 }), ack(6)]])).toEqual(['acknowledged is durable']);
+  expect(findViolations([[node('n1', { lastIndex: 5 }), ack(6)]])).toEqual([
+    'acknowledged is durable',
+  ]);
 });
 
 test('committed is final: detects a different entry at a committed index', () => {
@@ -175,7 +177,9 @@ test('leaders are complete: detects a leader that lacks a committed entry', () =
   const other = node('n2', { replica: replicaWith([entry(1), entry(2)]) });
   const before = [[node('n1'), committed(2, 1)]] as const;
   expect(findViolations([...before, [whole, elected('n2', 3)]])).toEqual([]);
-  expect(findViolations([...before, [lacking, elected('n2', 3)]])).toEqual(['leaders are complete']);
+  expect(findViolations([...before, [lacking, elected('n2', 3)]])).toEqual([
+    'leaders are complete',
+  ]);
   expect(findViolations([...before, [other, elected('n2', 3)]])).toEqual(['leaders are complete']);
 });
 
@@ -296,7 +300,9 @@ test('it settles: a partitioned district is reported as not converged, with the 
   ]);
   const since = progressOf(city);
   await city.run(10_000 + CONVERGENCE_MS_MAX);
-  expect(findConvergenceProblem(city, since)).toMatch(/has no leader|membership view|has committed/);
+  expect(findConvergenceProblem(city, since)).toMatch(
+    /has no leader|membership view|has committed/,
+  );
   city.heal();
   await city.run(10_000 + 2 * CONVERGENCE_MS_MAX);
   expect(findConvergenceProblem(city, since)).toBeUndefined();
@@ -310,7 +316,9 @@ test('it settles: progress is measured in the surviving cluster, whatever index 
   await city.run(10_000);
   const [[group = '', index = 0] = []] = progressOf(city);
   expect(findConvergenceProblem(city, new Map([['1.3.gone', index + 1_000]]))).toBeUndefined();
-  expect(findConvergenceProblem(city, new Map([[group, index + 1_000]]))).toContain('has committed');
+  expect(findConvergenceProblem(city, new Map([[group, index + 1_000]]))).toContain(
+    'has committed',
+  );
 });
 
 test('a disk that loses confirmed writes violates an invariant in a running simulation', async () => {

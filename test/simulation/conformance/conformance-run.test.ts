@@ -5,10 +5,13 @@
  * @module-tag long
  */
 import { describe, expect, test } from 'vitest';
+import {
+  type ConformanceReport,
+  runConformanceTest,
+} from '../../../simulation/conformance/conformance-run.ts';
 import type { RequirementId } from '../../../simulation/conformance/requirements.ts';
-import { type ConformanceReport, runConformanceTest } from '../../../simulation/conformance/conformance-run.ts';
 import type { Handlers, Port, Transport } from '../../../transport/transport.ts';
-import { type TestNode, settle, TestDistrict } from '../../actors/test-district.ts';
+import { settle, TestDistrict, type TestNode } from '../../actors/test-district.ts';
 
 type Fields = Record<string, unknown>;
 interface Wire extends Fields {

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { InboundMessage, Message, Send } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { describeMismatch } from '../../../simulation/conformance/responses.ts';
 import type { FakePeer } from '../../../simulation/conformance/fake-peer.ts';
 import type { ReceivedMessage } from '../../../simulation/conformance/recorder.ts';
 import { ReferenceNode } from '../../../simulation/conformance/reference-node.ts';
-import { type Requirement, requirements } from '../../../simulation/conformance/requirements.ts';
 import { RequirementResults } from '../../../simulation/conformance/requirement-results.ts';
+import { type Requirement, requirements } from '../../../simulation/conformance/requirements.ts';
+import { describeMismatch } from '../../../simulation/conformance/responses.ts';
 
 const peers = { a: { id: 'a' } as FakePeer, b: { id: 'b' } as FakePeer };
 const header = { from: 'n1', group: 'g', incarnation: 1, bytes: 100, at: 5 };

@@ -5,11 +5,11 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { createSimulation } from '../../../simulation/district/simulation.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { Disk } from '../../../simulation/district/simulated-disk.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
-import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';

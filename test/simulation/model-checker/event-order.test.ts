@@ -13,7 +13,7 @@ import { type AnyActorLogic, createActor, createMachine, fromCallback } from 'xs
 import { busActor, createBusQueue, createRoutingTable } from '../../../actors/bus/bus.ts';
 import type { BusEvent, Emitted, InboundMessage, Write } from '../../../protocol/cluster/event.ts';
 import { canonicalText } from '../../../simulation/canonical-text.ts';
-import { type Random, createRandom } from '../../../simulation/district/random.ts';
+import { createRandom, type Random } from '../../../simulation/district/random.ts';
 import type { Envelope } from '../../../simulation/model-checker/envelope.ts';
 import { admitRequest, replicaModel } from '../../../simulation/model-checker/models/replica.ts';
 import {
@@ -189,8 +189,13 @@ const choicesOf = (view: NodeView, inFlight: readonly Envelope[], chance: Random
  * Runs one sequence of stimuli on both the pure nodes and the real actors. Returns the number and
  * the types of the events that passed over the buses.
  */
-const runSequence = (model: NodeModel, chance: Random): { eventCount: number; types: Set<string> } => {
-  const locals = nodes.nodes.map((node) => model.createDownState(node, { vote: { term: 1, votedFor: null } }));
+const runSequence = (
+  model: NodeModel,
+  chance: Random,
+): { eventCount: number; types: Set<string> } => {
+  const locals = nodes.nodes.map((node) =>
+    model.createDownState(node, { vote: { term: 1, votedFor: null } }),
+  );
   const actors: (ActorNode | undefined)[] = locals.map(() => undefined);
   const types = new Set<string>();
   let inFlight: Envelope[] = [];

@@ -39,7 +39,9 @@ test('a diagram shows how far each clock advances', async () => {
   };
   const space = new StateSpace(small);
   const { moves, wrong } = explore(space);
-  await expect(renderTrace(space, moves, wrong)).toMatchFileSnapshot('../../golden/diagram-time.txt');
+  await expect(renderTrace(space, moves, wrong)).toMatchFileSnapshot(
+    '../../golden/diagram-time.txt',
+  );
 }, 60_000);
 
 const time: TimeModel = { timedMachines: ['lease'], advances: [1, 2], latenessMax: 1 };

@@ -65,8 +65,13 @@ const electionWith = (
   return {
     ...model,
     reachabilityStepsMax: 0,
-    isWithinBounds: (view) => (model.isWithinBounds?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
-    stepProperties: [...model.stepProperties, rules.leadersStepDownOnHigherTerm, rules.followersIgnoreVoteRequests],
+    isWithinBounds: (view) =>
+      (model.isWithinBounds?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
+    stepProperties: [
+      ...model.stepProperties,
+      rules.leadersStepDownOnHigherTerm,
+      rules.followersIgnoreVoteRequests,
+    ],
   };
 };
 
@@ -166,7 +171,8 @@ const genesisWith = (
   });
   return {
     ...model,
-    isWithinBounds: (view) => (model.isWithinBounds?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
+    isWithinBounds: (view) =>
+      (model.isWithinBounds?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
   };
 };
 

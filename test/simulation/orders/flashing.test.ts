@@ -6,9 +6,12 @@
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
-import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import {
+  createSharedDistrict,
+  type NodesPerIntersection,
+} from '../../../simulation/district/shared-district.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS } from '../scenarios/shared-scenarios.ts';
 

@@ -4,7 +4,10 @@
  * over days of virtual time.
  */
 import { expect, test } from 'vitest';
-import { measureContextSizes, startSoakSimulation } from '../../../simulation/scenarios/soak-workload.ts';
+import {
+  measureContextSizes,
+  startSoakSimulation,
+} from '../../../simulation/scenarios/soak-workload.ts';
 
 const MINUTE = 60_000;
 

@@ -5,8 +5,8 @@
  */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
 import { LIT_MS } from './shared-scenarios.ts';
@@ -36,7 +36,11 @@ test('unsolicited time responses are ignored, and shared intersections keep oper
     const { incarnation } = impersonator.lastFrom(to);
     for (const groupMs of [nowMs + OFF_MS, nowMs - OFF_MS]) {
       const sentMs = Math.round(nowMs * 10) / 10 - 0.1;
-      impersonator.send(leader, { type: 'timekeeper.tell', term, sentMs, groupMs, life: incarnation }, { to });
+      impersonator.send(
+        leader,
+        { type: 'timekeeper.tell', term, sentMs, groupMs, life: incarnation },
+        { to },
+      );
     }
   };
   for (let atMs = city.now(); atMs < LIT_MS + 40_000; atMs += 500) {

@@ -7,11 +7,11 @@ import type { Emitted, Only } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Violation } from '../../../simulation/checks/invariants.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import {
   CONVERGENCE_MS_MAX,
-  progressOf,
   findConvergenceProblem,
+  progressOf,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
@@ -39,7 +39,10 @@ export interface ByzantineSimulation {
  * Starts five nodes with periodic plan proposals, then kills the fifth node so that the
  * impersonator can send messages in its name.
  */
-export const startByzantineSimulation = async (seed: number, seal?: MessageAuthenticator): Promise<ByzantineSimulation> => {
+export const startByzantineSimulation = async (
+  seed: number,
+  seal?: MessageAuthenticator,
+): Promise<ByzantineSimulation> => {
   const facts: Fact[] = [];
   const rejections: string[] = [];
   const journal = (line: JournalLine) => {
@@ -61,7 +64,10 @@ export const startByzantineSimulation = async (seed: number, seal?: MessageAuthe
 const ALWAYS_HOLD = ['lamps are safe', 'nodes do not fail', 'nodes come to rest'];
 
 /** Advances virtual time, collecting invariant violations instead of stopping at them. */
-export const runDespiteViolations = async ({ city, violated }: ByzantineSimulation, ms: number): Promise<void> => {
+export const runDespiteViolations = async (
+  { city, violated }: ByzantineSimulation,
+  ms: number,
+): Promise<void> => {
   const untilMs = city.now() + ms;
   do {
     await city.run(untilMs);

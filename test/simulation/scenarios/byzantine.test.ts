@@ -32,7 +32,11 @@ const FAR = 2 ** 40;
  * Asserts that the attack had no effect: the leader and the term are unchanged, and the cluster
  * makes progress.
  */
-const expectUndisturbed = async (run: ByzantineSimulation, leader: string | undefined, term: number) => {
+const expectUndisturbed = async (
+  run: ByzantineSimulation,
+  leader: string | undefined,
+  term: number,
+) => {
   expect(factsOfType(run, 'election.lost')).toEqual([]);
   expect([leaderOf(run.city), latestTerm(run.city)]).toEqual([leader, term]);
   expect(findConvergenceProblem(run.city)).toBeUndefined();

@@ -10,13 +10,17 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { lan, type Timing } from '../../../protocol/district/timing.ts';
-import { type Simulation, type SimulationOptions, createSimulation } from '../../../simulation/district/simulation.ts';
-import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import {
+  createSimulation,
+  type Simulation,
+  type SimulationOptions,
+} from '../../../simulation/district/simulation.ts';
 import {
   CONVERGENCE_MS_MAX,
-  progressOf,
   findConvergenceProblem,
+  progressOf,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS } from './shared-scenarios.ts';
@@ -79,7 +83,8 @@ const isInForce = (city: Simulation, id: string) =>
     const { timing = to } = context as { timing?: Timing };
     return JSON.stringify(timing) === JSON.stringify(to);
   });
-const isInForceEverywhere = (city: Simulation) => () => city.running().every((id) => isInForce(city, id));
+const isInForceEverywhere = (city: Simulation) => () =>
+  city.running().every((id) => isInForce(city, id));
 
 const expectSettled = async (city: Simulation) => {
   const since = progressOf(city);
@@ -174,7 +179,9 @@ describe('the cluster configuration of a running district', () => {
     await city.run(city.now() + 10_000);
     expect(isHalfWay(city)()).toBe(false);
     expect(city.ids.some((id) => isInForce(city, id))).toBe(false);
-    expect(eventsOfType('contract.changed').every(({ event }) => event.changes.length === 0)).toBe(true);
+    expect(eventsOfType('contract.changed').every(({ event }) => event.changes.length === 0)).toBe(
+      true,
+    );
     expectNoNodeLost(run);
   }, 60_000);
 });

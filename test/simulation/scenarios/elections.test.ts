@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import type { Context as Election } from '../../../machines/consensus/election.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import {
+  findConvergenceProblem,
   highestCommitIndex,
   progressOf,
-  findConvergenceProblem,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { GoldenJournal } from './golden-journal.ts';

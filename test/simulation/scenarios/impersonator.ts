@@ -51,7 +51,11 @@ export class Impersonator {
     return new Impersonator(port, known, seal);
   }
 
-  private constructor(port: Port, known: Map<string, LastSeen>, seal: MessageAuthenticator | undefined) {
+  private constructor(
+    port: Port,
+    known: Map<string, LastSeen>,
+    seal: MessageAuthenticator | undefined,
+  ) {
     this.#port = port;
     this.#known = known;
     this.#seal = seal;
@@ -120,5 +124,7 @@ const record = (known: Map<string, LastSeen>, bytes: Uint8Array): void => {
   });
 };
 
-const is = <K extends MessageType>(message: Omit<InboundMessage, 'at'>, type: K): message is InboundMessageOf<K> =>
-  message.type === type;
+const is = <K extends MessageType>(
+  message: Omit<InboundMessage, 'at'>,
+  type: K,
+): message is InboundMessageOf<K> => message.type === type;

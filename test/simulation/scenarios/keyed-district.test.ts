@@ -14,7 +14,12 @@ const factsOf = (lines: readonly JournalLine[]) =>
 const startWithKeys = (seed: number, count = 5) => {
   const lines: JournalLine[] = [];
   const seal = keyring();
-  const city = createSimulation({ seed, district: count, seal, journal: (line) => lines.push(line) });
+  const city = createSimulation({
+    seed,
+    district: count,
+    seal,
+    journal: (line) => lines.push(line),
+  });
   city.start();
   return { city, lines, seal };
 };
@@ -25,7 +30,12 @@ const elections = (lines: readonly JournalLine[]) =>
 test('nodes with keys get a cluster, a leader and a plan about as fast as nodes without keys', async () => {
   const after = async (seal: ReturnType<typeof keyring> | undefined) => {
     const lines: JournalLine[] = [];
-    const city = createSimulation({ seed: 3, district: 5, seal, journal: (line) => lines.push(line) });
+    const city = createSimulation({
+      seed: 3,
+      district: 5,
+      seal,
+      journal: (line) => lines.push(line),
+    });
     city.start();
     await city.run(20_000);
     expect(city.violations).toEqual([]);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../machines/consensus/lease.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';
 

@@ -2,8 +2,11 @@
 import { expect, test } from 'vitest';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
-import { highestCommitIndex, findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
+import {
+  findConvergenceProblem,
+  highestCommitIndex,
+} from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 const groupOf = (city: Simulation, id: string) =>

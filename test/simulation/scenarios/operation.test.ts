@@ -10,7 +10,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { quantile } from '../../../runtime/durations.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -33,7 +33,12 @@ const createRecordedSimulation = (
 
 type RecordedSimulation = ReturnType<typeof createRecordedSimulation>;
 
-const greensAt = ({ shown }: RecordedSimulation, intersection: string, fromMs: number, untilMs: number) => {
+const greensAt = (
+  { shown }: RecordedSimulation,
+  intersection: string,
+  fromMs: number,
+  untilMs: number,
+) => {
   const there = shown.filter((line) => line.intersection === intersection);
   return there.filter(
     ({ t, lamps }, k) =>
@@ -51,7 +56,11 @@ const isKeeper = (city: Simulation, id: string) =>
  * Returns the deviation of each of a node's cycle starts from the time given by its plan and the
  * leader's clock, in milliseconds.
  */
-const deviationsMs = ({ city, facts }: RecordedSimulation, node: string, fromMs: number): number[] => {
+const deviationsMs = (
+  { city, facts }: RecordedSimulation,
+  node: string,
+  fromMs: number,
+): number[] => {
   const phases = city.place(node).stateOf('phases')?.context as { plan: Plan } | undefined;
   const plan = phases?.plan ?? { id: '', cycleS: 1, intersections: [] };
   const planned = plan.intersections.find(({ id }) => id === `x${node.slice(1)}`);
@@ -124,7 +133,10 @@ test('an isolated node responds to its cabinet inputs', async () => {
  * Sends a preemption call. Returns the delays until the call is committed and until the green is
  * lit.
  */
-const preempt = async ({ city, shown, facts }: RecordedSimulation, call: { at: string; group: string }) => {
+const preempt = async (
+  { city, shown, facts }: RecordedSimulation,
+  call: { at: string; group: string },
+) => {
   const { at, group } = call;
   const id = `${at}/${group}`;
   const marks = { shown: shown.length, facts: facts.length };
@@ -148,7 +160,9 @@ const preempt = async ({ city, shown, facts }: RecordedSimulation, call: { at: s
   return { commitMs: (agreed?.t ?? Infinity) - t, greenMs: (green?.t ?? Infinity) - t };
 };
 
-const startSimulation = async (seed: number): Promise<{ run: RecordedSimulation; city: Simulation }> => {
+const startSimulation = async (
+  seed: number,
+): Promise<{ run: RecordedSimulation; city: Simulation }> => {
   const run = createRecordedSimulation(seed, 6);
   run.city.start();
   await run.city.run(MINUTE);

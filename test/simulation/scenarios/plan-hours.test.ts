@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
-import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 
 const MINUTE_MS = 60_000;
 

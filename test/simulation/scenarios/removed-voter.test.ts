@@ -5,11 +5,12 @@
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
-const replicaOf = (city: Simulation, id: string) => city.place(id).stateOf('replica')?.context as Replica;
+const replicaOf = (city: Simulation, id: string) =>
+  city.place(id).stateOf('replica')?.context as Replica;
 const votersAt = (city: Simulation, id: string) =>
   votersOf(replicaOf(city, id)).voters.map(({ node }) => node);
 

@@ -1,12 +1,12 @@
 /** Tests the classic cluster scenarios, each against a readable golden journal. */
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import {
+  findConvergenceProblem,
   highestCommitIndex,
   progressOf,
-  findConvergenceProblem,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { GoldenJournal } from './golden-journal.ts';

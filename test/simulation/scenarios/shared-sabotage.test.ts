@@ -11,7 +11,12 @@
 import { afterAll, expect, test } from 'vitest';
 import type * as Cities from '../../../simulation/district/simulation.ts';
 import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
-import { callsAndLeaderChanges, lateGreen, separateClusters, skewClocks } from './shared-scenarios.ts';
+import {
+  callsAndLeaderChanges,
+  lateGreen,
+  separateClusters,
+  skewClocks,
+} from './shared-scenarios.ts';
 
 const copies: Copy[] = [];
 afterAll(() => {

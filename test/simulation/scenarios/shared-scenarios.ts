@@ -5,8 +5,8 @@
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type * as Cities from '../../../simulation/district/simulation.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import type * as Cities from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
 type SimulationModule = Pick<typeof Cities, 'createCity'>;
@@ -42,7 +42,10 @@ export const separateClusters = async ({ createSimulation: createCity }: Simulat
  * misestimate the clock of a leader at the first by half of `ms`. The error has opposite signs on
  * the two streets.
  */
-export const skewClocks = async ({ createSimulation: createCity }: SimulationModule, ms: number) => {
+export const skewClocks = async (
+  { createSimulation: createCity }: SimulationModule,
+  ms: number,
+) => {
   const clockDriftPpmMax = 100;
   const district = { ...createSharedDistrict([4, 4]), timing: { ...lan(), clockDriftPpmMax } };
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: clockDriftPpmMax };

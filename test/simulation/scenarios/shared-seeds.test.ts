@@ -5,7 +5,10 @@
  */
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { generateNodeCounts, createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import {
+  createSharedDistrict,
+  generateNodeCounts,
+} from '../../../simulation/district/shared-district.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 const MINUTES = 4;

@@ -8,8 +8,11 @@ import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-
 import { type GrantCommand, tailMs } from '../../../machines/shared-intersection/grant.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
-import { type NodesPerIntersection, createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import {
+  createSharedDistrict,
+  type NodesPerIntersection,
+} from '../../../simulation/district/shared-district.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 import { LIT_MS, separateClusters } from './shared-scenarios.ts';
 
@@ -77,7 +80,9 @@ test('the first stage after flashing is lit for the whole of its right of way', 
     const amber = own.findIndex(({ lamp }, k) => k > green && lamp === 'amber');
     const rights = grants.flatMap(({ grants: all }) => all).filter((one) => one.group === group);
     const ends = rights.filter((one) => one.fromMs === fromMs).map(({ untilMs }) => untilMs);
-    const described = createSharedDistrict([4]).intersections[0]?.groups.find(({ id }) => id === group);
+    const described = createSharedDistrict([4]).intersections[0]?.groups.find(
+      ({ id }) => id === group,
+    );
     const grantedMs = Math.max(...ends) - fromMs - tailMs(described as Group);
     const lastedMs = (own[amber]?.t ?? 0) - (own[green]?.t ?? 0);
     expect(Math.abs(lastedMs - grantedMs)).toBeLessThan(100);

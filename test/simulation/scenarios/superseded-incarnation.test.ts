@@ -5,9 +5,9 @@
 import { expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
-import { progressOf, findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
+import { findConvergenceProblem, progressOf } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 import { LIT_MS } from './shared-scenarios.ts';
@@ -32,10 +32,12 @@ const followerOf = (city: Simulation) => {
 
 const incarnationOf = (city: Simulation, id: string) => city.place(id).observed.incarnation;
 /** Returns the incarnation of a node that its lamp driver has accepted. */
-const acceptedIncarnation = (city: Simulation, id: string) => city.place(id).cabinet?.lastWordOf(id)?.incarnation;
+const acceptedIncarnation = (city: Simulation, id: string) =>
+  city.place(id).cabinet?.lastWordOf(id)?.incarnation;
 
 /** True if the node may command its lamps. */
-const isReady = (city: Simulation, id: string) => city.place(id).stateOf('phases')?.value !== 'dark';
+const isReady = (city: Simulation, id: string) =>
+  city.place(id).stateOf('phases')?.value !== 'dark';
 
 /** Restarts a node with an empty disk and with its host's wall clock set back. */
 const wipeAndSetClockBack = (city: Simulation, id: string) => {

@@ -3,10 +3,10 @@
  * processes detect the suspension when they resume.
  */
 import { expect, test } from 'vitest';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
-import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 
@@ -59,7 +59,10 @@ test('a process detects the length of a suspension within 50 ms, or immediately 
   virtual.run(2_100);
   clock.resume(hasty.look);
   virtual.run(2_151);
-  expect(reported).toEqual(['b at 2100 by 2000', expect.stringMatching(/^a at 2150\.\d+ by 2000$/)]);
+  expect(reported).toEqual([
+    'b at 2100 by 2000',
+    expect.stringMatching(/^a at 2150\.\d+ by 2000$/),
+  ]);
 });
 
 interface RecordedEvent {

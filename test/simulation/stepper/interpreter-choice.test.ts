@@ -5,7 +5,10 @@
 import { expect, type TestContext, test } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { concerns } from '../../../machines/node.ts';
-import { type SimulationOptions, createSimulation } from '../../../simulation/district/simulation.ts';
+import {
+  createSimulation,
+  type SimulationOptions,
+} from '../../../simulation/district/simulation.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { compileCopy, compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
 import { isCompiled } from '../../../simulation/stepper/compiled-machine.ts';

@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
 import { createRandom } from '../../../simulation/district/random.ts';
+import { EVENTS, generateMachine } from './random-machines.ts';
 import { type Comparison, compareSteps } from './step-comparison.ts';
-import { generateMachine, EVENTS } from './random-machines.ts';
 
 const MACHINES = 150;
 const EVENTS_EACH = 30;

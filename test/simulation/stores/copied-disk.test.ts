@@ -7,7 +7,7 @@
 import { expect, test } from 'vitest';
 import { createNode, type GreenwaveNode } from '../../../actors/node.ts';
 import type { Store } from '../../../actors/storage.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
 const COPY = 'copy';

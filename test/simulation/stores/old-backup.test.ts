@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 /** Advances virtual time, ignoring the invariant violations that the lost entries cause. */
@@ -25,7 +25,8 @@ const restoreBackup = (city: Simulation, id: string, index: number): void => {
   disk.lie(['vote', ...lost]);
 };
 
-const commitOf = (city: Simulation, id: string) => city.place(id).observed.replica()?.commit as number;
+const commitOf = (city: Simulation, id: string) =>
+  city.place(id).observed.replica()?.commit as number;
 
 /** Starts a simulation. `reports` returns the nodes' reports of lost entries from the journal. */
 const setUp = async (seed: number, nodes: number) => {

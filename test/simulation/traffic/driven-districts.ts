@@ -1,11 +1,14 @@
 /** Districts for tests of the queue model, and a run of the model with fixed-time lamps. */
 import { fileURLToPath } from 'node:url';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
-import { lan } from '../../../protocol/district/timing.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { lan } from '../../../protocol/district/timing.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
+import {
+  createDistrict,
+  createSignalGroup,
+} from '../../../simulation/district/generated-district.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
-import { createSignalGroup, createDistrict } from '../../../simulation/district/generated-district.ts';
 import { QueueModel } from '../../../simulation/traffic/queue-model.ts';
 import type { StopLineCrossing } from '../../../simulation/traffic/vehicle.ts';
 import { type FixedLamps, fixedLamps } from './fixed-lamps.ts';
@@ -59,7 +62,12 @@ export interface TrafficRun {
 }
 
 /** Sets up a queue model of a district with fixed-time lamps, which can run for up to two hours. */
-export const createTrafficRun = ({ district, seed = 1, perHour, greenMs = 12_000 }: TrafficRunOptions): TrafficRun => {
+export const createTrafficRun = ({
+  district,
+  seed = 1,
+  perHour,
+  greenMs = 12_000,
+}: TrafficRunOptions): TrafficRun => {
   const model = modelOf({ district, seed, ...(perHour !== undefined && { perHour }) });
   const [plan] = district.plans;
   const lamps = new Map(
@@ -89,7 +97,11 @@ export const createTrafficRun = ({ district, seed = 1, perHour, greenMs = 12_000
   };
 };
 
-export const modelOf = ({ district, seed = 1, perHour }: Omit<TrafficRunOptions, 'greenMs'>): QueueModel => {
+export const modelOf = ({
+  district,
+  seed = 1,
+  perHour,
+}: Omit<TrafficRunOptions, 'greenMs'>): QueueModel => {
   const { intersections, links, plans } = district;
   const chance = (name: string) => createRandom(seed, name).next;
   return new QueueModel({ intersections, links, plans, random: chance, perHour, startMs: 0 });

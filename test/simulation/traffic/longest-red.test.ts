@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import { type RoadUser, RedWaitTracker } from '../../../simulation/traffic/longest-red.ts';
+import { RedWaitTracker, type RoadUser } from '../../../simulation/traffic/longest-red.ts';
 import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts';
 
 const at = (who: string, isStopped = true, group = 'a'): RoadUser => ({

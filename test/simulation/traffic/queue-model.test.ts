@@ -6,11 +6,22 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
-import { CRITICAL_GAP_S, JAM_SPACING_M, type StopLineCrossing, type Vehicle } from '../../../simulation/traffic/vehicle.ts';
+import {
+  CRITICAL_GAP_S,
+  JAM_SPACING_M,
+  type StopLineCrossing,
+  type Vehicle,
+} from '../../../simulation/traffic/vehicle.ts';
 import { createTrafficRun, modelOf, readBundledDistrict, street } from './driven-districts.ts';
 
 const RUNS = { seed: 20_260_501, numRuns: 10 };
-const DISTRICTS = [readBundledDistrict('arterial'), readBundledDistrict('shared'), createDistrict(4), createDistrict(9), street(3)];
+const DISTRICTS = [
+  readBundledDistrict('arterial'),
+  readBundledDistrict('shared'),
+  createDistrict(4),
+  createDistrict(9),
+  street(3),
+];
 const anyDrive = fc.record({
   district: fc.constantFrom(...DISTRICTS),
   seed: fc.nat(1000),
@@ -129,7 +140,10 @@ test('a queue spills back across intersections, and discharges when there is roo
 });
 
 test('yielding vehicles wait for a gap in the priority traffic', () => {
-  const { model, lamps, run } = createTrafficRun({ district: readBundledDistrict('arterial'), seed: 3 });
+  const { model, lamps, run } = createTrafficRun({
+    district: readBundledDistrict('arterial'),
+    seed: 3,
+  });
   const passings: StopLineCrossing[] = [];
   run(3600, (some) => passings.push(...some));
   const at = (passing: StopLineCrossing) => lamps.get('a3')?.at(passing.atMs)[passing.turn.group];

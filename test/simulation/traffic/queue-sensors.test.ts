@@ -2,10 +2,10 @@
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
 import {
-  type SensorFrame,
-  sensorFrameSchema,
   SENSING,
   type Sensing,
+  type SensorFrame,
+  sensorFrameSchema,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import { QueueSensors } from '../../../simulation/traffic/queue-sensors.ts';
 import { createTrafficRun, readBundledDistrict } from './driven-districts.ts';

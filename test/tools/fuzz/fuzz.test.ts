@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mutateInput, createRandom } from '../../../tools/fuzz/byte-mutator.ts';
+import { createRandom, mutateInput } from '../../../tools/fuzz/byte-mutator.ts';
 import { fuzzTargets } from '../../../tools/fuzz/fuzz-targets.ts';
 
 const SEED = 20_261;

@@ -11,7 +11,7 @@ import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { hasNats } from '../../e2e/city/nats.ts';
 import { Sandbox } from '../../e2e/processes.ts';
 import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
-import { open, BrowserFixture } from './chromium.ts';
+import { BrowserFixture, open } from './chromium.ts';
 
 const DISTRICTS = 7;
 const INTERSECTIONS = 42;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { waitForLeader, open, BrowserFixture } from './chromium.ts';
+import { BrowserFixture, open, waitForLeader } from './chromium.ts';
 
 const fixture = new BrowserFixture();
 

@@ -2,8 +2,16 @@
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from '../../e2e/crossroads.ts';
-import { Sandbox, discoveryPort, type Process } from '../../e2e/processes.ts';
-import { selectMessage, readIntersections, waitForLeader, waitForActiveState, open, rewindTo, BrowserFixture } from './chromium.ts';
+import { discoveryPort, type Process, Sandbox } from '../../e2e/processes.ts';
+import {
+  BrowserFixture,
+  open,
+  readIntersections,
+  rewindTo,
+  selectMessage,
+  waitForActiveState,
+  waitForLeader,
+} from './chromium.ts';
 
 const fixture = new BrowserFixture();
 let sandbox: Sandbox;

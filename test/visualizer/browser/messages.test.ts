@@ -4,7 +4,7 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { selectMessage, waitForLeader, open, BrowserFixture } from './chromium.ts';
+import { BrowserFixture, open, selectMessage, waitForLeader } from './chromium.ts';
 
 const fixture = new BrowserFixture();
 

@@ -9,7 +9,7 @@ import {
   encodeEconoliteEvents,
   encodeEconoliteHeader,
 } from '../../../integrations/event-log/writing/econolite-bytes.ts';
-import { readIntersections, waitForLeader, open, rewindTo, BrowserFixture } from './chromium.ts';
+import { BrowserFixture, open, readIntersections, rewindTo, waitForLeader } from './chromium.ts';
 
 /**
  * Limit on the gzipped size of everything that loads until the simulation runs. It is meant to catch
@@ -261,7 +261,10 @@ test('a controller event log is shown together with the detector table that is o
     code,
     parameter: 3,
   }));
-  const buffer = Buffer.concat([encodeEconoliteHeader('7', hour, [3]), encodeEconoliteEvents(events, hour)]);
+  const buffer = Buffer.concat([
+    encodeEconoliteHeader('7', hour, [3]),
+    encodeEconoliteEvents(events, hour),
+  ]);
   const log = { name: '7.dat', mimeType: 'application/octet-stream', buffer };
   await page.locator('input[type=file]').setInputFiles(log);
   await page.locator('[data-approach="signal group 3"] .length').first().waitFor();

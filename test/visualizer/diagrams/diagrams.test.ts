@@ -9,7 +9,11 @@ import { parser } from 'sax';
 import { assert, expect, onTestFinished, test } from 'vitest';
 import { Recording } from '../../../integrations/sumo/drive/recording.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import { selectCorridor, drawDiagrams, buildTrajectories } from '../../../visualizer/diagrams/diagrams.ts';
+import {
+  buildTrajectories,
+  drawDiagrams,
+  selectCorridor,
+} from '../../../visualizer/diagrams/diagrams.ts';
 import { splitIntoCycles } from '../../../visualizer/diagrams/purdue-diagram.ts';
 import { street } from '../../simulation/traffic/driven-districts.ts';
 
@@ -101,7 +105,12 @@ const drawFiles = async (of: typeof corridor | undefined) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-drawn-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const captions = { title: 'a & b <c>', subtitle: '"quoted"', beginS: 57_600 };
-  const files = await drawDiagrams(createRecording(), district, { folder, corridor: of, span, ...captions });
+  const files = await drawDiagrams(createRecording(), district, {
+    folder,
+    corridor: of,
+    span,
+    ...captions,
+  });
   return new Map(files.map((file) => [basename(file), elementsOf(file)]));
 };
 

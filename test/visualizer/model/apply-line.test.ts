@@ -7,12 +7,12 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { applyLine } from '../../../visualizer/model/apply-line.ts';
 import {
-  type DistrictView,
   createEmptyView,
+  type DistrictView,
   leaderOf,
+  listActiveOrders,
   NOTES_MAX,
   roleOf,
-  listActiveOrders,
 } from '../../../visualizer/model/district-view.ts';
 import { resolveLamps } from '../../../visualizer/model/inferred-lamps.ts';
 import { isCut } from '../../../visualizer/model/network-view.ts';
@@ -202,7 +202,12 @@ test('a cut disconnects two nodes in both directions, and a partition disconnect
   const { network } = after({ t: 1, node: 'city', kind: 'error', message: 'cut n1 → n2' });
   expect(isCut(network, 'n2', 'n1')).toBe(true);
   expect(isCut(network, 'n1', 'n3')).toBe(false);
-  const partitioned = after({ t: 1, node: 'city', kind: 'error', message: 'partition n1+n2' }).network;
+  const partitioned = after({
+    t: 1,
+    node: 'city',
+    kind: 'error',
+    message: 'partition n1+n2',
+  }).network;
   expect(isCut(partitioned, 'n1', 'n2')).toBe(false);
   expect(isCut(partitioned, 'n2', 'n3')).toBe(true);
 });
@@ -301,7 +306,11 @@ test('an override stays active until it expires or is ended, and older entries a
       command: { kind: 'order.give', intersection: 'x1', order: 'flash', ...order },
     });
   const sensor = { order: 'sensor', of: 'e1', on: true, untilMs: 5_000 } as const;
-  const district = after(orderEntry(1, {}), orderEntry(2, sensor), orderEntry(1, { order: 'dark' }));
+  const district = after(
+    orderEntry(1, {}),
+    orderEntry(2, sensor),
+    orderEntry(1, { order: 'dark' }),
+  );
   const activeOrders = () => listActiveOrders(district).map(({ order }) => order);
   expect(activeOrders()).toEqual(['flash', 'sensor']);
   const state = { voters: [], members: [] };

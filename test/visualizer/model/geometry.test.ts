@@ -7,7 +7,12 @@ import { createDistrict } from '../../../simulation/district/generated-district.
 import type { Streets } from '../../../visualizer/model/district-view.ts';
 import { layOutIntersections, toPane } from '../../../visualizer/model/geometry.ts';
 import { createDemoDistrict } from '../../../visualizer/sources/districts.ts';
-import { fitCamera, panCamera, toMapCoordinates, zoomCamera } from '../../../visualizer/views/map/camera.ts';
+import {
+  fitCamera,
+  panCamera,
+  toMapCoordinates,
+  zoomCamera,
+} from '../../../visualizer/views/map/camera.ts';
 import { splitNodesByLine } from '../../../visualizer/views/map/partition-line.ts';
 import { buildMapScene } from '../../../visualizer/views/map/scene.ts';
 

@@ -1,7 +1,7 @@
 /** Tests that a journal of any length can be viewed at any point in time. */
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { leaderOf, topLevelStateOf, roleOf } from '../../../visualizer/model/district-view.ts';
+import { leaderOf, roleOf, topLevelStateOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { restoreView } from '../../../visualizer/model/snapshot.ts';
 import { simulateJournal, viewAt } from '../simulated-journal.ts';
@@ -10,7 +10,8 @@ import { simulateJournal, viewAt } from '../simulated-journal.ts';
 let killed = '';
 const journal = await simulateJournal(5, 30_000, (city) => {
   city.at(12_000, () => {
-    const leads = (id: string) => topLevelStateOf(city.place(id).stateOf('election')?.value) === 'leader';
+    const leads = (id: string) =>
+      topLevelStateOf(city.place(id).stateOf('election')?.value) === 'leader';
     killed = city.running().find(leads) ?? '';
     city.kill(killed);
   });
@@ -116,7 +117,11 @@ test('the next and the previous line of a given kind can be found', () => {
   const isLamps = ({ kind }: JournalLine) => kind === 'lamps';
   const times = [...new Set(journal.lines.filter(isLamps).map(({ t }) => t))];
   const walked: number[] = [];
-  for (let at = history.findTime(isLamps, -1); at !== undefined; at = history.findTime(isLamps, at)) {
+  for (
+    let at = history.findTime(isLamps, -1);
+    at !== undefined;
+    at = history.findTime(isLamps, at)
+  ) {
     walked.push(at);
   }
   expect(walked).toEqual(times);

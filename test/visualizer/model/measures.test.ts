@@ -108,7 +108,9 @@ describe('a vehicle', () => {
     ]);
     // After two seconds, the vehicle is 100 m from the stop line.
     const passed = [[{ arrivalMs: 12_000, leftMs: 4_500 }]];
-    expect(new PassageReader().read(history, approaches, { fromMs: 0, toMs: 9_000 })).toEqual(passed);
+    expect(new PassageReader().read(history, approaches, { fromMs: 0, toMs: 9_000 })).toEqual(
+      passed,
+    );
   });
 
   test('is counted once when the history is read incrementally', () => {

@@ -1,7 +1,11 @@
 /** Tests that the web UI displays the intersection names from the district file. */
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
-import { createEmptyView, formatIntersection, extractStreets } from '../../../visualizer/model/district-view.ts';
+import {
+  createEmptyView,
+  extractStreets,
+  formatIntersection,
+} from '../../../visualizer/model/district-view.ts';
 import { createSnapshot, restoreView } from '../../../visualizer/model/snapshot.ts';
 
 test('an intersection is shown with its name, even to a client that connects late', () => {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
+import { createTempFolder, findFreePorts, removeTempFolder } from '../processes/scratch.ts';
 import { NatsServer } from './nats-server.ts';
 import { SimulatedCity } from './simulated-city.ts';
 

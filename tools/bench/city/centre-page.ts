@@ -11,7 +11,7 @@ import { connect } from '@nats-io/transport-node';
 import type { Page } from 'playwright-core';
 import { launchBrowser } from '../browser.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
+import { createTempFolder, findFreePorts, removeTempFolder } from '../processes/scratch.ts';
 import { NatsServer } from './nats-server.ts';
 import { SimulatedCity } from './simulated-city.ts';
 
@@ -29,7 +29,11 @@ const measure = async (page: Page, screenshotFolder: string | undefined) => {
     const { metrics } = await session.send('Performance.getMetrics');
     return 1000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? Number.NaN);
   };
-  const measureActivity = async (label: string, count: number, action: (k: number) => Promise<void>) => {
+  const measureActivity = async (
+    label: string,
+    count: number,
+    action: (k: number) => Promise<void>,
+  ) => {
     const totals = [await readBusyMs()];
     for (let k = 0; k < count; k += 1) {
       await action(k);
@@ -40,7 +44,8 @@ const measure = async (page: Page, screenshotFolder: string | undefined) => {
       .slice(1)
       .map((ms, k) => ms - (totals[k] ?? 0))
       .sort((a, b) => a - b);
-    const formatQuantile = (quantile: number) => times[Math.round(quantile * (count - 1))]?.toFixed(1);
+    const formatQuantile = (quantile: number) =>
+      times[Math.round(quantile * (count - 1))]?.toFixed(1);
     process.stdout.write(
       `${label}: median ${formatQuantile(0.5)} ms, p5 to p95 ${formatQuantile(0.05)} to ${formatQuantile(0.95)}, max ${formatQuantile(1)}, n = ${count}\n`,
     );
@@ -54,7 +59,9 @@ const measure = async (page: Page, screenshotFolder: string | undefined) => {
     mouse.move(600 + 60 * Math.sin(k / 5), 450 + 30 * Math.cos(k / 5)),
   );
   await mouse.up();
-  await measureActivity('one frame of zooming', FRAMES, (k) => mouse.wheel(0, k % 40 < 20 ? -40 : 40));
+  await measureActivity('one frame of zooming', FRAMES, (k) =>
+    mouse.wheel(0, k % 40 < 20 ? -40 : 40),
+  );
   await mouse.click(240, 130);
   await page.locator('[data-shown]').waitFor();
   if (screenshotFolder) await page.screenshot({ path: join(screenshotFolder, 'district.png') });

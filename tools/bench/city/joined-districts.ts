@@ -15,9 +15,9 @@ import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { type District, withDefaults } from '../../../protocol/district/resolved-district.ts';
 import { shippedDistrict } from '../../../runtime/files/district-file.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
-import type { SimulatedNode } from '../../../simulation/district/simulated-node.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
+import type { SimulatedNode } from '../../../simulation/district/simulated-node.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { QueueModel } from '../../../simulation/traffic/queue-model.ts';
 import { QueueSensors } from '../../../simulation/traffic/queue-sensors.ts';
 
@@ -86,13 +86,17 @@ export class JoinedDistricts {
       random: (name) => createRandom(seed, `traffic ${name}`).next,
     });
     this.#sensors = new QueueSensors(this.#model, 'loops');
-    this.members = districts.map((one, k) => this.#createMember(withDefaults(one), { seed, k, hasGateways }));
+    this.members = districts.map((one, k) =>
+      this.#createMember(withDefaults(one), { seed, k, hasGateways }),
+    );
   }
 
   /** Returns the simulated node that controls an intersection. */
   nodeAt(intersection: string): SimulatedNode {
     const { simulation, district } = this.#memberAt(intersection);
-    return simulation.place(district.intersections.find(({ id }) => id === intersection)?.node ?? '');
+    return simulation.place(
+      district.intersections.find(({ id }) => id === intersection)?.node ?? '',
+    );
   }
 
   /**
@@ -126,7 +130,11 @@ export class JoinedDistricts {
     return { district, simulation, forecasts, gateway };
   }
 
-  #startGateway(district: District, simulation: Simulation, forecasts: BorderForecasts): GreenwaveNode {
+  #startGateway(
+    district: District,
+    simulation: Simulation,
+    forecasts: BorderForecasts,
+  ): GreenwaveNode {
     const node = createNode({
       id: 'gateway',
       isObserver: true,
@@ -139,7 +147,10 @@ export class JoinedDistricts {
     node.watch((emitted) => {
       const event = emitted as BusEvent;
       if (event.type !== 'arrivals.forecast') return;
-      for (const { district: to, message } of forecasts.exportForecast(event, START_TIME_MS + this.#nowMs)) {
+      for (const { district: to, message } of forecasts.exportForecast(
+        event,
+        START_TIME_MS + this.#nowMs,
+      )) {
         this.#messages.push({ from: district.name, to, bytes: encodeJson(message) });
       }
     });
@@ -199,5 +210,8 @@ export const measureBorderDelays = async (
     const delays = await districts.run(MEASURED_S);
     return delays.reduce((sum, one) => sum + one, 0) / delays.length;
   };
-  return { withoutForecastsS: await measureMeanDelay(false), withForecastsS: await measureMeanDelay(true) };
+  return {
+    withoutForecastsS: await measureMeanDelay(false),
+    withForecastsS: await measureMeanDelay(true),
+  };
 };

@@ -85,7 +85,9 @@ class SimulatedDistrict {
       };
       this.#timers.push(setTimeout(begin, ms * offsetFraction));
     };
-    this.#timers.push(setTimeout(() => this.#engine.replace(this.#map()), SUMMARY_INTERVAL_MS * offsetFraction));
+    this.#timers.push(
+      setTimeout(() => this.#engine.replace(this.#map()), SUMMARY_INTERVAL_MS * offsetFraction),
+    );
     repeat(SUMMARY_INTERVAL_MS, () => this.#engine.replace(this.#summary()));
     repeat(EVENT_INTERVAL_MS, () => this.#publishEvent());
     for (const [k, intersection] of this.#intersections.entries()) {
@@ -161,7 +163,11 @@ class SimulatedDistrict {
       const previous = last && (JSON.parse(new TextDecoder().decode(last)) as LogChunk);
       const fromMs = previous?.untilMs ?? untilMs - LOG_INTERVAL_MS;
       const rows = Array.from({ length: LOG_ROWS_PER_MINUTE }, (_, k): [number, number, number] => {
-        return [Math.floor((k * LOG_INTERVAL_MS) / LOG_ROWS_PER_MINUTE), 82 - (k % 2), 1 + (k % 24)];
+        return [
+          Math.floor((k * LOG_INTERVAL_MS) / LOG_ROWS_PER_MINUTE),
+          82 - (k % 2),
+          1 + (k % 24),
+        ];
       });
       return { ...this.#header(), intersection, fromMs, untilMs, rows };
     });

@@ -8,7 +8,7 @@ import { CONTROLS } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { summariseSamples } from '../statistics.ts';
-import { isWithinBounds, type ForecastOutcome, evaluateForecasts } from './forecast-evaluation.ts';
+import { evaluateForecasts, type ForecastOutcome, isWithinBounds } from './forecast-evaluation.ts';
 
 /** A forecast counts as accurate if the lamp change occurs within this tolerance of `likelyMs`. */
 const TOLERANCE_MS = 2000;

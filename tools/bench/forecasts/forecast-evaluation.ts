@@ -15,8 +15,8 @@ import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-chec
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ExpectedChange } from '../../../protocol/signal-forecast.ts';
-import { type Simulation, createSimulation } from '../../../simulation/district/simulation.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { DistrictTraffic } from '../../../simulation/traffic/district-traffic.ts';
 
 export interface EvaluationOptions {
@@ -69,7 +69,10 @@ export const evaluateForecasts = async (options: EvaluationOptions): Promise<For
   return run.outcomes();
 };
 
-type RecordedForecast = Pick<ForecastOutcome, 'intersection' | 'group' | 'change' | 'atMs' | 'expected'>;
+type RecordedForecast = Pick<
+  ForecastOutcome,
+  'intersection' | 'group' | 'change' | 'atMs' | 'expected'
+>;
 
 class EvaluationRun {
   readonly #options: EvaluationOptions;
@@ -129,7 +132,9 @@ class EvaluationRun {
         ?.find((one) => one.atMs > atMs && one.isOn === (change === 'start'));
       if (!actual) return [];
       const isDisturbed = (this.#disturbances.get(intersection) ?? []).some(
-        (disturbanceMs) => disturbanceMs > atMs - DISTURBANCE_MARGIN_MS && disturbanceMs < actual.atMs + DISTURBANCE_MARGIN_MS,
+        (disturbanceMs) =>
+          disturbanceMs > atMs - DISTURBANCE_MARGIN_MS &&
+          disturbanceMs < actual.atMs + DISTURBANCE_MARGIN_MS,
       );
       return [{ ...forecast, actualMs: actual.atMs - atMs, isDisturbed }];
     });
@@ -151,7 +156,9 @@ class EvaluationRun {
     const atMs = this.#simulation.now();
     for (const { id: intersection, ...served } of this.#simulation.district.intersections) {
       const nodes = nodesOf({ id: intersection, ...served });
-      for (const forecast of nodes.flatMap((node) => this.#simulation.place(node).forecast() ?? [])) {
+      for (const forecast of nodes.flatMap(
+        (node) => this.#simulation.place(node).forecast() ?? [],
+      )) {
         const { group, greenStart, greenEnd } = forecast;
         const one = { intersection, group, atMs };
         if (greenStart) this.#forecasts.push({ ...one, change: 'start', expected: greenStart });
@@ -175,7 +182,13 @@ class EvaluationRun {
         const nullFlags = [context?.expected, context?.offsetMs].map((one) => one === null);
         const fallbackUntilMs = context?.forecasts.fallbackUntilMs ?? null;
         const isRunning = phases !== undefined && followsPhases(phases);
-        return [isRunning, simulatedNode.observed.incarnation, context?.plan, nullFlags, fallbackUntilMs];
+        return [
+          isRunning,
+          simulatedNode.observed.incarnation,
+          context?.plan,
+          nullFlags,
+          fallbackUntilMs,
+        ];
       });
       this.#updateFingerprint(intersection.id, JSON.stringify(fingerprint));
     }

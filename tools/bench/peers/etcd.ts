@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import {
   COMMIT_TIMEOUT_MS,
+  type IdleCluster,
+  type IdleUsage,
   type LoadResult,
   type MeasuredCluster,
-  type IdleUsage,
-  type IdleCluster,
   type StartupCost,
 } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
+import { createTempFolder, findFreePorts, removeTempFolder } from '../processes/scratch.ts';
 import { buildGoProgram } from './go-program.ts';
 
 /** Interval between attempts while the cluster has no leader. */
@@ -61,7 +61,10 @@ const startMembers = async (folder: string, count: number): Promise<Member[]> =>
   });
 };
 
-const PUT_REQUEST = { method: 'POST', body: JSON.stringify({ key: btoa('plan'), value: btoa('x') }) };
+const PUT_REQUEST = {
+  method: 'POST',
+  body: JSON.stringify({ key: btoa('plan'), value: btoa('x') }),
+};
 
 /** Resolves when a write that was issued after this call is committed. */
 const waitForCommit = async ({ url }: Member): Promise<void> => {
@@ -130,7 +133,8 @@ export class EtcdCluster implements MeasuredCluster, IdleCluster {
   async measureIdle(seconds: number): Promise<IdleUsage[]> {
     const leader = await this.#findLeader();
     const followers = this.#members.filter((member) => member !== leader);
-    const readBytesSent = () => Promise.all(followers.map(async (one) => parseEtcdBytesSent(await fetchMetrics(one))));
+    const readBytesSent = () =>
+      Promise.all(followers.map(async (one) => parseEtcdBytesSent(await fetchMetrics(one))));
     const readCpuMs = () => followers.map(({ process }) => process.cpuMs);
     // Fetching the metrics consumes CPU time, so the CPU readings are taken between the two
     // fetches.

@@ -11,7 +11,7 @@ import {
   type StartupCost,
 } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
-import { findFreePorts, createTempFolder, removeTempFolder } from '../processes/scratch.ts';
+import { createTempFolder, findFreePorts, removeTempFolder } from '../processes/scratch.ts';
 import { buildGoProgram } from './go-program.ts';
 
 /** Time allowed for a restarted node to rejoin the cluster as a follower. */

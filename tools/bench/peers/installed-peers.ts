@@ -44,7 +44,8 @@ export const isInstalled = (name: PeerName, path = process.env['PATH'] ?? ''): b
   const folders = path.split(delimiter).filter(Boolean);
   const hasProgram = (program: string) =>
     folders.some((folder) => canAccess(join(folder, program), constants.X_OK));
-  const hasLibrary = (library: string) => canAccess(join(GO_SOURCES, 'src', library), constants.R_OK);
+  const hasLibrary = (library: string) =>
+    canAccess(join(GO_SOURCES, 'src', library), constants.R_OK);
   return programs.every(hasProgram) && libraries.every(hasLibrary);
 };
 

@@ -3,7 +3,7 @@
  * like a Greenwave node, but no consensus.
  */
 import { setTimeout as wait } from 'node:timers/promises';
-import type { IdleUsage, IdleCluster } from '../processes/measured-cluster.ts';
+import type { IdleCluster, IdleUsage } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
 import { findFreePorts } from '../processes/scratch.ts';
 

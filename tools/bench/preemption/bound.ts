@@ -19,8 +19,9 @@ import type { Group, Intersection } from '../../../protocol/district/district.ts
 export const preemptionBoundMs = ({ groups }: Pick<Intersection, 'groups'>): number => {
   const longestMs = (seconds: (group: Group) => number) => 1000 * Math.max(...groups.map(seconds));
   const changeMs =
-    longestMs(({ amberS, redClearanceS }) => amberS + Math.max(redClearanceS, RED_REVERT_MS / 1000)) +
-    longestMs(({ redAmberS = 0 }) => redAmberS);
+    longestMs(
+      ({ amberS, redClearanceS }) => amberS + Math.max(redClearanceS, RED_REVERT_MS / 1000),
+    ) + longestMs(({ redAmberS = 0 }) => redAmberS);
   const minGreenMs = longestMs(({ minGreenS }) => minGreenS) + TIMER_MARGIN_MS;
   return COMMAND_LEAD_MS + changeMs + minGreenMs + changeMs;
 };

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { shippedDistrict } from '../../../runtime/files/district-file.ts';
-import { findFreePorts, createTempFolder, removeTempFolder } from './scratch.ts';
+import { createTempFolder, findFreePorts, removeTempFolder } from './scratch.ts';
 
 const TIMEOUT_S = 30;
 
@@ -40,6 +40,8 @@ export const startDistrict = async (cli: string): Promise<number> => {
   await once(up, 'close');
   removeTempFolder(folder);
   if (elapsedMs === undefined)
-    throw new Error(`greenwave up did not light all lamps and elect a leader within ${TIMEOUT_S} s`);
+    throw new Error(
+      `greenwave up did not light all lamps and elect a leader within ${TIMEOUT_S} s`,
+    );
   return elapsedMs;
 };

@@ -51,7 +51,8 @@ export class MeasuredProcess {
     child.on('close', () => {
       running.delete(child);
       // No caller waits for a server to exit, so an unexpected exit has to abort the benchmark.
-      if (!this.#isExitExpected) throw new Error([`${program} exited unexpectedly:`, ...lastLines].join('\n'));
+      if (!this.#isExitExpected)
+        throw new Error([`${program} exited unexpectedly:`, ...lastLines].join('\n'));
     });
   }
 

@@ -5,7 +5,7 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createBenchDistrict } from './bench-district.ts';
 import type { StartupCost } from './measured-cluster.ts';
 import { MeasuredProcess } from './measured-process.ts';
-import { findFreePorts, createTempFolder, removeTempFolder } from './scratch.ts';
+import { createTempFolder, findFreePorts, removeTempFolder } from './scratch.ts';
 
 /**
  * Measures the start-up of `greenwave node` with a store on disk. `cli` is the path of a revision's

@@ -25,7 +25,10 @@ const RUNS = 5;
 export type SimulationKind = 'rest' | 'faults';
 
 /** Returns simulated seconds per CPU second. `library` is the path of a revision's entry module. */
-export const measureSimulationSpeeds = async (library: string, kind: SimulationKind): Promise<number[]> => {
+export const measureSimulationSpeeds = async (
+  library: string,
+  kind: SimulationKind,
+): Promise<number[]> => {
   const program = new URL(import.meta.url);
   const child = fork(program, [library, kind], { execArgv: SIMULATION_V8_FLAGS });
   const speeds = once(child, 'message');

@@ -29,7 +29,9 @@ export const benchBorders = async ({ table }: BenchRun): Promise<void> => {
     const withForecasts: number[] = [];
     for (let seed = 1; seed <= BORDER_SEEDS; seed += 1) {
       const { withoutForecastsS, withForecastsS } = await measureBorderDelays({ seed, perHour });
-      log(`${label}, seed ${seed}: ${withoutForecastsS.toFixed(2)} s, with forecasts ${withForecastsS.toFixed(2)} s`);
+      log(
+        `${label}, seed ${seed}: ${withoutForecastsS.toFixed(2)} s, with forecasts ${withForecastsS.toFixed(2)} s`,
+      );
       withoutForecasts.push(withoutForecastsS);
       withForecasts.push(withForecastsS);
     }

@@ -7,7 +7,7 @@ import { Cluster } from '../cluster.ts';
 import { mapSamples, type Samples } from '../figure-table.ts';
 import { EtcdCluster } from '../peers/etcd.ts';
 import { SerfCluster } from '../peers/serf.ts';
-import type { IdleUsage, IdleCluster } from '../processes/measured-cluster.ts';
+import type { IdleCluster, IdleUsage } from '../processes/measured-cluster.ts';
 import { type BenchRun, log, selectPeers } from './run.ts';
 
 const SETTLE_MS = 5000;
@@ -33,7 +33,9 @@ export const measureIdle = async (
   }
   await wait(SETTLE_MS);
   const samples = await Promise.all(
-    [...clusters].map(async ([name, cluster]) => [name, await cluster.measureIdle(IDLE_S)] as const),
+    [...clusters].map(
+      async ([name, cluster]) => [name, await cluster.measureIdle(IDLE_S)] as const,
+    ),
   );
   await Promise.all([...clusters.values()].map((cluster) => cluster.close()));
   return new Map(samples);

@@ -5,7 +5,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { InspectorServer } from '../../../integrations/inspector/server.ts';
 import { Cluster } from '../cluster.ts';
-import { summariseSamples, formatTwoDigits } from '../statistics.ts';
+import { formatTwoDigits, summariseSamples } from '../statistics.ts';
 import { type BenchRun, log } from './run.ts';
 
 const WORKLOADS: Readonly<Record<string, (cluster: Cluster) => Promise<unknown>>> = {

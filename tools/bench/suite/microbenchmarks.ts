@@ -1,6 +1,6 @@
 /** The `admission` and `steps` benchmarks, which time single operations inside this process. */
 import { measureAdmissionCosts } from '../admission-cost.ts';
-import { summariseSamples, formatTwoDigits } from '../statistics.ts';
+import { formatTwoDigits, summariseSamples } from '../statistics.ts';
 import { measureStepCosts } from '../step-cost.ts';
 import { type BenchRun, log } from './run.ts';
 

@@ -1,7 +1,7 @@
 /** The state and helper functions that all parts of a benchmark run share. */
 import type { FigureTable, Samples } from '../figure-table.ts';
 import type { GuardResult } from '../guards.ts';
-import { isInstalled, formatInstallHint, type PeerName } from '../peers/installed-peers.ts';
+import { formatInstallHint, isInstalled, type PeerName } from '../peers/installed-peers.ts';
 import type { Revision } from '../revision.ts';
 
 /** Command-line options; `bench.ts` describes them. */

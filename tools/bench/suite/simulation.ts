@@ -9,7 +9,8 @@ export const benchSimulation = async ({ revisions, table }: BenchRun): Promise<v
     ['faults', 'simulation of 9 nodes with heavy faults'],
   ] as const) {
     const speeds = new Map<string, number[]>();
-    for (const { name, library } of revisions) speeds.set(name, await measureSimulationSpeeds(library, kind));
+    for (const { name, library } of revisions)
+      speeds.set(name, await measureSimulationSpeeds(library, kind));
     table.addEach({ label, unit: '× real time' }, speeds);
   }
 };

@@ -5,7 +5,7 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Streets } from '../district-view.ts';
-import { layOutIntersections, direction, type Vector } from '../geometry.ts';
+import { direction, layOutIntersections, type Vector } from '../geometry.ts';
 import type { TrafficView } from '../traffic-view.ts';
 
 /** Cosine of the maximum angle between a signal head and the street that it is assigned to. */
@@ -34,7 +34,10 @@ export const findApproaches = (
   const layout = layOutIntersections(intersections, links).find((candidate) => candidate.id === id);
   const groupsFrom = (towards: Vector): string[] => {
     const heads = (layout?.heads ?? []).filter(
-      (head) => head.kind !== 'pedestrian' && !head.hasUnknownApproach && dot(head.towards, towards) > ALIGNED_COSINE_MIN,
+      (head) =>
+        head.kind !== 'pedestrian' &&
+        !head.hasUnknownApproach &&
+        dot(head.towards, towards) > ALIGNED_COSINE_MIN,
     );
     const straight = heads.filter(({ turns }) => /^$|s/.test(turns));
     return [...new Set((straight.length > 0 ? straight : heads).map(({ group }) => group))];
@@ -47,7 +50,9 @@ export const findApproaches = (
     const link = links.find(({ from, to }) => from === road.from && to === id);
     const name = `from the ${formatCompassPoint(towards)}${road.from === undefined ? '' : ` (${road.from})`}`;
     const { lanes, lengthM } = road;
-    return [{ towards, name, groups, lanes, lengthM, speedMps: link?.speedMps ?? DEFAULT_SPEED_MPS }];
+    return [
+      { towards, name, groups, lanes, lengthM, speedMps: link?.speedMps ?? DEFAULT_SPEED_MPS },
+    ];
   });
   if (found.length > 0) {
     return found
@@ -79,7 +84,8 @@ const computeUpstreamDirection = (
 const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
 /** Returns the bearing of a vector: the clockwise angle from north, from 0 to 2π. */
-const computeBearing = ({ x, y }: Vector): number => (Math.atan2(x, y) + 2 * Math.PI) % (2 * Math.PI);
+const computeBearing = ({ x, y }: Vector): number =>
+  (Math.atan2(x, y) + 2 * Math.PI) % (2 * Math.PI);
 
 const COMPASS_POINTS = ['north', 'north-east', 'east', 'south-east', 'south', 'south-west', 'west'];
 const formatCompassPoint = (towards: Vector): string =>

@@ -6,8 +6,8 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import { IncrementalReader } from '../incremental-reader.ts';
 import type { History } from '../history.ts';
+import { IncrementalReader } from '../incremental-reader.ts';
 
 export type EndReason = 'gapOut' | 'maxOut' | 'forceOff';
 

@@ -5,8 +5,8 @@
  */
 import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import { IncrementalReader } from '../incremental-reader.ts';
 import type { History } from '../history.ts';
+import { IncrementalReader } from '../incremental-reader.ts';
 import type { Approach } from './approaches.ts';
 
 /**
@@ -51,7 +51,9 @@ export class PassageReader {
     for (const line of lines) {
       if (line.kind === 'traffic' && line.vehicles) this.#add(line.t, line.vehicles);
     }
-    this.#passages = this.#passages.map((all) => all.filter(({ arrivalMs }) => arrivalMs >= span.fromMs));
+    this.#passages = this.#passages.map((all) =>
+      all.filter(({ arrivalMs }) => arrivalMs >= span.fromMs),
+    );
     return this.#passages;
   }
 
@@ -65,7 +67,8 @@ export class PassageReader {
       // A vehicle that reappears on a different approach must have left the previous one between
       // two reports.
       if (previous && previous.approach !== approach) this.#recordDeparture(id, previous, ms);
-      const vehicle = previous?.approach === approach ? previous : this.#startTracking(id, approach);
+      const vehicle =
+        previous?.approach === approach ? previous : this.#startTracking(id, approach);
       vehicle.lastMs = ms;
       const remainingM = Math.max(0, lengthM - (vehicles[k + 2] as number) / 10);
       if (vehicle.passage || remainingM > SETBACK_M) continue;

@@ -4,7 +4,7 @@
  */
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { Streets } from '../district-view.ts';
-import { layOutIntersections, direction, type Vector } from '../geometry.ts';
+import { direction, layOutIntersections, type Vector } from '../geometry.ts';
 
 /** Cosine of the maximum bend at which a street still counts as straight. */
 const STRAIGHT_COSINE_MIN = Math.cos((50 * Math.PI) / 180);
@@ -114,10 +114,11 @@ const orientPath = (path: string[], byId: ReadonlyMap<string, Intersection>): st
   return isOriented ? path : path.toReversed();
 };
 
-const computeHeading = (path: readonly string[], byId: ReadonlyMap<string, Intersection>): Vector => {
-  const [a = [0, 0], b = [0, 0]] = [path[0], path.at(-1)].map(
-    (id) => byId.get(id ?? '')?.position,
-  );
+const computeHeading = (
+  path: readonly string[],
+  byId: ReadonlyMap<string, Intersection>,
+): Vector => {
+  const [a = [0, 0], b = [0, 0]] = [path[0], path.at(-1)].map((id) => byId.get(id ?? '')?.position);
   return { x: b[0] - a[0], y: b[1] - a[1] };
 };
 
@@ -133,20 +134,29 @@ const buildCorridor = (
   const stops = path.map((one, k) => {
     const previous = path[k - 1];
     if (previous !== undefined) {
-      const link = graph.links.get(linkKey(previous, one)) ?? graph.links.get(linkKey(one, previous));
+      const link =
+        graph.links.get(linkKey(previous, one)) ?? graph.links.get(linkKey(one, previous));
       distanceM += link?.lengthM ?? 0;
     }
     return { intersection: graph.byId.get(one) as Intersection, distanceM };
   });
-  const ways = [stops, stops.toReversed()].flatMap((orderedStops) => buildDirection(orderedStops, graph, findStraightGroups) ?? []);
+  const ways = [stops, stops.toReversed()].flatMap(
+    (orderedStops) => buildDirection(orderedStops, graph, findStraightGroups) ?? [],
+  );
   return { id, stops, ways };
 };
 
-const buildDirection = (stops: Corridor['stops'], graph: StreetGraph, findStraightGroups: StraightGroupFinder): CorridorDirection | undefined => {
+const buildDirection = (
+  stops: Corridor['stops'],
+  graph: StreetGraph,
+  findStraightGroups: StraightGroupFinder,
+): CorridorDirection | undefined => {
   const ids = stops.map(({ intersection }) => intersection.id);
   const links = ids.slice(1).map((to, k) => graph.links.get(linkKey(ids[k] as string, to)));
   if (links.some((link) => link === undefined)) return undefined;
-  const travelTimesMs = (links as Link[]).map(({ lengthM, speedMps }) => (lengthM / speedMps) * 1000);
+  const travelTimesMs = (links as Link[]).map(
+    ({ lengthM, speedMps }) => (lengthM / speedMps) * 1000,
+  );
   const timedStops = stops.map((stop, k) => ({
     ...stop,
     travelMs: travelTimesMs.slice(0, k).reduce((sum, ms) => sum + ms, 0),
@@ -166,7 +176,11 @@ const buildDirection = (stops: Corridor['stops'], graph: StreetGraph, findStraig
  * Returns the direction from which traffic approaches the `k`-th intersection. For the first
  * intersection, the street is assumed to extend straight back.
  */
-const computeUpstreamDirection = (graph: StreetGraph, ids: readonly string[], k: number): Vector => {
+const computeUpstreamDirection = (
+  graph: StreetGraph,
+  ids: readonly string[],
+  k: number,
+): Vector => {
   const here = positionOf(graph, ids[k] as string);
   const previous = ids[k - 1];
   if (previous !== undefined) return direction(here, positionOf(graph, previous));
@@ -184,7 +198,10 @@ interface ThroughMovement {
  * Returns the signal groups that the incoming and outgoing links specify for through traffic. At
  * the ends of the corridor, falls back to the groups inferred from the map geometry.
  */
-const findThroughGroups = (intersection: Intersection, { into, out, straight }: ThroughMovement): string[] => {
+const findThroughGroups = (
+  intersection: Intersection,
+  { into, out, straight }: ThroughMovement,
+): string[] => {
   const incomingGroups = into?.toGroups;
   const outgoingGroups = out?.fromGroups;
   const specified = intersection.groups

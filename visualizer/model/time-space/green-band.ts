@@ -5,7 +5,11 @@
  * the overlap is the band's width.
  */
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { findGreenPeriods, buildPlannedStrip, type TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import {
+  buildPlannedStrip,
+  findGreenPeriods,
+  type TimeRange,
+} from '../../../simulation/traffic/lamp-strip.ts';
 import type { CorridorDirection } from './corridor.ts';
 
 /**
@@ -21,7 +25,10 @@ export interface StopLineGreens {
 }
 
 /** Returns the departure intervals for which a vehicle arrives on green at every stop line. */
-export const computeBands = (stopLines: readonly StopLineGreens[], widthMsMin = BAND_MS_MIN): TimeRange[] => {
+export const computeBands = (
+  stopLines: readonly StopLineGreens[],
+  widthMsMin = BAND_MS_MIN,
+): TimeRange[] => {
   const [first, ...others] = stopLines.map(({ greens, travelMs }) =>
     greens.map(({ fromMs, toMs }) => ({ fromMs: fromMs - travelMs, toMs: toMs - travelMs })),
   );

@@ -4,11 +4,11 @@
  */
 import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import { IncrementalReader } from '../incremental-reader.ts';
 import type { History } from '../history.ts';
+import { IncrementalReader } from '../incremental-reader.ts';
 import type { TrafficView } from '../traffic-view.ts';
 import type { Corridor } from './corridor.ts';
-import { appendPoint, TRAJECTORY_TIMEOUT_MS, type Point } from './vehicle-line.ts';
+import { appendPoint, type Point, TRAJECTORY_TIMEOUT_MS } from './vehicle-line.ts';
 
 /** One polyline for each vehicle trajectory. */
 export type Polylines = readonly (readonly Point[])[];

@@ -20,7 +20,8 @@ export const appendPoint = (line: Point[], point: Point): void => {
   if (first && last) {
     const fraction = (last.ms - first.ms) / (point.ms - first.ms || 1);
     const deviationM = first.m + (point.m - first.m) * fraction - last.m;
-    if (Math.abs(deviationM) < TOLERANCE_M && point.ms - first.ms < TRAJECTORY_TIMEOUT_MS) line.pop();
+    if (Math.abs(deviationM) < TOLERANCE_M && point.ms - first.ms < TRAJECTORY_TIMEOUT_MS)
+      line.pop();
   }
   line.push(point);
 };

@@ -35,7 +35,8 @@ export const LogTable = ({ playback }: { playback: PlaybackFrame }) => {
                     <td class="number">{index}</td>
                     <td class="number">{term}</td>
                     <td>
-                      <code>{command.kind}</code> <span class="faint">{describeSubject(command)}</span>
+                      <code>{command.kind}</code>{' '}
+                      <span class="faint">{describeSubject(command)}</span>
                     </td>
                     <td class="number">{formatTimestamp(atMs)}</td>
                   </tr>

@@ -102,7 +102,9 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
       <td class="number">{isUp ? formatViewSize(node, runningCount) : ''}</td>
       <td>{formatSuspicion(node, district, leaderPhi)}</td>
       <td class="number">{node.incarnation}</td>
-      <td class="number">{node.boundMs === undefined ? '' : `± ${formatMilliseconds(node.boundMs)}`}</td>
+      <td class="number">
+        {node.boundMs === undefined ? '' : `± ${formatMilliseconds(node.boundMs)}`}
+      </td>
       <td class="number">{formatByteRate(node.said.perSecond)}</td>
       <td class="number">{formatByteRate(node.heard.perSecond)}</td>
       <td>

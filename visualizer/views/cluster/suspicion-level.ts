@@ -40,7 +40,10 @@ export const computeSuspicionLevels = ({
     const intervalsMs = times.slice(1).map((at, k) => at - (times[k] ?? at));
     const sorted = intervalsMs.toSorted((a, b) => a - b);
     const medianMs = sorted[sorted.length >> 1] ?? 0;
-    const distribution = computeIntervalStats(intervalsMs, { expectedMs: medianMs, floorMs: medianMs / 8 });
+    const distribution = computeIntervalStats(intervalsMs, {
+      expectedMs: medianMs,
+      floorMs: medianMs / 8,
+    });
     levels.set(node, Math.max(0, phiAfter(t - (times.at(-1) ?? t), distribution)));
   }
   return levels;

@@ -39,7 +39,10 @@ export const zoomCamera = (camera: Camera, size: Size, pixel: Vector, factor: nu
   const scale = clampScale(camera.scale * factor);
   const anchorBefore = toMapCoordinates(camera, size, pixel);
   const anchorAfter = toMapCoordinates({ at: camera.at, scale }, size, pixel);
-  const at = { x: camera.at.x + anchorBefore.x - anchorAfter.x, y: camera.at.y + anchorBefore.y - anchorAfter.y };
+  const at = {
+    x: camera.at.x + anchorBefore.x - anchorAfter.x,
+    y: camera.at.y + anchorBefore.y - anchorAfter.y,
+  };
   return { at, scale };
 };
 

@@ -8,17 +8,17 @@ import { font, type Paint } from '../../elements/paint.ts';
 import { leaderOf, type NodeView, roleOf } from '../../model/district-view.ts';
 import {
   type Camera,
-  type IntersectionLayout,
   type Head,
+  type IntersectionLayout,
   type Size,
   toPane,
   type Vector,
 } from '../../model/geometry.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import type { PlaybackFrame, Selection } from '../../view-model/view-model.ts';
-import { drawNetworkFaults } from './network-faults.ts';
 import { drawLamp, isFlashOn, lampColour } from './lamp-shape.ts';
 import { drawMessages } from './messages.ts';
+import { drawNetworkFaults } from './network-faults.ts';
 import type { MapScene } from './scene.ts';
 import { drawStreets } from './streets.ts';
 import { drawTraffic } from './traffic.ts';
@@ -50,7 +50,13 @@ interface MapDimensions {
  */
 const MIN_LABELLED_RADIUS_PX = 13;
 
-export const computeMapDimensions = ({ scene, camera }: { scene: MapScene; camera: Camera }): MapDimensions => {
+export const computeMapDimensions = ({
+  scene,
+  camera,
+}: {
+  scene: MapScene;
+  camera: Camera;
+}): MapDimensions => {
   const block = scene.blockM * camera.scale;
   const radius = Math.min(88, Math.max(5, block * 0.21));
   return {
@@ -102,7 +108,13 @@ const drawSignalHeads = (
     const housingRadius = lampRadius * 1.55;
     context.fillStyle = paint.head;
     context.beginPath();
-    context.roundRect(position.x - housingRadius, position.y - housingRadius, housingRadius * 2, housingRadius * 2, housingRadius * 0.5);
+    context.roundRect(
+      position.x - housingRadius,
+      position.y - housingRadius,
+      housingRadius * 2,
+      housingRadius * 2,
+      housingRadius * 0.5,
+    );
     context.fill();
     // Inferred lamps are drawn smaller, because the real lamp may already be amber.
     const lampSize = isInferred ? lampRadius * 0.7 : lampRadius;
@@ -178,7 +190,10 @@ const drawLabels = (
   if (isSelected) drawSelectionRing(context, centre, radius, paint);
   const nodeViews = nodes.flatMap((node) => playback.district.nodes.get(node) ?? []);
   const hasBadge = (node: NodeView) =>
-    radius >= MIN_LABELLED_RADIUS_PX || isSelected || node.node === leader || roleOf(node) !== 'backup';
+    radius >= MIN_LABELLED_RADIUS_PX ||
+    isSelected ||
+    node.node === leader ||
+    roleOf(node) !== 'backup';
   // Position the badges beside the street, where they do not overlap any signal heads.
   const position = { x: centre.x + radius * 1.2, y: centre.y + radius * 0.62 };
   const badgedNodes = nodeViews.filter(hasBadge);

@@ -4,7 +4,7 @@
  */
 
 import { font, type Paint } from '../../elements/paint.ts';
-import { type IntersectionLayout, direction, toPane, type Vector } from '../../model/geometry.ts';
+import { direction, type IntersectionLayout, toPane, type Vector } from '../../model/geometry.ts';
 import { isCut } from '../../model/network-view.ts';
 import type { PlaybackFrame } from '../../view-model/view-model.ts';
 import type { MapRenderState } from './draw.ts';
@@ -75,7 +75,11 @@ const drawSlowLinks = (
     context.lineTo(b.x - heading.x * radius, b.y - heading.y * radius);
     context.stroke();
     context.setLineDash([]);
-    drawLabel(context, { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }, { text: `+${delayMs} ms`, paint });
+    drawLabel(
+      context,
+      { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 },
+      { text: `+${delayMs} ms`, paint },
+    );
   }
 };
 
@@ -103,7 +107,10 @@ const drawLabel = (
  * Returns the pairs of intersections that cannot communicate: neighbours on different sides of a
  * partition, and the endpoints of every cut link.
  */
-const findDisconnectedPairs = (scene: MapScene, { district }: PlaybackFrame): { from: IntersectionLayout; to: IntersectionLayout }[] => {
+const findDisconnectedPairs = (
+  scene: MapScene,
+  { district }: PlaybackFrame,
+): { from: IntersectionLayout; to: IntersectionLayout }[] => {
   const { network } = district;
   const pairs: { from: IntersectionLayout; to: IntersectionLayout }[] =
     network.sides.length === 0

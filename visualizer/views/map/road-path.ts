@@ -54,7 +54,10 @@ interface RoadPathOptions {
 }
 
 /** Computes the path of a road. Returns undefined if neither end is an intersection on the map. */
-export const computeRoadPath = (road: RoadRecord, options: RoadPathOptions): RoadPath | undefined => {
+export const computeRoadPath = (
+  road: RoadRecord,
+  options: RoadPathOptions,
+): RoadPath | undefined => {
   const { scene, camera, size, radius, street } = options;
   const centreOf = (id: string | undefined) => {
     const layout = id === undefined ? undefined : scene.byId.get(id);
@@ -70,10 +73,15 @@ export const computeRoadPath = (road: RoadRecord, options: RoadPathOptions): Roa
   const first = from
     ? translate(from, ahead, radius * EXIT_DISTANCE_RADII)
     : translate(centre, ahead, -radius * STOP_LINE_RADII - lengthPx);
-  const last = to ? translate(to, ahead, -radius * STOP_LINE_RADII) : translate(centre, ahead, radius * EXIT_DISTANCE_RADII + lengthPx);
+  const last = to
+    ? translate(to, ahead, -radius * STOP_LINE_RADII)
+    : translate(centre, ahead, radius * EXIT_DISTANCE_RADII + lengthPx);
   const distancePx = Math.max(0, (last.x - first.x) * ahead.x + (last.y - first.y) * ahead.y);
-  const traversalM = ((STOP_LINE_RADII + EXIT_DISTANCE_RADII) * radius * CROSSING_LENGTH_RATIO) / camera.scale;
-  const crossingM = from ? Math.min(road.lengthM * ENTRY_SECTION_RATIO, Math.max(MIN_CROSSING_LENGTH_M, traversalM)) : 0;
+  const traversalM =
+    ((STOP_LINE_RADII + EXIT_DISTANCE_RADII) * radius * CROSSING_LENGTH_RATIO) / camera.scale;
+  const crossingM = from
+    ? Math.min(road.lengthM * ENTRY_SECTION_RATIO, Math.max(MIN_CROSSING_LENGTH_M, traversalM))
+    : 0;
   const scale = distancePx / (road.lengthM - crossingM);
   const laneWidth = street / 2 / Math.max(1, road.lanes.length);
   const offsetToLane = (at: Vector, lane: number): Pose => {
@@ -85,7 +93,8 @@ export const computeRoadPath = (road: RoadRecord, options: RoadPathOptions): Roa
     scale,
     laneWidth,
     crossingM,
-    at: (lane, m) => offsetToLane(translate(first, ahead, Math.max(0, m - crossingM) * scale), lane),
+    at: (lane, m) =>
+      offsetToLane(translate(first, ahead, Math.max(0, m - crossingM) * scale), lane),
     stop: (lane) => offsetToLane(last, lane),
     exit: (lane) => offsetToLane(first, lane),
   };
@@ -103,7 +112,10 @@ const translate = ({ x, y }: Vector, heading: Vector, distancePx: number): Vecto
 export const interpolateTurn = (from: Pose, to: Pose, fraction: number): Pose => {
   const controlPoint = findControlPoint(from, to);
   const [a, b, c] = [(1 - fraction) ** 2, 2 * fraction * (1 - fraction), fraction ** 2];
-  const at = { x: a * from.x + b * controlPoint.x + c * to.x, y: a * from.y + b * controlPoint.y + c * to.y };
+  const at = {
+    x: a * from.x + b * controlPoint.x + c * to.x,
+    y: a * from.y + b * controlPoint.y + c * to.y,
+  };
   const tangent = {
     x: (1 - fraction) * (controlPoint.x - from.x) + fraction * (to.x - controlPoint.x),
     y: (1 - fraction) * (controlPoint.y - from.y) + fraction * (to.y - controlPoint.y),

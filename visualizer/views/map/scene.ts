@@ -34,7 +34,9 @@ const DEFAULT_BLOCK_LENGTH_M = 160;
 export const buildMapScene = ({ intersections, links }: Streets): MapScene => {
   const layouts = layOutIntersections(intersections, links);
   const byId = new Map(layouts.map((layout) => [layout.id, layout]));
-  const nodes = new Map(intersections.map((intersection) => [intersection.id, nodesOf(intersection)]));
+  const nodes = new Map(
+    intersections.map((intersection) => [intersection.id, nodesOf(intersection)]),
+  );
   const layoutByNode = new Map(
     layouts.flatMap((layout) =>
       (nodes.get(layout.id) ?? []).map((node): [string, IntersectionLayout] => [node, layout]),

@@ -13,10 +13,10 @@ import {
 } from '../../model/geometry.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { fitCamera, panCamera, zoomCamera } from './camera.ts';
-import { drawMap, computeMapDimensions } from './draw.ts';
+import { computeMapDimensions, drawMap } from './draw.ts';
 import { isFlashOn } from './lamp-shape.ts';
 import { splitNodesByLine } from './partition-line.ts';
-import { type MapScene, buildMapScene } from './scene.ts';
+import { buildMapScene, type MapScene } from './scene.ts';
 import { findBoundaryRoadLengthM } from './streets.ts';
 
 const PAN_STEP_PX = 60;
@@ -163,7 +163,8 @@ export class MapSession {
       this.#camera = fitCamera(
         this.#scene.layouts.map(({ at }) => at),
         this.#size,
-        this.#scene.blockM * PADDING_BLOCKS + findBoundaryRoadLengthM(district.traffic?.roads ?? []),
+        this.#scene.blockM * PADDING_BLOCKS +
+          findBoundaryRoadLengthM(district.traffic?.roads ?? []),
       );
     }
     const ratio = this.#canvas.width / this.#size.width;
@@ -208,7 +209,10 @@ export class MapSession {
   }
 
   #findIntersectionAt(pixel: Vector): IntersectionLayout | undefined {
-    const hitRadius = Math.max(16, computeMapDimensions({ scene: this.#scene, camera: this.#camera }).radius * 2);
+    const hitRadius = Math.max(
+      16,
+      computeMapDimensions({ scene: this.#scene, camera: this.#camera }).radius * 2,
+    );
     const distance = ({ at }: IntersectionLayout) => {
       const { x, y } = toPane(this.#camera, this.#size, at);
       return Math.hypot(x - pixel.x, y - pixel.y);

@@ -6,7 +6,10 @@ import type { MapRenderState } from './draw.ts';
 
 /** Returns the length of the longest boundary road in metres, or 0 if there is no traffic data. */
 export const findBoundaryRoadLengthM = (roads: readonly RoadRecord[]): number =>
-  roads.reduce((longestM, { towards, lengthM }) => (towards ? Math.max(longestM, lengthM) : longestM), 0);
+  roads.reduce(
+    (longestM, { towards, lengthM }) => (towards ? Math.max(longestM, lengthM) : longestM),
+    0,
+  );
 
 export const drawStreets = (
   context: CanvasRenderingContext2D,
@@ -16,7 +19,10 @@ export const drawStreets = (
   const path = new Path2D();
   // If there is traffic data, draw boundary roads with their length in the traffic model.
   const boundaryRoadM = findBoundaryRoadLengthM(playback.district.traffic?.roads ?? []);
-  const stubLengthPx = Math.max(radius * 2, boundaryRoadM > 0 ? radius * STOP_LINE_RADII + boundaryRoadM * camera.scale : 0);
+  const stubLengthPx = Math.max(
+    radius * 2,
+    boundaryRoadM > 0 ? radius * STOP_LINE_RADII + boundaryRoadM * camera.scale : 0,
+  );
   for (const { from, to } of scene.streets) {
     const [a, b] = [toPane(camera, size, from.at), toPane(camera, size, to.at)];
     path.moveTo(a.x, a.y);

@@ -2,9 +2,9 @@
  * Draws each vehicle as a bar: blue while moving and orange while stopped. A queue therefore
  * appears as a row of orange bars behind its stop line.
  */
-import { type VehiclePosition, interpolateVehicles } from '../../model/traffic-view.ts';
+import { interpolateVehicles, type VehiclePosition } from '../../model/traffic-view.ts';
 import type { MapRenderState } from './draw.ts';
-import { interpolateTurn, computeRoadPath, type RoadPath, type Pose } from './road-path.ts';
+import { computeRoadPath, interpolateTurn, type Pose, type RoadPath } from './road-path.ts';
 
 const CAR_LENGTH_M = 4.8;
 /** Minimum size of a vehicle's bar, so that it stays visible at any zoom level. */

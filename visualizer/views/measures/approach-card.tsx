@@ -8,7 +8,7 @@ import { useSize } from '../../elements/use-size.ts';
 import { type ApproachMeasures, computeMean } from '../../model/measures/approach-measures.ts';
 import type { Approach } from '../../model/measures/approaches.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
-import { type Frame, createTimeScale, TimeAxis } from '../time-space/axis.tsx';
+import { createTimeScale, type Frame, TimeAxis } from '../time-space/axis.tsx';
 
 /** Heights of the cycle chart and the bar charts, and the gap between them. */
 const CYCLES_PX = 130;

@@ -5,14 +5,18 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { findGreenPeriods, type TimeRange, buildShownStrip } from '../../../simulation/traffic/lamp-strip.ts';
+import {
+  buildShownStrip,
+  findGreenPeriods,
+  type TimeRange,
+} from '../../../simulation/traffic/lamp-strip.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
 import { formatIntersection } from '../../model/district-view.ts';
 import { computeApproachMeasures } from '../../model/measures/approach-measures.ts';
 import { findApproaches } from '../../model/measures/approaches.ts';
-import { GreenEndReader, findEndReason } from '../../model/measures/green-ends.ts';
+import { findEndReason, GreenEndReader } from '../../model/measures/green-ends.ts';
 import { PassageReader } from '../../model/measures/passages.ts';
-import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
+import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { LampRecording } from '../time-space/lamp-recording.ts';
 import { ApproachCard } from './approach-card.tsx';
 import './measures.css';
@@ -97,14 +101,23 @@ const Approaches = ({ model, playback, intersection, minutes }: ApproachesProps)
       const log = logged?.get(intersection.id)?.get(approach.groups[0] ?? '');
       const endReasonAt = (ms: number) =>
         log ? findEndReason(log.ends, ms - REASON_TOLERANCE_MS) : findEndReason(reportedEnds, ms);
-      const greens = findGreenPeriods(buildShownStrip(changes, approach.groups, span)).map((green) => ({
-        ...green,
-        endedBy: green.toMs < span.toMs ? endReasonAt(green.toMs) : undefined,
-      }));
+      const greens = findGreenPeriods(buildShownStrip(changes, approach.groups, span)).map(
+        (green) => ({
+          ...green,
+          endedBy: green.toMs < span.toMs ? endReasonAt(green.toMs) : undefined,
+        }),
+      );
       const loggedArrivals = (log?.arrivals ?? [])
         .filter((ms) => ms >= span.fromMs && ms <= span.toMs)
         .map((arrivalMs) => ({ arrivalMs, leftMs: undefined }));
-      return { approach, measures: computeApproachMeasures(greens, [...(passagesByApproach[k] ?? []), ...loggedArrivals], span) };
+      return {
+        approach,
+        measures: computeApproachMeasures(
+          greens,
+          [...(passagesByApproach[k] ?? []), ...loggedArrivals],
+          span,
+        ),
+      };
     });
   }, [history, approaches, span.fromMs, span.toMs]);
   const hasArrivals = cards.some(({ measures }) => measures.arrivals.length > 0);

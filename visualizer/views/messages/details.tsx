@@ -4,8 +4,8 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
-import { findDirectEffects, type Effect } from './chain.ts';
-import { type Exchange, collectExchanges } from './exchange.ts';
+import { type Effect, findDirectEffects } from './chain.ts';
+import { collectExchanges, type Exchange } from './exchange.ts';
 
 /** Time window after a message in which to search for its effects. It allows for a slow disk. */
 const LOOKAHEAD_MS = 5_000;
@@ -22,7 +22,8 @@ interface Props {
 }
 
 export const MessageDetails = ({ model, playback, exchange, onSelect }: Props) => {
-  const { key, type, from, to, sentAtMs, bytes, deliveries, repeated, missed, isOver, cause } = exchange;
+  const { key, type, from, to, sentAtMs, bytes, deliveries, repeated, missed, isOver, cause } =
+    exchange;
   const { history } = playback;
   const lines = history.between(sentAtMs - 1, sentAtMs + LOOKAHEAD_MS, MAX_LINES);
   return (
@@ -62,7 +63,11 @@ export const MessageDetails = ({ model, playback, exchange, onSelect }: Props) =
           </section>
           <section aria-label="Effects">
             <h2>Effects</h2>
-            <Effects onSelect={onSelect} sentAtMs={sentAtMs} effects={findDirectEffects(key, lines)} />
+            <Effects
+              onSelect={onSelect}
+              sentAtMs={sentAtMs}
+              effects={findDirectEffects(key, lines)}
+            />
           </section>
         </>
       )}
@@ -89,7 +94,9 @@ interface CauseProps {
 
 const Cause = ({ cause, onSelect, lines }: CauseProps) => {
   if (cause === undefined) return <p class="faint">A timer, an input or an operator.</p>;
-  const sendLine = lines.find((line) => line.kind === 'said' && `${line.node} ${line.id}` === cause);
+  const sendLine = lines.find(
+    (line) => line.kind === 'said' && `${line.node} ${line.id}` === cause,
+  );
   const text = sendLine?.kind === 'said' ? sendLine.type : 'a message';
   return (
     <p>
@@ -196,5 +203,10 @@ export const findExchange = (key: string, playback: PlaybackFrame): Exchange | u
       !('id' in line) || `${line.kind === 'said' ? line.node : line.peer} ${line.id}` === key,
   );
   const district = history.at((lines[0]?.t ?? t) - 1);
-  return collectExchanges({ district, lines: relevantLines, untilMs: t, includesType: () => true })[0];
+  return collectExchanges({
+    district,
+    lines: relevantLines,
+    untilMs: t,
+    includesType: () => true,
+  })[0];
 };

@@ -5,7 +5,7 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
-import { type PresenceTracker, createPresenceTracker } from './presence.ts';
+import { createPresenceTracker, type PresenceTracker } from './presence.ts';
 
 /**
  * A message that has not arrived within this time is displayed as lost, although a delayed message
@@ -68,7 +68,12 @@ export interface ExchangeQuery {
 }
 
 /** Returns the messages of the requested types in a range of journal lines, in send order. */
-export const collectExchanges = ({ district, lines, untilMs, includesType }: ExchangeQuery): Exchange[] => {
+export const collectExchanges = ({
+  district,
+  lines,
+  untilMs,
+  includesType,
+}: ExchangeQuery): Exchange[] => {
   const partials = new Map<string, PartialExchange>();
   const presence = createPresenceTracker(district);
   for (const line of lines) {
@@ -88,13 +93,20 @@ export const collectExchanges = ({ district, lines, untilMs, includesType }: Exc
   });
 };
 
-const addLine = (partials: Map<string, PartialExchange>, line: MessageLine, presence: PresenceTracker): void => {
+const addLine = (
+  partials: Map<string, PartialExchange>,
+  line: MessageLine,
+  presence: PresenceTracker,
+): void => {
   const key = messageKeyOf(line);
   const existing = partials.get(key);
   if (line.kind !== 'said') {
     const partial = existing ?? createFromReceiveLine(line);
     partials.set(key, partial);
-    (line.kind === 'heard' ? partial.deliveries : partial.repeated).push({ node: line.node, atMs: line.t });
+    (line.kind === 'heard' ? partial.deliveries : partial.repeated).push({
+      node: line.node,
+      atMs: line.t,
+    });
     return;
   }
   const expected = presence.expectedReceiversOf(line);

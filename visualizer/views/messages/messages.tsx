@@ -7,11 +7,11 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { useSize } from '../../elements/use-size.ts';
 import { leaderOf } from '../../model/district-view.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
-import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
-import { MessageDetails, findExchange } from './details.tsx';
+import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
+import { findExchange, MessageDetails } from './details.tsx';
 import { MessageFilter } from './filter.tsx';
 import { NodeHeaders } from './node-headers.tsx';
-import { type SequenceScene, buildSequenceScene } from './scene.ts';
+import { buildSequenceScene, type SequenceScene } from './scene.ts';
 import { computeSequenceFrame, Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import './messages.css';
@@ -53,7 +53,13 @@ export const MessagesPane = ({ model }: PaneProps) => {
     <div class="messages">
       <div class="messages-main">
         <MessageFilter counts={scene.counts} hidden={hidden} routine={ROUTINE_TYPES} />
-        <DiagramArea model={model} playback={playback} scene={scene} onSelect={onSelect} selectedKey={key} />
+        <DiagramArea
+          model={model}
+          playback={playback}
+          scene={scene}
+          onSelect={onSelect}
+          selectedKey={key}
+        />
         <Legend />
       </div>
       {exchange && (
@@ -61,7 +67,12 @@ export const MessagesPane = ({ model }: PaneProps) => {
           <button type="button" class="close" onClick={() => onSelect(undefined)}>
             Close
           </button>
-          <MessageDetails model={model} playback={playback} exchange={exchange} onSelect={onSelect} />
+          <MessageDetails
+            model={model}
+            playback={playback}
+            exchange={exchange}
+            onSelect={onSelect}
+          />
         </aside>
       )}
     </div>
@@ -98,7 +109,12 @@ const DiagramArea = ({ model, playback, scene, selectedKey, onSelect }: DiagramA
               No messages of the selected types in the minute before {formatTimestamp(playback.t)}.
             </p>
           ) : (
-            <Sequence scene={scene} frame={frame} selectedKey={selectedKey} formatTime={formatTimestamp} />
+            <Sequence
+              scene={scene}
+              frame={frame}
+              selectedKey={selectedKey}
+              formatTime={formatTimestamp}
+            />
           )}
         </>
       )}

@@ -13,7 +13,12 @@ interface Props {
   readonly district: DistrictView;
 }
 
-export const NodeHeaders = ({ model, scene: { columns, omittedCount }, frame, district }: Props) => {
+export const NodeHeaders = ({
+  model,
+  scene: { columns, omittedCount },
+  frame,
+  district,
+}: Props) => {
   const leader = leaderOf(district)?.node;
   return (
     <div class="node-heads" style={{ width: `${frame.width}px` }}>

@@ -30,7 +30,9 @@ export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): P
     if (standing === 'up' || standing === 'stalled') running.add(node);
   }
   // An observer's journal records no machine states.
-  const isObserverJournal = [...nodes.values()].every(({ machines }) => Object.keys(machines).length === 0);
+  const isObserverJournal = [...nodes.values()].every(
+    ({ machines }) => Object.keys(machines).length === 0,
+  );
   const changes: PresenceChange[] = [];
   const recordChange = (node: string, isRunning: boolean, atMs: number) => {
     if (running.has(node) === isRunning) return;

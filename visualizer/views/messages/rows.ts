@@ -56,7 +56,13 @@ export const layOutRows = (exchanges: readonly Exchange[]): Rows => {
     instants.push({ y: top, atMs });
     bottom = assignRows(instant, top, { sendY, receiveY });
   }
-  return { sendY, receiveY, instants, at: (ms) => yAt(instants, ms), height: bottom + ROW_PX + TOP_PX };
+  return {
+    sendY,
+    receiveY,
+    instants,
+    at: (ms) => yAt(instants, ms),
+    height: bottom + ROW_PX + TOP_PX,
+  };
 };
 
 const listEvents = (exchange: Exchange): Event[] => [
@@ -88,13 +94,19 @@ interface RowPositions {
  * Assigns rows to events that share a timestamp and returns the lowest row. The events are in send
  * order, so causes are positioned before their effects.
  */
-const assignRows = (events: readonly Event[], top: number, { sendY, receiveY }: RowPositions): number => {
+const assignRows = (
+  events: readonly Event[],
+  top: number,
+  { sendY, receiveY }: RowPositions,
+): number => {
   /** The next free row for a send event, by node. */
   const nextFreeY = new Map<string, number>();
   let lowest = top;
   for (const { node, exchange, isSend } of events) {
     const { key, cause } = exchange;
-    const causeY = isSend ? cause !== undefined && receiveY.get(deliveryKey(cause, node)) : sendY.get(key);
+    const causeY = isSend
+      ? cause !== undefined && receiveY.get(deliveryKey(cause, node))
+      : sendY.get(key);
     const belowCauseY = typeof causeY === 'number' ? causeY + ROW_PX : top;
     const y = Math.max(top, belowCauseY, isSend ? (nextFreeY.get(node) ?? top) : top);
     if (isSend) {

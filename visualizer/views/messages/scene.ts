@@ -6,9 +6,9 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { PlaybackFrame } from '../../view-model/view-model.ts';
 import { findCausalChain, indexEffects } from './chain.ts';
-import { countMessagesByType, type Exchange, collectExchanges } from './exchange.ts';
+import { collectExchanges, countMessagesByType, type Exchange } from './exchange.ts';
 import { createPresenceTracker, type PresenceChange } from './presence.ts';
-import { type Rows, layOutRows } from './rows.ts';
+import { layOutRows, type Rows } from './rows.ts';
 
 /** Limits on how far back the journal is scanned for messages, in time and in lines. */
 const WINDOW_MS = 60_000;
@@ -46,7 +46,10 @@ export interface SceneOptions {
   readonly node: string | undefined;
 }
 
-export const buildSequenceScene = ({ history, t, district }: PlaybackFrame, options: SceneOptions): SequenceScene => {
+export const buildSequenceScene = (
+  { history, t, district }: PlaybackFrame,
+  options: SceneOptions,
+): SequenceScene => {
   const lines = history.between(t - WINDOW_MS, t, MAX_LINES);
   const fromMs = (lines[0]?.t ?? t) - 1;
   const before = history.at(fromMs);
@@ -68,7 +71,9 @@ export const buildSequenceScene = ({ history, t, district }: PlaybackFrame, opti
     omittedCount,
     exchanges,
     rows: layOutRows(exchanges),
-    presenceChanges: presence.changes.filter(({ atMs, node }) => atMs >= firstMs && visibleNodes.has(node)),
+    presenceChanges: presence.changes.filter(
+      ({ atMs, node }) => atMs >= firstMs && visibleNodes.has(node),
+    ),
     marks: findLeaderMarks(lines, firstMs).filter(({ node }) => visibleNodes.has(node)),
     counts: countMessagesByType(lines),
     chain: options.selectedKey === undefined ? undefined : findChain(lines, options.selectedKey),
@@ -95,7 +100,10 @@ const pickColumns = (
   const byPriority = [selectedNode, leaderOf(district)?.node, ...voters, ...all];
   const picked = new Set(byPriority.filter((node) => node !== undefined && all.includes(node)));
   const columns = new Set([...picked].slice(0, MAX_COLUMNS));
-  return { columns: all.filter((node) => columns.has(node)), omittedCount: all.length - columns.size };
+  return {
+    columns: all.filter((node) => columns.has(node)),
+    omittedCount: all.length - columns.size,
+  };
 };
 
 const restrictToNodes = (exchange: Exchange, visibleNodes: ReadonlySet<string>): Exchange => ({
@@ -127,6 +135,7 @@ const findLeaderMarks = (lines: readonly JournalLine[], fromMs: number): LeaderM
 const findChain = (lines: readonly JournalLine[], selectedKey: string): ReadonlySet<string> => {
   const effects = indexEffects(lines);
   const causes = new Map<string, string>();
-  for (const [cause, effectKeys] of effects) for (const effect of effectKeys) causes.set(effect, cause);
+  for (const [cause, effectKeys] of effects)
+    for (const effect of effectKeys) causes.set(effect, cause);
   return findCausalChain(selectedKey, causes, effects);
 };

@@ -20,7 +20,10 @@ export interface Frame {
   readonly x: (node: string) => number;
 }
 
-export const computeSequenceFrame = ({ columns, rows }: SequenceScene, availablePx: number): Frame => {
+export const computeSequenceFrame = (
+  { columns, rows }: SequenceScene,
+  availablePx: number,
+): Frame => {
   const count = Math.max(1, columns.length);
   const stepPx = Math.max(MIN_COLUMN_WIDTH_PX, (availablePx - LEFT_PX - RIGHT_PX) / count);
   const xByNode = new Map(columns.map((node, k) => [node, LEFT_PX + (k + 0.5) * stepPx]));

@@ -18,7 +18,8 @@ export const MessageText = ({ exchanges, leader }: Props) => (
 
 const describeExchange = (exchange: Exchange, leader: string | undefined): string => {
   const { type, from, to, deliveries, repeated, missed, isOver } = exchange;
-  const joinNames = (arrivals: readonly { node: string }[]) => arrivals.map(({ node }) => node).join(' ');
+  const joinNames = (arrivals: readonly { node: string }[]) =>
+    arrivals.map(({ node }) => node).join(' ');
   return [
     `${type} from ${from}${from === leader ? ' (the leader)' : ''} to ${to}`,
     deliveries.length > 0 ? `received by ${joinNames(deliveries)}` : 'not received by any node',

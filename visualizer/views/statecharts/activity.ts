@@ -2,7 +2,7 @@
  * Determines the active states of a chart, and infers which transitions led from one state value to
  * the next.
  */
-import { type Chart, type ChartTransition, isWithin, flattenStates } from './chart.ts';
+import { type Chart, type ChartTransition, flattenStates, isWithin } from './chart.ts';
 
 /** Returns the paths of all active states in a state value, including the root's empty path. */
 export const listActiveStates = (value: unknown): ReadonlySet<string> => {
@@ -36,11 +36,14 @@ export const inferTransitions = (
   const [activeBefore, activeAfter] = [listActiveStates(before), listActiveStates(after)];
   const entered = [...activeAfter].filter((path) => !activeBefore.has(path));
   if (activeBefore.size === 0 || entered.length === 0) return [];
-  const possible = chart.transitions.filter(({ from, to }) => to !== undefined && activeBefore.has(from));
+  const possible = chart.transitions.filter(
+    ({ from, to }) => to !== undefined && activeBefore.has(from),
+  );
   const targetsEnteredState = ({ to = '' }: ChartTransition) =>
     activeAfter.has(to) && entered.some((path) => isWithin(path, to) || isWithin(to, path));
   const leadsToNewState = (transition: ChartTransition) =>
-    targetsEnteredState(transition) && listEnteredStates(chart, transition.to ?? '').every((path) => activeAfter.has(path));
+    targetsEnteredState(transition) &&
+    listEnteredStates(chart, transition.to ?? '').every((path) => activeAfter.has(path));
   const direct = filterByTrigger(possible.filter(leadsToNewState), eventType);
   if (direct.length > 0) return direct;
   const steps = possible.flatMap((first) => {
@@ -51,7 +54,9 @@ export const inferTransitions = (
   });
   if (steps.length === 0) return filterByTrigger(possible.filter(targetsEnteredState), eventType);
   const firstSteps = filterByTrigger([...new Set(steps.map(({ first }) => first))], eventType);
-  const secondSteps = steps.filter(({ first }) => firstSteps.includes(first)).map(({ next }) => next);
+  const secondSteps = steps
+    .filter(({ first }) => firstSteps.includes(first))
+    .map(({ next }) => next);
   return [...new Set([...firstSteps, ...secondSteps])];
 };
 

@@ -6,7 +6,13 @@ import type { ChartCoverage } from './coverage.ts';
 import { Drawing } from './drawing.tsx';
 import type { Layout } from './layout.ts';
 import type { Box } from './text-size.ts';
-import { fitViewport, panViewport, computeInitialViewport, type Viewport, zoomViewport } from './viewport.ts';
+import {
+  computeInitialViewport,
+  fitViewport,
+  panViewport,
+  type Viewport,
+  zoomViewport,
+} from './viewport.ts';
 
 interface Props {
   /**
@@ -33,13 +39,20 @@ export const Canvas = ({ node, title, layout, active, taken, coverage }: Props) 
     const { current: element } = pane;
     if (!element) return;
     const resetView = () =>
-      setView(computeInitialViewport(layout, sizeOf(element), findInnermostActiveBox(layout, activeRef.current)));
+      setView(
+        computeInitialViewport(
+          layout,
+          sizeOf(element),
+          findInnermostActiveBox(layout, activeRef.current),
+        ),
+      );
     const resizeObserver = new ResizeObserver(resetView);
     resizeObserver.observe(element);
     return () => resizeObserver.disconnect();
   }, [layout, node]);
 
-  const updateView = (update: (previous: Viewport) => Viewport) => setView((previous) => previous && update(previous));
+  const updateView = (update: (previous: Viewport) => Viewport) =>
+    setView((previous) => previous && update(previous));
   const zoom = (factor: number) => {
     const { width, height } = sizeOf(pane.current);
     updateView((previous) => zoomViewport(previous, { x: width / 2, y: height / 2 }, factor));
@@ -50,7 +63,8 @@ export const Canvas = ({ node, title, layout, active, taken, coverage }: Props) 
     if (!pane.current) return;
     // The chart handles keyboard input, so it must be focusable.
     pane.current.tabIndex = 0;
-    const move = (dx: number, dy: number) => () => updateView((previous) => panViewport(previous, dx, dy));
+    const move = (dx: number, dy: number) => () =>
+      updateView((previous) => panViewport(previous, dx, dy));
     const gestures = new Gestures(pane.current, {
       keys: {
         '+': () => zoom(ZOOM_STEP),
@@ -81,7 +95,12 @@ export const Canvas = ({ node, title, layout, active, taken, coverage }: Props) 
         </svg>
       </div>
       <div class="map-tools">
-        <button type="button" aria-label="Zoom in" title="Zoom in (+)" onClick={() => zoom(ZOOM_STEP)}>
+        <button
+          type="button"
+          aria-label="Zoom in"
+          title="Zoom in (+)"
+          onClick={() => zoom(ZOOM_STEP)}
+        >
           +
         </button>
         <button

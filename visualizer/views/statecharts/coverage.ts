@@ -54,9 +54,15 @@ const nameTransitions = ({ transitions }: Chart): ReadonlyMap<ChartTransition, s
   );
 };
 
-const listPaths = ({ path, states }: Chart['root']): string[] => [path, ...states.flatMap(listPaths)];
+const listPaths = ({ path, states }: Chart['root']): string[] => [
+  path,
+  ...states.flatMap(listPaths),
+];
 
-export const computeChartCoverage = (chart: Chart, reports: readonly CoverageReport[]): ChartCoverage | undefined => {
+export const computeChartCoverage = (
+  chart: Chart,
+  reports: readonly CoverageReport[],
+): ChartCoverage | undefined => {
   const report = reports.find(({ machine }) => machine === chart.name);
   if (!report) return undefined;
   const paths = listPaths(chart.root).filter((path) => path !== '');
@@ -64,7 +70,9 @@ export const computeChartCoverage = (chart: Chart, reports: readonly CoverageRep
     report,
     states: new Map(paths.map((path) => [path, statusOf(report, path)])),
     transitions: new Map(
-      [...nameTransitions(chart)].map(([transition, name]) => [transition, statusOf(report, name)] as const),
+      [...nameTransitions(chart)].map(
+        ([transition, name]) => [transition, statusOf(report, name)] as const,
+      ),
     ),
   };
 };

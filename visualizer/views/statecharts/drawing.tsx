@@ -19,7 +19,8 @@ interface Props {
 }
 
 export const Drawing = ({ layout, active, taken, coverage }: Props) => {
-  const isTaken = ({ content }: PositionedEdge) => content.transitions.some((transition) => taken.includes(transition));
+  const isTaken = ({ content }: PositionedEdge) =>
+    content.transitions.some((transition) => taken.includes(transition));
   // Draw the last transition on top of the others.
   const edges = layout.edges.toSorted((a, b) => Number(isTaken(a)) - Number(isTaken(b)));
   return (

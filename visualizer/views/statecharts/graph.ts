@@ -14,8 +14,8 @@ import {
   type Chart,
   type ChartState,
   type ChartTransition,
-  isWithin,
   formatTrigger,
+  isWithin,
 } from './chart.ts';
 import { estimateTextSize, LINE_PX, wrapText } from './text-size.ts';
 
@@ -114,7 +114,9 @@ export const buildChartGraph = (chart: Chart, { showsDetails }: GraphOptions): C
       children.unshift({ id: dot, width: DOT_PX, height: DOT_PX });
       connect(dot, idOf(initial), []);
     }
-    const hasInwardEdge = stateChanges.some(({ from, to = '' }) => from === path && isWithin(to, path));
+    const hasInwardEdge = stateChanges.some(
+      ({ from, to = '' }) => from === path && isWithin(to, path),
+    );
     if (hasInwardEdge) {
       nodes.set(`${id}#any`, { kind: 'any', of: path });
       children.push({ id: `${id}#any`, width: ANY_PX, height: 20 });
@@ -134,7 +136,10 @@ export const buildChartGraph = (chart: Chart, { showsDetails }: GraphOptions): C
   const machine = buildNode(chart.root);
   const connected = new Set<ChartTransition>();
   for (const { from, to = '' } of stateChanges) {
-    const group = stateChanges.filter((transition) => transition.from === from && transition.to === to && !connected.has(transition));
+    const group = stateChanges.filter(
+      (transition) =>
+        transition.from === from && transition.to === to && !connected.has(transition),
+    );
     for (const transition of group) connected.add(transition);
     const isInward = isWithin(to, from);
     if (group.length > 0) connect(isInward ? `${idOf(from)}#any` : idOf(from), idOf(to), group);
@@ -155,7 +160,9 @@ const buildStateLines = (
   const lines = (text: string, kind: TextLine['kind']) =>
     wrapText(text, MAX_BOX_CHARS, '  ').map((part) => ({ text: part, kind }));
   const actionLines = (keyword: string, actions: readonly string[]) =>
-    actions.length > 0 && showsDetails ? lines(`${keyword} / ${actions.join(', ')}`, 'actions') : [];
+    actions.length > 0 && showsDetails
+      ? lines(`${keyword} / ${actions.join(', ')}`, 'actions')
+      : [];
   const own = selfTransitions.filter(({ from }) => from === path);
   return [
     ...actionLines('entry', entry),
@@ -163,7 +170,14 @@ const buildStateLines = (
     ...(invokes.length > 0 ? lines(`invokes ${invokes.join(', ')}`, 'note') : []),
     ...(showsDetails
       ? own.flatMap((transition) => lines(formatSelfTransition(transition), 'note'))
-      : lines([...new Set(own.map((transition) => `${selfLoopMarker(transition)}${formatTrigger(transition)}`))].join(', '), 'note')
+      : lines(
+          [
+            ...new Set(
+              own.map((transition) => `${selfLoopMarker(transition)}${formatTrigger(transition)}`),
+            ),
+          ].join(', '),
+          'note',
+        )
     ).filter(({ text }) => text !== ''),
   ];
 };
@@ -181,7 +195,11 @@ const buildLabelLines = (transition: ChartTransition, showsDetails: boolean): Te
     wrapText(text, MAX_LABEL_CHARS, '  ').map((part) => ({ text: part, kind }));
   return [
     ...lines(formatTrigger(transition), 'trigger'),
-    ...(transition.guard !== undefined && showsDetails ? lines(`[${transition.guard}]`, 'guard') : []),
-    ...(transition.actions.length > 0 && showsDetails ? lines(`/ ${transition.actions.join(', ')}`, 'actions') : []),
+    ...(transition.guard !== undefined && showsDetails
+      ? lines(`[${transition.guard}]`, 'guard')
+      : []),
+    ...(transition.actions.length > 0 && showsDetails
+      ? lines(`/ ${transition.actions.join(', ')}`, 'actions')
+      : []),
   ];
 };

@@ -30,7 +30,8 @@ export const formatGuard = (guard: unknown): string => {
 
 /** Formats an operand of a guard expression, in parentheses if it combines several guards. */
 const formatOperand = (guard: unknown): string => {
-  const isCompound = typeof guard === 'function' && ((guard as BuiltInFunction).guards?.length ?? 0) > 1;
+  const isCompound =
+    typeof guard === 'function' && ((guard as BuiltInFunction).guards?.length ?? 0) > 1;
   return isCompound ? `(${formatGuard(guard)})` : formatGuard(guard);
 };
 

@@ -47,7 +47,9 @@ export const findTriggeringEvent = (
   node: string,
 ): string | undefined => {
   const nodeLines = lines.filter((line) => 'node' in line && line.node === node);
-  const stepIndex = nodeLines.findLastIndex((line) => line.kind === 'state' && line.machine === chart.name);
+  const stepIndex = nodeLines.findLastIndex(
+    (line) => line.kind === 'state' && line.machine === chart.name,
+  );
   const handledEvents = new Set(listHandledEvents(chart));
   return nodeLines
     .slice(0, Math.max(0, stepIndex))

@@ -12,7 +12,7 @@ import ElkEngine, {
 } from 'elkjs/lib/elk-api.js';
 import workerUrl from 'elkjs/lib/elk-worker.min.js?url';
 import type { Chart } from './chart.ts';
-import { type EdgeContent, buildChartGraph, LAYOUT_OPTIONS, type NodeContent } from './graph.ts';
+import { buildChartGraph, type EdgeContent, LAYOUT_OPTIONS, type NodeContent } from './graph.ts';
 import type { Box } from './text-size.ts';
 
 /** Aspect ratio (width divided by height) of a typical pane. */

@@ -6,7 +6,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { listActiveStates } from './activity.ts';
-import { type Chart, listHandledEvents, formatTrigger } from './chart.ts';
+import { type Chart, formatTrigger, listHandledEvents } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
 import type { LastStep } from './last-step.ts';
 
@@ -96,7 +96,8 @@ const Context = ({ model, playback, node, machine }: ContextProps) => {
       setFetched({ machineKey, atMs: t, text });
     });
   }, [isOpen, playback, machineKey]);
-  const isFresh = fetched?.machineKey === machineKey && Math.abs(fetched.atMs - t) < MAX_CONTEXT_AGE_MS;
+  const isFresh =
+    fetched?.machineKey === machineKey && Math.abs(fetched.atMs - t) < MAX_CONTEXT_AGE_MS;
   const unavailableText = model.source.contextOf
     ? 'The context is available only in live mode, because journals do not record it.'
     : 'The context is not available, because journals do not record it.';

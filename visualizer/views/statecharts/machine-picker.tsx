@@ -67,7 +67,15 @@ export const MachinePicker = (props: Props) => {
   );
 };
 
-const Switch = ({ name, title, checked }: { name: string; title: string; checked: Signal<boolean> }) => (
+const Switch = ({
+  name,
+  title,
+  checked,
+}: {
+  name: string;
+  title: string;
+  checked: Signal<boolean>;
+}) => (
   <label title={title}>
     <input
       type="checkbox"

@@ -39,7 +39,11 @@ const formatActions = (actions: readonly unknown[]): string[] =>
   actions.filter((action) => !isDelayTimerAction(action)).map(formatAction);
 
 const readTransitions = (node: AnyStateNode): ChartTransition[] => {
-  const read = (kind: TriggerKind, trigger: string, definition: TransitionDefinition): ChartTransition => {
+  const read = (
+    kind: TriggerKind,
+    trigger: string,
+    definition: TransitionDefinition,
+  ): ChartTransition => {
     const [target] = definition.target ?? [];
     return {
       from: pathOf(node),
@@ -55,7 +59,9 @@ const readTransitions = (node: AnyStateNode): ChartTransition[] => {
     // XState lists delayed and `always` transitions separately, so skip them here.
     if (type === '' || type.startsWith('xstate.after.')) return [];
     const isDone = type.startsWith('xstate.done.');
-    return definitions.map((definition) => read(isDone ? 'done' : 'event', isDone ? 'done' : type, definition));
+    return definitions.map((definition) =>
+      read(isDone ? 'done' : 'event', isDone ? 'done' : type, definition),
+    );
   });
   return [
     ...(node.always ?? []).map((definition) => read('always', 'always', definition)),

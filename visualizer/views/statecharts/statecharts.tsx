@@ -6,18 +6,18 @@ import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { leaderOf } from '../../model/district-view.ts';
-import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
+import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { listActiveStates } from './activity.ts';
 import { charts } from './all-charts.ts';
 import { Canvas } from './canvas.tsx';
 import type { Chart } from './chart.ts';
-import { MachinePicker } from './machine-picker.tsx';
 import { computeChartCoverage, machineCoverage } from './coverage.ts';
 import { CoverageSummary } from './coverage-summary.tsx';
-import { MachineDetails } from './machine-details.tsx';
 import { formatStateValue } from './implementation-names.ts';
 import { findLastStep } from './last-step.ts';
-import { type Layout, getLayout } from './layout.ts';
+import { getLayout, type Layout } from './layout.ts';
+import { MachineDetails } from './machine-details.tsx';
+import { MachinePicker } from './machine-picker.tsx';
 import './statecharts.css';
 
 const DEFAULT_MACHINE = 'election';
@@ -62,7 +62,14 @@ export const StatechartsPane = ({ model }: PaneProps) => {
             <CoverageSummary coverage={coverage} />
           </div>
         )}
-        <MachineDetails model={model} playback={playback} chart={chart} node={node} value={value} step={step} />
+        <MachineDetails
+          model={model}
+          playback={playback}
+          chart={chart}
+          node={node}
+          value={value}
+          step={step}
+        />
       </aside>
       <LayoutLoader chart={chart} showsDetails={showsDetails.value}>
         {(layout) => (

@@ -11,9 +11,9 @@ import type { DistrictView } from '../../model/district-view.ts';
 import type { Corridor } from '../../model/time-space/corridor.ts';
 import type { Polylines } from '../../model/time-space/trajectories.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
-import { type Frame, NowLine, createTimeScale, TimeAxis } from './axis.tsx';
+import { createTimeScale, type Frame, NowLine, TimeAxis } from './axis.tsx';
 import type { BandScene, TimeSpaceScene, WayScene } from './scene.ts';
-import { Hatching, PLANNED_BAR_PX, ACTUAL_BAR_PX, StripBar } from './strip-bar.tsx';
+import { ACTUAL_BAR_PX, Hatching, PLANNED_BAR_PX, StripBar } from './strip-bar.tsx';
 import { TrajectoryLines } from './trajectory-lines.tsx';
 
 /** The gap between a strip and its line, and the minimum distance between two intersections. */
@@ -69,7 +69,13 @@ export const Diagram = ({ model, corridor, scene, district, size, trajectories =
         <TimeAxis frame={frame} span={span} cycleStarts={scene.cycleStarts} />
         <g clip-path="url(#time-space-plot)">
           {scene.ways.map((wayScene) => (
-            <Bands key={wayScene.way.name} x={x} y={y} scene={wayScene} wayIndex={scene.ways.indexOf(wayScene)} />
+            <Bands
+              key={wayScene.way.name}
+              x={x}
+              y={y}
+              scene={wayScene}
+              wayIndex={scene.ways.indexOf(wayScene)}
+            />
           ))}
           <TrajectoryLines trajectories={trajectories} x={x} y={y} />
           <rect class="veil" {...plot} x={x(nowMs)} width={Math.max(0, x(span.toMs) - x(nowMs))} />
@@ -88,7 +94,14 @@ export const Diagram = ({ model, corridor, scene, district, size, trajectories =
             </g>
           ))}
           {scene.ways.map((wayScene, wayIndex) => (
-            <BandwidthLabels key={wayScene.way.name} x={x} y={y} frame={frame} wayIndex={wayIndex} scene={wayScene} />
+            <BandwidthLabels
+              key={wayScene.way.name}
+              x={x}
+              y={y}
+              frame={frame}
+              wayIndex={wayIndex}
+              scene={wayScene}
+            />
           ))}
         </g>
         {corridor.stops.map(({ intersection: { id }, distanceM }) => (

@@ -3,9 +3,9 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { LampChange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { Size } from '../../elements/use-size.ts';
-import { type Frame, NowLine, createTimeScale, TimeAxis } from './axis.tsx';
+import { createTimeScale, type Frame, NowLine, TimeAxis } from './axis.tsx';
 import { computeLeftMargin } from './diagram.tsx';
-import { type TimeSpaceScene, buildStrips } from './scene.ts';
+import { buildStrips, type TimeSpaceScene } from './scene.ts';
 import { Hatching, StripBar } from './strip-bar.tsx';
 
 const ROW_PX = 19;
@@ -21,7 +21,14 @@ export const GroupStrips = ({ intersection, scene, changes, size }: Props) => {
   const { id, groups } = intersection;
   const [top, bottom] = [24, 24];
   const height = top + bottom + groups.length * ROW_PX;
-  const frame: Frame = { width: size.width, height, left: computeLeftMargin(size), right: 10, top, bottom };
+  const frame: Frame = {
+    width: size.width,
+    height,
+    left: computeLeftMargin(size),
+    right: 10,
+    top,
+    bottom,
+  };
   const { span, schedule, nowMs, observedUntilMs } = scene;
   const x = createTimeScale(frame, span);
   return (

@@ -10,17 +10,21 @@
 
 import type { Plan } from '../../../protocol/district/plan.ts';
 import {
-  type LampChange,
-  findGreenPeriods,
-  type LampInterval,
   buildPlannedStrip,
-  type TimeRange,
   buildShownStrip,
+  findGreenPeriods,
+  type LampChange,
+  type LampInterval,
+  type TimeRange,
   type Timetable,
 } from '../../../simulation/traffic/lamp-strip.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
-import type { Corridor, Stop, CorridorDirection } from '../../model/time-space/corridor.ts';
-import { type PlannedBand, computePlannedBand, findLongestBands } from '../../model/time-space/green-band.ts';
+import type { Corridor, CorridorDirection, Stop } from '../../model/time-space/corridor.ts';
+import {
+  computePlannedBand,
+  findLongestBands,
+  type PlannedBand,
+} from '../../model/time-space/green-band.ts';
 
 /** Cycle length to assume if there is no plan. */
 const DEFAULT_CYCLE_S = 60;
@@ -91,7 +95,11 @@ export const findSchedule = (district: DistrictView): Schedule | undefined => {
  * Returns the time range to display: `cycles` past cycles, plus one future cycle if there is a
  * plan.
  */
-export const computeDisplaySpan = (nowMs: number, cycles: number, plan: Plan | undefined): TimeRange => {
+export const computeDisplaySpan = (
+  nowMs: number,
+  cycles: number,
+  plan: Plan | undefined,
+): TimeRange => {
   const cycleMs = (plan?.cycleS ?? DEFAULT_CYCLE_S) * 1000;
   return { fromMs: nowMs - cycles * cycleMs, toMs: nowMs + cycleMs * (plan ? 1 : MARGIN_RATIO) };
 };
@@ -135,13 +143,20 @@ interface StripContext {
   readonly dataSpan: TimeRange;
 }
 
-const buildWayScene = (way: CorridorDirection, context: StripContext, plan: Plan | undefined): WayScene => {
+const buildWayScene = (
+  way: CorridorDirection,
+  context: StripContext,
+  plan: Plan | undefined,
+): WayScene => {
   const { dataSpan, nowMs, observedUntilMs } = context;
   const stops = way.stops.map((stop): StopScene => ({ stop, ...buildStrips(stop, context) }));
   const { stops: reach, bands } = findLongestBands(
     stops.map(({ stop, shown, planned }) => ({
       travelMs: stop.travelMs,
-      greens: findGreenPeriods([...shown, ...planned.flatMap((interval) => clipToFuture(interval, nowMs))]),
+      greens: findGreenPeriods([
+        ...shown,
+        ...planned.flatMap((interval) => clipToFuture(interval, nowMs)),
+      ]),
     })),
   );
   const reached = way.stops.slice(0, reach);

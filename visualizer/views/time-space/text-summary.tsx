@@ -6,7 +6,8 @@ import type { TimeSpaceScene, WayScene } from './scene.ts';
 
 const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-const toDataAttribute = (ms: number | undefined) => (ms === undefined ? undefined : (ms / 1000).toFixed(1));
+const toDataAttribute = (ms: number | undefined) =>
+  ms === undefined ? undefined : (ms / 1000).toFixed(1);
 
 export const BandSummary = ({ scene }: { scene: TimeSpaceScene }) => (
   <ul class="band-words" aria-label="Green bands">
@@ -44,7 +45,8 @@ const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) =
   const count = way.stops.length;
   if (planned.stops < count) {
     const last = way.stops[planned.stops - 1]?.intersection.id;
-    const partialBand = planned.stops > 1 ? `; ${formatSeconds(planned.widthMs)} up to ${last}` : '';
+    const partialBand =
+      planned.stops > 1 ? `; ${formatSeconds(planned.widthMs)} up to ${last}` : '';
     return `no planned band through all ${count} intersections${partialBand}`;
   }
   const cycleMs = (schedule?.plan.cycleS ?? 0) * 1000;

@@ -6,11 +6,16 @@ import { useMemo, useRef, useState } from 'preact/hooks';
 import { CountSelector } from '../../elements/count-selector.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import { type Corridor, findCorridors } from '../../model/time-space/corridor.ts';
-import type { PlaybackFrame, PaneProps } from '../../view-model/view-model.ts';
+import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { Diagram } from './diagram.tsx';
 import { GroupStrips } from './group-strips.tsx';
 import { LampRecording } from './lamp-recording.ts';
-import { computeRecordingStartMs, buildTimeSpaceScene, findSchedule, computeDisplaySpan } from './scene.ts';
+import {
+  buildTimeSpaceScene,
+  computeDisplaySpan,
+  computeRecordingStartMs,
+  findSchedule,
+} from './scene.ts';
 import './time-space.css';
 import { TrajectoryReader } from '../../model/time-space/trajectories.ts';
 import { BandSummary, StopText, StripLegend } from './text-summary.tsx';
@@ -37,7 +42,10 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
       <header>
         <label>
           <span class="unseen">Corridor</span>
-          <select value={corridor.id} onChange={({ currentTarget }) => setCorridorId(currentTarget.value)}>
+          <select
+            value={corridor.id}
+            onChange={({ currentTarget }) => setCorridorId(currentTarget.value)}
+          >
             {corridors.map((option) => (
               <option key={option.id} value={option.id}>
                 {formatCorridor(option)}
@@ -86,11 +94,21 @@ const Drawings = ({ model, corridor, playback, cycles }: DrawingsProps) => {
   const recordingSpan = { fromMs: computeRecordingStartMs(span, corridor), toMs: nowMs };
   const changes = recording.current.read(history, recordingSpan);
   const { traffic } = district;
-  const vehicleLines = traffic && trajectories.current.read(history, corridor, traffic, recordingSpan);
-  const scene = buildTimeSpaceScene({ corridor, changes, district, nowMs, lastMs: history.lastMs, cycles });
+  const vehicleLines =
+    traffic && trajectories.current.read(history, corridor, traffic, recordingSpan);
+  const scene = buildTimeSpaceScene({
+    corridor,
+    changes,
+    district,
+    nowMs,
+    lastMs: history.lastMs,
+    cycles,
+  });
   const { intersection: selectedId } = model.selection.value;
   const intersection = district.streets.intersections.find(({ id }) => id === selectedId);
-  const hasNoLampData = ![...changes.values()].some((lampChanges) => lampChanges.some(({ lamps }) => lamps));
+  const hasNoLampData = ![...changes.values()].some((lampChanges) =>
+    lampChanges.some(({ lamps }) => lamps),
+  );
   return (
     <>
       <BandSummary scene={scene} />

@@ -10,7 +10,7 @@ import {
   openCabinetRecords,
 } from '../../../../integrations/event-log/files/cabinet-files.ts';
 import { mergeRecords } from '../../../../integrations/event-log/recording/merge-records.ts';
-import { parseRecord, formatRecord } from '../../../../integrations/event-log/recording/records.ts';
+import { formatRecord, parseRecord } from '../../../../integrations/event-log/recording/records.ts';
 
 const MAY = Date.UTC(2026, 4, 12, 8);
 

@@ -2,7 +2,10 @@
  * Event timestamps are parsed in the formats that controllers, databases and spreadsheets write.
  */
 import { describe, expect, test } from 'vitest';
-import { DateOrderError, TimestampParser } from '../../../../integrations/event-log/formats/log-clock.ts';
+import {
+  DateOrderError,
+  TimestampParser,
+} from '../../../../integrations/event-log/formats/log-clock.ts';
 
 const TIMESTAMP_MS = Date.UTC(2024, 4, 13, 15, 4, 5, 100);
 

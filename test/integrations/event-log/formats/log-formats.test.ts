@@ -27,7 +27,10 @@ test.each<[string, string | Uint8Array]>([
   ['compressed CSV', gzipSync(CSV)],
   ['Parquet', parquet('events')],
 ])('%s is recognised by its content', async (_, content) => {
-  expect(await writeAndReadLogs({ 'log.bin': content }, '12')).toEqual({ events: EVENTS, notes: [] });
+  expect(await writeAndReadLogs({ 'log.bin': content }, '12')).toEqual({
+    events: EVENTS,
+    notes: [],
+  });
 });
 
 describe('a CSV log is parsed', () => {
@@ -76,12 +79,16 @@ describe('a CSV log is parsed', () => {
   });
 
   test('with non-ASCII device ids', async () => {
-    const { events } = await writeAndReadLogs({ 'log.csv': CSV.replaceAll(',12,', ',Große Str. À,') });
+    const { events } = await writeAndReadLogs({
+      'log.csv': CSV.replaceAll(',12,', ',Große Str. À,'),
+    });
     expect(new Set(events.map(({ device }) => device))).toEqual(new Set(['Große Str. À']));
   });
 
   test('without the rows in which a database marks a gap with -1', async () => {
-    const { events } = await writeAndReadLogs({ 'log.csv': `${CSV}2026-05-12 08:20:00,12,-1,-1\n` });
+    const { events } = await writeAndReadLogs({
+      'log.csv': `${CSV}2026-05-12 08:20:00,12,-1,-1\n`,
+    });
     expect(events).toEqual(EVENTS);
   });
 });
@@ -103,13 +110,19 @@ describe('a log that is truncated inside an event is read up to that event, with
       'log is truncated in the middle of an event; using the readable part',
     ],
   ])('%s', async (_, content, note) => {
-    expect(await writeAndReadLogs({ log: content }, '12')).toEqual({ events: three, notes: [note] });
+    expect(await writeAndReadLogs({ log: content }, '12')).toEqual({
+      events: three,
+      notes: [note],
+    });
   });
 
   test('.datZ', async () => {
     const many = Array.from({ length: 5_000 }, (_, k) => event(k / 10, 82, (k * 7919) % 61));
     const whole = asEconoliteZ(BEGIN, many);
-    const { events, notes } = await writeAndReadLogs({ log: whole.subarray(0, whole.length / 2) }, '12');
+    const { events, notes } = await writeAndReadLogs(
+      { log: whole.subarray(0, whole.length / 2) },
+      '12',
+    );
     expect(notes[0]).toBe('log is truncated; using the readable part');
     expect(events.length).toBeGreaterThan(1_000);
     expect(events).toEqual(many.slice(0, events.length));

@@ -54,7 +54,12 @@ test('rows of bins with gaps are omitted, and the number of such bins is reporte
 });
 
 test('a bin is complete if every five minutes contain three events with non-vendor codes', () => {
-  expect(aggregate(regularEvents('1'), [hasData]).rows).toEqual(['has_data 1 08:00', 'has_data 1 08:15']);
+  expect(aggregate(regularEvents('1'), [hasData]).rows).toEqual([
+    'has_data 1 08:00',
+    'has_data 1 08:15',
+  ]);
   const withVendorCode = eventsIn('8:05:01 82 1, 81 1, 400 2', '1');
-  expect(aggregate([...regularEvents('1', 5), ...withVendorCode], [hasData]).rows).toEqual(['has_data 1 08:15']);
+  expect(aggregate([...regularEvents('1', 5), ...withVendorCode], [hasData]).rows).toEqual([
+    'has_data 1 08:15',
+  ]);
 });

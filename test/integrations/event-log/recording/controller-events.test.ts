@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { createControllerEvents } from '../../../../integrations/event-log/recording/controller-events.ts';
 import type { Fact } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
-import { numbersOf, createPlanNumberLookup } from '../../../../protocol/district/numbers.ts';
+import { createPlanNumberLookup, numbersOf } from '../../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { sharedCrossing } from '../../../cabinet/crossing.ts';
 

@@ -8,7 +8,7 @@ import { CityState, DISTRICTS_MAX } from '../../../../integrations/nats/centre/c
 import { TIMELINE_EVENTS_MAX } from '../../../../integrations/nats/centre/timeline.ts';
 import { encodeJson, type LogChunk } from '../../../../integrations/nats/messages.ts';
 import { streamsOf, subjectsOf } from '../../../../integrations/nats/subjects.ts';
-import { createDelivery, event, map, NOW_MS, summary, header } from './district-messages.ts';
+import { createDelivery, event, header, map, NOW_MS, summary } from './district-messages.ts';
 
 const MINUTE = 60_000;
 
@@ -68,7 +68,10 @@ test.each([
     { ...createDelivery('summary', summary('north')), subject: 'greenwave' },
   ],
   ['a summary with missing fields', createDelivery('summary', header('north'))],
-  ['invalid JSON', { ...createDelivery('summary', summary('north')), data: new Uint8Array([0xff, 0]) }],
+  [
+    'invalid JSON',
+    { ...createDelivery('summary', summary('north')), data: new Uint8Array([0xff, 0]) },
+  ],
 ])('%s is rejected and counted', (_, delivery) => {
   const state = new CityState();
   expect(state.apply(delivery)).toMatchObject({ kind: 'refused' });
@@ -78,14 +81,19 @@ test.each([
 
 test('a district over the limit is rejected, and known districts are still updated', () => {
   const state = new CityState();
-  for (let k = 0; k < DISTRICTS_MAX; k += 1) state.apply(createDelivery('summary', summary(`d${k}`)));
-  expect(state.apply(createDelivery('summary', summary('more')))).toMatchObject({ kind: 'refused' });
+  for (let k = 0; k < DISTRICTS_MAX; k += 1)
+    state.apply(createDelivery('summary', summary(`d${k}`)));
+  expect(state.apply(createDelivery('summary', summary('more')))).toMatchObject({
+    kind: 'refused',
+  });
   expect(state.apply(createDelivery('summary', summary('d0')))).toMatchObject({ kind: 'news' });
   expect(state.districts).toHaveLength(DISTRICTS_MAX);
 });
 
 test('the latest events are listed once each, newest first, despite reordering and duplicates', () => {
-  const arrivals = fc.array(fc.integer({ min: 0, max: 2 * TIMELINE_EVENTS_MAX }), { maxLength: 600 });
+  const arrivals = fc.array(fc.integer({ min: 0, max: 2 * TIMELINE_EVENTS_MAX }), {
+    maxLength: 600,
+  });
   fc.assert(
     fc.property(arrivals, (numbers) => {
       const state = new CityState();

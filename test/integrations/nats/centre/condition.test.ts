@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import {
   classifyCondition,
-  UNRESPONSIVE_AFTER_MS,
   describeProblems,
+  UNRESPONSIVE_AFTER_MS,
 } from '../../../../integrations/nats/centre/condition.ts';
 import type { Summary } from '../../../../integrations/nats/messages.ts';
 import { NOW_MS, summary } from './district-messages.ts';

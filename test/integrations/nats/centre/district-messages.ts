@@ -1,8 +1,8 @@
 /** Builders of district messages for tests of the control centre. */
 import {
-  encodeJson,
   type CityEvent,
   type DistrictMap,
+  encodeJson,
   type Summary,
 } from '../../../../integrations/nats/messages.ts';
 import { streamsOf, subjectsOf, toSubjectToken } from '../../../../integrations/nats/subjects.ts';

@@ -41,7 +41,10 @@ test('a configured offset is preserved, and other districts do not overlap that 
 });
 
 /** Returns the pairs of districts whose bounding boxes overlap. */
-const findOverlaps = (maps: readonly DistrictMap[], offsets: ReturnType<typeof layOutDistricts>): string[] => {
+const findOverlaps = (
+  maps: readonly DistrictMap[],
+  offsets: ReturnType<typeof layOutDistricts>,
+): string[] => {
   const frames = maps.map((one) => {
     const [x, y] = offsets.get(one.district) ?? [0, 0];
     const { left, low, right, high } = computeFrame(one);

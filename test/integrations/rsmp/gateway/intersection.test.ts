@@ -1,8 +1,8 @@
 /** Tests how the RSMP gateway maps lamps, sensors, component numbers and plans to RSMP values. */
 import { expect, test } from 'vitest';
 import {
-  formatTimeTables,
   buildWeekTables,
+  formatTimeTables,
   formatWeekTable,
   withTimeTables,
   withWeekTable,
@@ -11,7 +11,10 @@ import { parseBitBlocks } from '../../../../integrations/rsmp/gateway/bit-blocks
 import { deriveDetectorLogics } from '../../../../integrations/rsmp/gateway/detectors.ts';
 import { PositionTracker } from '../../../../integrations/rsmp/gateway/position-tracker.ts';
 import { PriorityRequests } from '../../../../integrations/rsmp/gateway/priority-requests.ts';
-import { assertUniqueSiteIds, createSiteNames } from '../../../../integrations/rsmp/gateway/site-names.ts';
+import {
+  assertUniqueSiteIds,
+  createSiteNames,
+} from '../../../../integrations/rsmp/gateway/site-names.ts';
 import { buildWeekSchedule } from '../../../../integrations/rsmp/gateway/time-plans.ts';
 import { TrafficCounts } from '../../../../integrations/rsmp/gateway/traffic-counts.ts';
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
@@ -106,7 +109,9 @@ test('the week table is derived from plan hours, and identical days share a time
     { ...plan, id: 'rush', hours: { from: '07:30', to: '09:00', days: weekdays } },
     { ...plan, id: 'night', hours: { from: '22:00', to: '05:00' } },
   ];
-  const week = buildWeekTables(buildWeekSchedule({ plans }, numbersOf({ ...crossroads(1, 1), plans })));
+  const week = buildWeekTables(
+    buildWeekSchedule({ plans }, numbersOf({ ...crossroads(1, 1), plans })),
+  );
   expect(formatWeekTable(week)).toBe('0-1,1-1,2-1,3-1,4-1,5-2,6-2');
   expect(formatTimeTables(week)).toBe(
     '1-3-0-0,1-0-5-0,1-2-7-30,1-0-9-0,1-3-22-0,2-3-0-0,2-0-5-0,2-3-22-0',

@@ -9,17 +9,17 @@ import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
 import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/baseline-run.ts';
 import { type DriveSetup, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
+import { parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
 import {
   buildScenarioDistrict,
   importScenarioDistrict,
   validateScenarioDistrict,
 } from '../../../../integrations/sumo/drive/scenario-district.ts';
-import { parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
 import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
-import { selectCorridor, drawDiagrams } from '../../../../visualizer/diagrams/diagrams.ts';
+import { drawDiagrams, selectCorridor } from '../../../../visualizer/diagrams/diagrams.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { hasScenarios, scenarioFile, warnIfScenariosMissing } from '../read-fixture.ts';
 import { makeSquare } from '../square-network.ts';
@@ -61,7 +61,11 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
 
   test('has less delay under adaptive control than under SUMO’s own programs', async () => {
     const scenario = await readScenario(config);
-    const own = await runBaselinePrograms(scenario, { control: 'sumo-fixed', seed: 1, teleportS: 300 });
+    const own = await runBaselinePrograms(scenario, {
+      control: 'sumo-fixed',
+      seed: 1,
+      teleportS: 300,
+    });
     const outcome = await runScenario(config, { control: 'adaptive' });
     expect(outcome).toMatchObject({ unsafe: 0, findings: [], vehicles: own.vehicles });
     expect(outcome.meanDelayS).toBeLessThan(own.meanDelayS * 0.8);
@@ -84,7 +88,9 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
     const scenario = await readScenario(config);
     const settings = { redClearance: 0, minGreen: 5, forecasts: true } as const;
     const filed = importScenarioDistrict(scenario, { ...settings, control: 'coordinated' });
-    const parts = splitCity(filed, 2).districts.map((part) => validateScenarioDistrict(part, scenario));
+    const parts = splitCity(filed, 2).districts.map((part) =>
+      validateScenarioDistrict(part, scenario),
+    );
     expect(parts).toHaveLength(2);
     const outcome = await runScenario(config, { control: 'coordinated', parts });
     expect(outcome).toMatchObject({ unsafe: 0, leaderlessS: 0 });

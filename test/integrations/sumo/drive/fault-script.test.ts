@@ -4,9 +4,12 @@
  */
 import { expect, test } from 'vitest';
 import { FaultEffects, findLeader } from '../../../../integrations/sumo/drive/fault-effects.ts';
-import { type FaultOptions, parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
-import { Simulation } from '../../../../simulation/district/simulation.ts';
+import {
+  type FaultOptions,
+  parseFaults,
+} from '../../../../integrations/sumo/drive/fault-script.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
+import { Simulation } from '../../../../simulation/district/simulation.ts';
 
 test('every invalid fault is reported with its option and the expected format', () => {
   const options = { kill: ['bob@60', 'n1@soon'], cut: ['n1-n9@60', 'third@900..10', 'n1-n2'] };
@@ -47,7 +50,9 @@ const runWithFaults = async (options: Partial<FaultOptions>, { seed = 1, forS = 
 };
 
 test('another node takes over from a killed leader, which restarts after ten seconds', async () => {
-  const { before, deeds, leaders, leaderlessS, flashing } = await runWithFaults({ kill: ['leader@5'] });
+  const { before, deeds, leaders, leaderlessS, flashing } = await runWithFaults({
+    kill: ['leader@5'],
+  });
   expect(deeds).toEqual([
     { atS: 5, what: `kill ${before?.leader}` },
     { atS: 15, what: `start ${before?.leader}` },

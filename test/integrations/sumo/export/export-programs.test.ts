@@ -4,14 +4,20 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
 import { formatBaselinePrograms } from '../../../../integrations/sumo/baseline-programs.ts';
+import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
 import { formatProgramFile } from '../../../../integrations/sumo/program-file.ts';
 import type { SumoProgram } from '../../../../integrations/sumo/signal-programs.ts';
 import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
 import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { type RawLight, rawLights } from '../raw-network.ts';
-import { hasScenarios, importText, SCENARIOS, scenarioFile, warnIfScenariosMissing } from '../read-fixture.ts';
+import {
+  hasScenarios,
+  importText,
+  SCENARIOS,
+  scenarioFile,
+  warnIfScenariosMissing,
+} from '../read-fixture.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
 /** The same two intersections as a SUMO network and as a Synchro file. */
@@ -59,7 +65,9 @@ const findConflicts = ({ foes, response }: RawLight, { phases }: SumoProgram): s
 
 const findAllConflicts = (network: string, programs: readonly SumoProgram[]): string[] => {
   const lights = rawLights(network);
-  return programs.flatMap((program) => findConflicts(lights.get(program.light) as RawLight, program));
+  return programs.flatMap((program) =>
+    findConflicts(lights.get(program.light) as RawLight, program),
+  );
 };
 
 describe('Synchro timing', () => {

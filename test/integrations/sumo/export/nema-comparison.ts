@@ -57,7 +57,8 @@ export const compareRings = (utdf: string, programs: string) => {
       compare(`amber of ${name}`, written('yellow'), utdfValue('Yellow', name));
       if (row.includes('G'))
         compare(`minimum green of ${name}`, written('minDur'), utdfValue('MinGreen', name));
-      const splitS = (utdfValue('End', name) - utdfValue('Start', name) + cycleS) % cycleS || cycleS;
+      const splitS =
+        (utdfValue('End', name) - utdfValue('Start', name) + cycleS) % cycleS || cycleS;
       const lastsS = written('maxDur') + written('yellow') + written('red');
       compare(`split of ${name}`, lastsS.toFixed(2), splitS.toFixed(2));
       if (written('red') < utdfValue('AllRed', name))
@@ -67,7 +68,11 @@ export const compareRings = (utdf: string, programs: string) => {
       const order = list(ring).filter((name) => name !== '0');
       order.forEach((name, k) => {
         const next = order[(k + 1) % order.length] ?? '';
-        compare(`${ring} after ${name}`, utdfValue('Start', next) % cycleS, utdfValue('End', name) % cycleS);
+        compare(
+          `${ring} after ${name}`,
+          utdfValue('Start', next) % cycleS,
+          utdfValue('End', name) % cycleS,
+        );
       });
     }
     for (const barrier of ['barrierPhases', 'barrier2Phases']) {

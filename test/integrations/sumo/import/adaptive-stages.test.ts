@@ -18,7 +18,9 @@ test('every pair of compatible vehicle groups has a stage in which both have a p
   for (const { id, groups, stages, adaptiveStages = [], ...pairs } of await importIntersections()) {
     const table = conflictsOf(pairs);
     const all = [...stages, ...adaptiveStages];
-    const vehicleGroups = groups.filter(({ kind }) => kind !== 'pedestrian').map((group) => group.id);
+    const vehicleGroups = groups
+      .filter(({ kind }) => kind !== 'pedestrian')
+      .map((group) => group.id);
     const apart = vehicleGroups.flatMap((a) =>
       vehicleGroups
         .filter((b) => table.allows(a, false, b, false))
@@ -110,7 +112,9 @@ const crossing = (): { light: GroupedLight; edges: Map<string, SumoEdge> } => {
 test('no stage combines movements of crossing streets, even if they are compatible', () => {
   const { light, edges } = crossing();
   const through = { id: 's1', green: ['N-s', 'S-s'] };
-  const stages = generateAdaptiveStages(light, [through], edges).map(({ green }) => [...green].sort());
+  const stages = generateAdaptiveStages(light, [through], edges).map(({ green }) =>
+    [...green].sort(),
+  );
   expect(stages).toEqual([
     ['N-l', 'N-s'],
     ['N-l', 'S-l'],

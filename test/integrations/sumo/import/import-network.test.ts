@@ -1,7 +1,7 @@
 /** Tests the import of traffic lights on a small hand-written network. */
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
-import { importTwoLights, importText, twoLights } from '../read-fixture.ts';
+import { importText, importTwoLights, twoLights } from '../read-fixture.ts';
 
 const NIGHT = 'GGgrGGG';
 
@@ -208,7 +208,9 @@ describe('edge cases in networks', () => {
   });
 
   test('spaces and slashes in an id are replaced, with a warning', async () => {
-    const { district, warnings } = await importTwoLights(twoLights.replaceAll('"west"', '"J 1/west"'));
+    const { district, warnings } = await importTwoLights(
+      twoLights.replaceAll('"west"', '"J 1/west"'),
+    );
     expect(district.intersections[0]?.id).toBe('J_1_west');
     expect(warnings).toContainEqual({ place: 'J 1/west', message: 'is renamed to J_1_west' });
     expect(district.links?.map(({ from, to }) => `${from} ${to}`)).toEqual([

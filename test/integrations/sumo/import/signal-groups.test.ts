@@ -3,7 +3,10 @@ import { expect, test } from 'vitest';
 import { nameApproaches } from '../../../../integrations/sumo/import/approach-names.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
 import { selectSafePhases } from '../../../../integrations/sumo/import/phases.ts';
-import { groupSignals, computeGroupRelations } from '../../../../integrations/sumo/import/signal-groups.ts';
+import {
+  computeGroupRelations,
+  groupSignals,
+} from '../../../../integrations/sumo/import/signal-groups.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { conflictsOf } from '../../../../protocol/district/check-intersection.ts';
 import { numberDuplicates } from '../../../../runtime/import/group-names.ts';

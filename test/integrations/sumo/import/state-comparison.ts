@@ -69,7 +69,10 @@ export interface StateComparison {
  * Runs the comparison. `programs` is an additional file with signal programs. Actuated programs are
  * run as static programs.
  */
-export const compareStates = async (network: string, programs?: string): Promise<StateComparison> => {
+export const compareStates = async (
+  network: string,
+  programs?: string,
+): Promise<StateComparison> => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-states-'));
   try {
     return await compareIn(folder, network, programs);
@@ -78,7 +81,11 @@ export const compareStates = async (network: string, programs?: string): Promise
   }
 };
 
-const compareIn = async (folder: string, network: string, programs?: string): Promise<StateComparison> => {
+const compareIn = async (
+  folder: string,
+  network: string,
+  programs?: string,
+): Promise<StateComparison> => {
   const bytes = readFileSync(network);
   const text = (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes).toString();
   const lights = new Set([...text.matchAll(/<tlLogic id="([^"]+)"/g)].map(([, id = '']) => id));
@@ -99,7 +106,10 @@ const compareIn = async (folder: string, network: string, programs?: string): Pr
     return config;
   };
   const states = join(folder, 'states.xml');
-  const staticNetwork = text.replaceAll(/(<tlLogic [^>]*type=")(actuated|delay_based)"/g, '$1static"');
+  const staticNetwork = text.replaceAll(
+    /(<tlLogic [^>]*type=")(actuated|delay_based)"/g,
+    '$1static"',
+  );
   const quiet = ['--no-step-log', 'true', '--no-warnings', 'true', '--xml-validation', 'never'];
   const own = configFor('own', staticNetwork);
   execFileSync(findSumo('sumo', process.env), ['-c', own, ...quiet], { stdio: 'pipe' });

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { type PipeListener, TraciClient } from '../../../../integrations/sumo/traci/client.ts';
 import { get, setTrafficLight } from '../../../../integrations/sumo/traci/commands.ts';
-import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
+import { encodeMessage, MessageReader } from '../../../../integrations/sumo/traci/frames.ts';
 import { trafficLight } from '../../../../integrations/sumo/traci/variables.ts';
 import { bytesOf, clock, hexOf, recorded } from './recorded-responses.ts';
 

@@ -4,16 +4,16 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
-  getVersion,
   closeSimulation,
   get,
+  getVersion,
   parseResponses as readAnswers,
   setOrder,
   setTrafficLight,
   stepTo,
 } from '../../../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../../../integrations/sumo/traci/error.ts';
-import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
+import { encodeMessage, MessageReader } from '../../../../integrations/sumo/traci/frames.ts';
 import type { Observations } from '../../../../integrations/sumo/traci/observations.ts';
 import { junction, lane, trafficLight } from '../../../../integrations/sumo/traci/variables.ts';
 import {
@@ -70,7 +70,11 @@ describe('a command', () => {
       setTrafficLight('C', 'phaseDurationS', 2.5),
       '11 c2 24 00000001 43 0b 4004000000000000',
     ],
-    ['subscribes to variables', nearby.on('we.0'), `1d d4 ${unboundedInterval} 00000004 77652e30 02 40 51`],
+    [
+      'subscribes to variables',
+      nearby.on('we.0'),
+      `1d d4 ${unboundedInterval} 00000004 77652e30 02 40 51`,
+    ],
     [
       'subscribes to a context',
       nearby.around(junction, 'C', 200),

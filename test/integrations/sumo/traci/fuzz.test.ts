@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseResponses } from '../../../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../../../integrations/sumo/traci/error.ts';
-import { MessageReader, encodeMessage } from '../../../../integrations/sumo/traci/frames.ts';
+import { encodeMessage, MessageReader } from '../../../../integrations/sumo/traci/frames.ts';
 import { bytesOf, type Recorded, recorded } from './recorded-responses.ts';
 
 /**

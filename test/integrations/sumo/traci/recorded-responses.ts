@@ -5,8 +5,8 @@
  */
 import type { Command } from '../../../../integrations/sumo/traci/commands.ts';
 import {
-  getVersion,
   get,
+  getVersion,
   setOrder,
   setTrafficLight,
   stepTo,
@@ -29,7 +29,11 @@ export const bytesOf = (hex: string): Uint8Array =>
 export const hexOf = (bytes: Uint8Array): string =>
   [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-export const loops = createSubscription(inductionLoop, ['vehicles', 'vehicleData', 'sinceDetectionS']);
+export const loops = createSubscription(inductionLoop, [
+  'vehicles',
+  'vehicleData',
+  'sinceDetectionS',
+]);
 export const areas = createSubscription(laneArea, ['vehicles', 'halting', 'jamM']);
 export const clock = createSubscription(simulation, ['timeS', 'departed', 'arrived', 'loaded']);
 export const drivers = createSubscription(vehicle, ['speedMps', 'lane', 'signalsAhead']);
