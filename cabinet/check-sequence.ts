@@ -74,7 +74,7 @@ export const validateSchedules = (
     ...schedule,
     intervals: buildIntervals(schedule, timing),
   }));
-  for (const { group, spans: intervals, isCommanded } of expanded) {
+  for (const { group, intervals, isCommanded } of expanded) {
     const problem = isCommanded ? validateIntervals(group, intervals) : undefined;
     if (problem) return `${group.id}: ${problem}`;
   }

@@ -71,7 +71,7 @@ export interface GatewayKeys {
    * Verifies a signature and returns the signer's permissions. Returns undefined if no operator
    * signed the text.
    */
-  signerOf(
+  verifySigner(
     text: string,
     proof: string,
     grant?: string,
@@ -148,7 +148,7 @@ export class OrderAuthoriser {
     if (order.district !== district)
       return `the order is addressed to ${order.district}, but this district is ${district}`;
     const signer = keys?.hasOperators
-      ? keys.signerOf(buildSignedText(order), proof ?? '', grant)
+      ? keys.verifySigner(buildSignedText(order), proof ?? '', grant)
       : { limits: undefined };
     if (!signer) return `the order has no valid signature from an operator of ${district}`;
     const issued = this.#nonces.get(nonce);

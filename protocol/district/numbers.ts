@@ -111,7 +111,7 @@ const numberIntersection = (
   const loops = assignNumbers(
     lanes.flatMap(({ number, advanceNumber }, k) => [
       { explicit: number, preferred: 2 * k + 1 },
-      { given: advanceNumber, wish: 2 * k + 2 },
+      { explicit: advanceNumber, preferred: 2 * k + 2 },
     ]),
   );
   return {

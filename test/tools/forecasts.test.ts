@@ -30,7 +30,7 @@ const classifyForecasts = (all: readonly ForecastOutcome[]) => {
 };
 
 describe('every lamp change occurs within its forecast bounds, even after preemptions and node failures', () => {
-  const run = { seed: 21, minutes: 3, isTroubled: true };
+  const run = { seed: 21, minutes: 3, hasDisturbances: true };
 
   test.each(CONTROLS)('under %s control with sensors', async (control) => {
     const forecasts = await evaluateForecasts({
@@ -44,7 +44,7 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
   });
 
   test('under a plan without sensors, where the bounds are at most 300 ms apart', async () => {
-    const calm = { ...run, isTroubled: false };
+    const calm = { ...run, hasDisturbances: false };
     const forecasts = await evaluateForecasts({
       ...calm,
       district: createDistrictWith('coordinated'),

@@ -18,10 +18,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const captureOutput = () => {
   const printed = { text: '', stderr: '' };
   const writer = {
-    text: (more: string) => {
+    writeResult: (more: string) => {
       printed.text += more;
     },
-    told: (more: string) => {
+    writeMessage: (more: string) => {
       printed.stderr += more;
     },
   };

@@ -297,7 +297,7 @@ describe('a pre-vote', () => {
 });
 
 describe('a node’s turn to campaign', () => {
-  const line = { voters, lost: null };
+  const line = { voters, lostLeader: null };
   const self = (id: string) => ({ id, store: voter(id).store });
   test.each([
     [0, [0, 1, 2]],

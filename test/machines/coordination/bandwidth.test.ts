@@ -147,7 +147,7 @@ describe('on the bundled arterial', () => {
         {
           intersection,
           splits,
-          turns: computeStageWindows(intersection, splits),
+          windows: computeStageWindows(intersection, splits),
           flows: undefined,
         },
       ];

@@ -136,7 +136,14 @@ describe('a plan that has no extra time for ending the protected green', () => {
     const splits = leading().stages.map((stage, k) => {
       return { stage, splitMs: (plan.intersections[0]?.splits[k]?.splitS ?? 0) * 1000 };
     });
-    const state = { intersection: leading(), plan, offsetMs: 0, now: null, calls: [], walks: [] };
+    const state = {
+      intersection: leading(),
+      plan,
+      offsetMs: 0,
+      current: null,
+      calls: [],
+      walks: [],
+    };
     expect(coordinatedGreenMs(state, { splits, index: 0, startMs: 0 })).toBe(19_000 - 4_000);
   });
 

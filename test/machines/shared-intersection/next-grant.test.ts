@@ -148,7 +148,7 @@ describe('the schedule', () => {
 describe('absent nodes', () => {
   test.each([
     ['is not registered', { entered: ['n1n', 'n1e', 'n1s'] }, {}],
-    ['is not in the membership view', {}, { here: ['n1n', 'n1e', 'n1s'] }],
+    ['is not in the membership view', {}, { availableNodes: ['n1n', 'n1e', 'n1s'] }],
   ])('a node that %s is omitted, and its stage runs without it', (_, state, more) => {
     expect(groupsOf(proposeGrant(replicatedState(state), 10_000, more))).toEqual(['E']);
   });

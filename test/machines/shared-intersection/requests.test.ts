@@ -75,7 +75,7 @@ const run = ({
   const grants: { nowMs: number; grant: GrantCommand }[] = [];
   for (let nowMs = 10_000; nowMs <= untilMs; nowMs += timing.retryMs) {
     const present = Object.fromEntries(NODES.map((node) => [node, nowMs - 500]));
-    const outlook = { state, timing, nowMs, here: NODES, present };
+    const outlook = { state, timing, nowMs, availableNodes: NODES, present };
     const grant = computeNextGrant(outlook, intersection, requestsAt(nowMs, state));
     if (!grant) continue;
     expect(validateCommand(state, grant)).toEqual([]);

@@ -180,7 +180,7 @@ const choicesOf = (view: NodeView, inFlight: readonly Envelope[], chance: Random
   if (busy.length > 0 && chance.chance(0.9)) return busy;
   return [
     ...local.timers.map((timer) => ({ kind: 'fire', timer }) as const),
-    ...local.clockTimers.map((alarm) => ({ kind: 'ring', alarm }) as const),
+    ...local.clockTimers.map((timerId) => ({ kind: 'ring', timerId }) as const),
     ...(isPrimary ? [{ kind: 'inject', event: admitRequest('x') } as const] : []),
   ];
 };

@@ -25,11 +25,9 @@ const sabotaged = (sabotage: Sabotage): Copy => {
  * while and then rejoined.
  */
 const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number> => {
-  const { createSimulation: createCity } = (await load(
-    'simulation/district/simulation.ts',
-  )) as typeof Cities;
+  const { createSimulation } = (await load('simulation/district/simulation.ts')) as typeof Cities;
   const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
-  const city = createCity({ seed: 7, district: 3 });
+  const city = createSimulation({ seed: 7, district: 3 });
   city.start();
   await city.run(10_500);
   const follower = city.ids.find((id) => id !== leaderOf(city)) as string;
@@ -79,11 +77,9 @@ test('a voter in a busy loop of election timers is detected quickly', async () =
     by: 'if (place < 0) return line.length + 1;',
   };
   const lose = async ({ load }: Pick<Copy, 'load'>) => {
-    const { createSimulation: createCity } = (await load(
-      'simulation/district/simulation.ts',
-    )) as typeof Cities;
+    const { createSimulation } = (await load('simulation/district/simulation.ts')) as typeof Cities;
     const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
-    const city = createCity({ seed: 8, district: 3 });
+    const city = createSimulation({ seed: 8, district: 3 });
     city.start();
     await city.run(10_000);
     const [lost = '', gone = ''] = city.ids.filter((id) => id !== leaderOf(city));

@@ -9,7 +9,7 @@ import { createSharedDistrict } from '../../../simulation/district/shared-distri
 import type * as Cities from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
-type SimulationModule = Pick<typeof Cities, 'createCity'>;
+type SimulationModule = Pick<typeof Cities, 'createSimulation'>;
 
 /**
  * Time by which new nodes show their first greens: the waiting period after joining has passed, and
@@ -22,10 +22,10 @@ const OFFSET_MS_MAX = 100_000_000;
  * Three of the four nodes of one intersection lose their disks and bootstrap their own cluster. The
  * other nodes of the district are unaware of that cluster.
  */
-export const separateClusters = async ({ createSimulation: createCity }: SimulationModule) => {
+export const separateClusters = async ({ createSimulation }: SimulationModule) => {
   const { expect: _, ...district } = createSharedDistrict([4, 4]);
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: lan().clockDriftPpmMax };
-  const city = createCity({ seed: 63, district, clocks });
+  const city = createSimulation({ seed: 63, district, clocks });
   city.start();
   // At this time, the remaining node holds a grant for an upcoming green, while the new cluster
   // will grant greens to the other three nodes.
@@ -42,14 +42,11 @@ export const separateClusters = async ({ createSimulation: createCity }: Simulat
  * misestimate the clock of a leader at the first by half of `ms`. The error has opposite signs on
  * the two streets.
  */
-export const skewClocks = async (
-  { createSimulation: createCity }: SimulationModule,
-  ms: number,
-) => {
+export const skewClocks = async ({ createSimulation }: SimulationModule, ms: number) => {
   const clockDriftPpmMax = 100;
   const district = { ...createSharedDistrict([4, 4]), timing: { ...lan(), clockDriftPpmMax } };
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: clockDriftPpmMax };
-  const city = createCity({ seed: 64, district, clocks });
+  const city = createSimulation({ seed: 64, district, clocks });
   for (const leader of ['n1e', 'n1n', 'n1s', 'n1w']) {
     for (const id of ['n2n', 'n2s']) city.network.delay(leader, id, ms);
     for (const id of ['n2e', 'n2w']) city.network.delay(id, leader, ms);
@@ -60,8 +57,8 @@ export const skewClocks = async (
 };
 
 /** Sends a series of preemption calls and isolates the leader after each call. */
-export const callsAndLeaderChanges = async ({ createSimulation: createCity }: SimulationModule) => {
-  const city = createCity({ seed: 65, district: createSharedDistrict([4]) });
+export const callsAndLeaderChanges = async ({ createSimulation }: SimulationModule) => {
+  const city = createSimulation({ seed: 65, district: createSharedDistrict([4]) });
   city.start();
   await city.run(LIT_MS);
   for (const group of ['E', 'N', 'W', 'S']) {
@@ -85,9 +82,9 @@ export const callsAndLeaderChanges = async ({ createSimulation: createCity }: Si
  * green late, after the initial red. A preemption call for another signal group follows shortly
  * afterwards.
  */
-export const lateGreen = async ({ createSimulation: createCity }: SimulationModule) => {
+export const lateGreen = async ({ createSimulation }: SimulationModule) => {
   let lamps: Lamps = {};
-  const city = createCity({
+  const city = createSimulation({
     seed: 66,
     district: createSharedDistrict([4]),
     journal: (line) => {

@@ -94,7 +94,7 @@ test('two clusters never control the same intersection, even if one is unaware o
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  const { city, moved } = await separateClusters({ createCity: createSimulation });
+  const { city, moved } = await separateClusters({ createSimulation });
   // The old cluster first uses the rights of way that it has granted. The intersection is then not
   // served until the new cluster's waiting period ends.
   await city.run(city.now() + 20_000);

@@ -92,7 +92,7 @@ test('the map draws green signals as the simulation runs', async () => {
 
 test('the web UI shows an error if the simulation worker cannot be loaded', async () => {
   const context = await fixture.browser.newContext();
-  await context.route('**/city-worker*.js', (route) => route.abort());
+  await context.route('**/simulation-worker*.js', (route) => route.abort());
   const page = await context.newPage();
   await page.goto(fixture.url);
   expect(await page.getByRole('alert').innerText()).toContain('the worker could not be loaded');

@@ -2,24 +2,24 @@
 const equivalent = {
   'Equivalent: the next transition accepts the message as coming from a leader, with the same effect.':
     [
-      'isFromMyLeader: is always false',
-      'isFromMyLeader: without event.leader === event.from',
-      'isFromMyLeader: === becomes !== (3)',
-      "isFromMyLeader: without event.type !== 'detector.beat'",
-      'isFromMyLeader: !== becomes ===',
+      'isFromCurrentLeader: is always false',
+      'isFromCurrentLeader: without event.leader === event.from',
+      'isFromCurrentLeader: === becomes !== (3)',
+      "isFromCurrentLeader: without event.type !== 'detector.beat'",
+      'isFromCurrentLeader: !== becomes ===',
     ],
   'Equivalent: the check for a leader that has stepped down runs first and already excludes this heartbeat.':
-    ["isFromMyLeader: without event.type !== 'detector.beat' || event…"],
+    ["isFromCurrentLeader: without event.type !== 'detector.beat' || event…"],
   'Equivalent: this guard is always combined with another one that excludes messages from the node itself.':
-    ['isEligible: without event.from !== context.id'],
+    ['canGrantVote: without event.from !== context.id'],
   'Equivalent: while a vote is being persisted, a vote request of the current term is always pending. A term change exits that state.':
     [
-      'isClaimStillGood: without context.claim !== null && context.claim…',
-      'isClaimStillGood: without context.claim !== null',
-      'isClaimStillGood: without context.claim.term === context.term',
+      'isPendingVoteValid: without context.pendingVote !== null && context…',
+      'isPendingVoteValid: without context.pendingVote !== null',
+      'isPendingVoteValid: without context.pendingVote.term === context.te…',
     ],
   'Equivalent: a leader already clears its follower state when it steps down.': [
-    'lead: followers is not assigned',
+    'becomeLeader: followers is not assigned',
   ],
 };
 
@@ -34,9 +34,9 @@ export const election = {
       [
         'isFromLeader: without event.from !== context.id',
         'isFromLeader: without event.term === context.term',
-        'isEligible: without event.term === context.term && context.…',
-        'isRepeated: without event.term === context.term',
-        'isOther: is always true',
+        'canGrantVote: without event.term === context.term && context.…',
+        'isRepeatedVoteRequest: without event.term === context.term',
+        'isFromPeer: is always true',
 
         'replica.prepare: guard removed',
         'replica.prepare: guard removed (3)',
@@ -45,15 +45,15 @@ export const election = {
       ],
     'The follower only resets its election timeout, and no test case waits for the original timeout to expire.':
       [
-        'isFromMyLeader: without event.term === context.term',
+        'isFromCurrentLeader: without event.term === context.term',
 
-        'isFromMyLeader: without event.from === context.leader',
-        'isFromMyLeader: === becomes !==',
-        'isFromMyLeader: === becomes !== (2)',
-        'hasResigned: without event.leader !== event.from',
-        'hasResigned: without event.term === context.term',
-        'hasResigned: without event.from === context.leader',
-        'hasResigned: without event.from === context.leader && event.…',
+        'isFromCurrentLeader: without event.from === context.leader',
+        'isFromCurrentLeader: === becomes !==',
+        'isFromCurrentLeader: === becomes !== (2)',
+        'hasLeaderSteppedDown: without event.leader !== event.from',
+        'hasLeaderSteppedDown: without event.term === context.term',
+        'hasLeaderSteppedDown: without event.from === context.leader',
+        'hasLeaderSteppedDown: without event.from === context.leader && event.…',
         'membership.left: guard removed',
         'detector.beat: target following removed',
         'detector.beat: target following removed (2)',
@@ -63,7 +63,7 @@ export const election = {
       'detector.beat: following becomes election.prospective',
     ],
     'No test case has a granted vote with a higher term.': [
-      "isNewer: without event.type === 'election.lean'",
+      "hasHigherTerm: without event.type === 'election.lean'",
     ],
     'No test case has a leader that needs to count itself to reach a quorum.': [
       'hasQuorum: without voter.node === id',
@@ -74,35 +74,35 @@ export const election = {
     ],
     'Stale state from an earlier term, pre-vote or attempt affects only the next election, and no test case runs that long.':
       [
-        'advance: claim is not assigned',
-        'noteLeader: lost is not assigned',
-        'noteLeader: attempt is not assigned',
-        'noteLeader: refusedPoll is not assigned',
+        'advanceTerm: pendingVote is not assigned',
+        'recordLeader: lostLeader is not assigned',
+        'recordLeader: attempt is not assigned',
+        'recordLeader: rejectedPreVote is not assigned',
         'stepDown: leader is not assigned',
-        'stepDown: lost is not assigned',
+        'stepDown: lostLeader is not assigned',
         'stepDown: followers is not assigned',
-        'grantRefusedPoll: refusedPoll is not assigned',
-        'stand: granted is not assigned',
-        'claim: isTransfer is not assigned',
-        'lead: leader is not assigned',
-        'lead: attempt is not assigned',
-        'lead: refusedPoll is not assigned',
+        'grantRejectedPreVote: rejectedPreVote is not assigned',
+        'becomeCandidate: granted is not assigned',
+        'requestVotes: isTransfer is not assigned',
+        'becomeLeader: leader is not assigned',
+        'becomeLeader: attempt is not assigned',
+        'becomeLeader: rejectedPreVote is not assigned',
         'entry: granted is not assigned',
-        'storage.written: action countAttempt removed',
+        'storage.written: action incrementAttempt removed',
       ],
     'The test cases set the last log entry before any other event. None appends an entry from a term that the node has not seen.':
-      ['replica.appended: action noteLogEnd removed', 'guard: target .follower.leaderless removed'],
+      ['actions: action recordLogEnd removed', 'guard: target .follower.leaderless removed (2)'],
     'The test cases deliver a response with a higher term only to a node that requested votes, and a message from a newer leader only to a follower. Other states are not covered.':
       [
-        'election.lean: .follower.leaderless becomes election.leader',
-        'election.lean: target .follower.leaderless removed',
-        'election.lean: action advance removed',
+        'target: .follower.leaderless becomes election.leader',
+        'guard: target .follower.leaderless removed (3)',
+        'actions: action advanceTerm removed (4)',
         'target: .follower.following becomes election.candidate.asking',
         'guard: target .follower.following removed (2)',
-        'actions: action advance removed (4)',
-        'actions: action noteLeader removed (2)',
+        'actions: action advanceTerm removed (7)',
+        'actions: action recordLeader removed (2)',
       ],
     'No test case repeats a vote request to a node that has granted it and has since started to follow a leader.':
-      ['election.claim: action answerClaim removed'],
+      ['election.claim: action replyToVoteRequest removed'],
   },
 };

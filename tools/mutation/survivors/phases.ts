@@ -4,7 +4,7 @@ const equivalent = {
     [
       'isShared: without intersection !== null',
       'canStillSwitch: without !next',
-      'isSensing: without !situation',
+      'isSensorControlled: without !state',
     ],
   'Equivalent: the guard for holding the current green is checked first and already excludes this case.':
     ['canStillSwitch: without isServing(context, preemption)'],
@@ -19,7 +19,7 @@ const equivalent = {
     'lamps.refused: .startUp becomes phases.startUp.waiting',
   ],
   'Equivalent: whether a green is displayed is derived from the lamp states alone.': [
-    'takeShown: ...context is not assigned',
+    'storeLampStates: ...context is not assigned',
   ],
 };
 
@@ -30,13 +30,13 @@ export const phases = {
     'No test case runs for the several minutes that it takes for wrong predictions to disable the adaptive planner.':
       ['checkForecast: forecasts is not assigned', 'entry: action checkForecast removed'],
     'No test case changes the set of calls to serve at the start of a green.': [
-      'calls: ...callsToServe(left, next, event.at) is not assigned',
+      'calls: ...callsToServe(remaining, next, event.… is not assigned',
     ],
     'No test case continues until the green of a stage that an operator requested earlier.': [
-      'orders.changed: action takeCall removed (3)',
-      'on: action takeCall removed',
-      'actions: action takeCall removed',
-      'actions: action takeCall removed (2)',
+      'orders.changed: action updateCalls removed (3)',
+      'on: action updateCalls removed',
+      'actions: action updateCalls removed',
+      'actions: action updateCalls removed (2)',
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
       ['clock.due: guard removed (3)'],
@@ -52,7 +52,7 @@ export const phases = {
     ],
     'No test case fires an unrelated timer at a time when it could be mistaken for the expected one.':
       [
-        'isCall: is always true',
+        'isCallTimer: is always true',
 
         'clock.due: guard removed',
         'on: guard removed',
@@ -71,24 +71,24 @@ export const phases = {
         'always: target decided removed (5)',
       ],
     'The next sensor report leads to the same decision within a second.': [
-      'isSensing: without standingPreemption(context.calls, event…',
-      'arrivals.lost: action takeExpected removed',
-      'arrivals.expected: action takeExpected removed (2)',
-      'arrivals.expected: action takeExpected removed (3)',
+      'isSensorControlled: without activePreemption(context.calls, event.a…',
+      'arrivals.lost: action storeEstimate removed',
+      'arrivals.expected: action storeEstimate removed (2)',
+      'arrivals.expected: action storeEstimate removed (3)',
       'arrivals.expected: target undecided removed',
-      'arrivals.expected: action takeExpected removed (5)',
+      'arrivals.expected: action storeEstimate removed (5)',
       'arrivals.lost: target undecided removed',
-      'arrivals.expected: action takeExpected removed (6)',
-      'arrivals.expected: action takeExpected removed (7)',
+      'arrivals.expected: action storeEstimate removed (6)',
+      'arrivals.expected: action storeEstimate removed (7)',
     ],
     'The next decision overwrites the stale value, and no test case runs long enough to observe it.':
       [
-        'chooseCalls: calls is not assigned',
-        'takeShown: shown is not assigned (2)',
-        'sendFirstStage: now is not assigned',
+        'selectCalls: calls is not assigned',
+        'storeLampStates: shown is not assigned (2)',
+        'sendFirstStage: current is not assigned',
         'holdGreen: next is not assigned',
         'walks: calls is not assigned',
-        'calls: ...callsToServe(left, next, event.at) is not assigned',
+        'calls: ...callsToServe(remaining, next, event.… is not assigned',
       ],
     'The next timer or sensor report leads to the same decision within a second.': [
       'always: target held removed (2)',

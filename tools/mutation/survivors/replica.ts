@@ -2,14 +2,14 @@
 const equivalent = {
   'Equivalent: the guard is only an optimisation that skips redundant heartbeats. The action repeats the check.':
     [
-      'isNews: is always true',
-      'isNews: without event.term > term || (event.term === te…',
-      'isNews: without event.leader === event.from',
-      'isNews: > becomes >=',
-      'isNews: without event.term === term',
-      'isNews: without event.from !== leader || event.commit >…',
-      'isNews: > becomes >= (2)',
-      'isNews: > becomes >= (3)',
+      'hasLeaderUpdate: is always true',
+      'hasLeaderUpdate: without event.term > term || (event.term === te…',
+      'hasLeaderUpdate: without event.leader === event.from',
+      'hasLeaderUpdate: > becomes >=',
+      'hasLeaderUpdate: without event.term === term',
+      'hasLeaderUpdate: without event.from !== leader || event.commit >…',
+      'hasLeaderUpdate: > becomes >= (2)',
+      'hasLeaderUpdate: > becomes >= (3)',
       'detector.beat: guard removed',
     ],
   'Equivalent: the state that is entered instead immediately transitions to the correct one.': [
@@ -28,16 +28,16 @@ export const replica = {
     ...equivalent,
     ...returnsToBackup,
     'No test case delivers a snapshot chunk from the leader with an older term.': [
-      'isOfLeader: without event.term === context.term',
+      'isFromLeader: without event.term === context.term',
     ],
   },
   byHand: {
     ...equivalent,
     ...returnsToBackup,
     'No test case has a follower discover a leader from a heartbeat alone.': [
-      'isNews: without event.term > term',
-      'isNews: without event.from !== leader',
-      'isNews: !== becomes ===',
+      'hasLeaderUpdate: without event.term > term',
+      'hasLeaderUpdate: without event.from !== leader',
+      'hasLeaderUpdate: !== becomes ===',
     ],
     'No test case announces the leader of the current term a second time.': [
       'isStale: < becomes <=',
@@ -65,8 +65,8 @@ export const replica = {
       ],
     'No test case checks how a leader that is shutting down handles later terms and completed writes, or requests a snapshot from it.':
       [
-        'election.advanced: action advance removed (3)',
-        'storage.written: action noteWritten removed (2)',
+        'election.advanced: action advanceTerm removed (3)',
+        'actions: action handleWriteCompleted removed (2)',
         'replica.fetch: action sendChunk removed (2)',
       ],
   },

@@ -17,7 +17,7 @@ const isInstalled = hasSumo('netconvert', process.env);
 if (!isInstalled) console.log('skipped the OpenStreetMap import: netconvert is not installed');
 
 const map = readFileSync(fileURLToPath(new URL('crossroads.osm', import.meta.url)), 'utf8');
-const silent = { text: () => {}, told: () => {} };
+const silent = { writeResult: () => {}, writeMessage: () => {} };
 
 const importMap = (name: string, text: string) => {
   const file = join(folder, name);
