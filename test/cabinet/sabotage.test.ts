@@ -95,8 +95,8 @@ describe('the search detects a driver in which', () => {
       'a lamp’s duration is measured from before its bulbs were switched',
       {
         file: 'cabinet/driver.ts',
-        replace: 'this.#heads.lit(nowMs, readClock(this.#clock));',
-        by: 'this.#heads.lit(nowMs, nowMs);',
+        replace: 'this.#heads.recordSwitchTime(nowMs, readClock(this.#clock));',
+        by: 'this.#heads.recordSwitchTime(nowMs, nowMs);',
       },
       /was lit for/,
     ],

@@ -12,47 +12,47 @@ import { RightsSimulation, type Rules, STEPS } from './rights-simulation.ts';
 const file = 'machines/replicated-state/right-of-way.ts';
 const cases: Record<string, Omit<Sabotage, 'file'>> = {
   'rights are separated by one clock bound instead of two': {
-    replace: 'const boundsMs = newest.clockBoundMs + own.clockBoundMs;',
+    replace: 'const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;',
     by: 'const boundsMs = newest.clockBoundMs;',
   },
   'rights on the same timescale are separated by one clock bound instead of two': {
-    replace: 'const gapMs = 2 * (newestOf(state)?.clockBoundMs ?? 0);',
-    by: 'const gapMs = newestOf(state)?.clockBoundMs ?? 0;',
+    replace: 'const gapMs = 2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);',
+    by: 'const gapMs = newestTimescaleOf(state)?.clockBoundMs ?? 0;',
   },
   'rights in the same grant are separated by one clock bound instead of two': {
-    replace: '!areApart(a, b, 2 * newest.clockBoundMs)',
-    by: '!areApart(a, b, newest.clockBoundMs)',
+    replace: '!areSeparated(a, b, 2 * newest.clockBoundMs)',
+    by: '!areSeparated(a, b, newest.clockBoundMs)',
   },
   'drift between timescales after the newest was opened is ignored': {
     replace: 'startMs + (clearMs - startMs) / (1 - (2 * driftPpm) / 1e6)',
     by: 'clearMs',
   },
   'drift between timescales before the newest was opened is ignored': {
-    replace: 'to.boundMs + before.boundMs + grownMs',
+    replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
     by: 'to.boundMs + before.boundMs',
   },
   'the error bound of the new leader is omitted from a chain of timescales': {
-    replace: 'to.boundMs + before.boundMs + grownMs',
-    by: 'before.boundMs + grownMs',
+    replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
+    by: 'before.boundMs + accumulatedDriftMs',
   },
   'the error bound of an earlier leader is omitted from a chain of timescales': {
-    replace: 'to.boundMs + before.boundMs + grownMs',
-    by: 'to.boundMs + grownMs',
+    replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
+    by: 'to.boundMs + accumulatedDriftMs',
   },
   'the offset between timescales is assumed to be exact': {
     replace: 'interval.untilMs + boundsMs + relation.boundMs',
     by: 'interval.untilMs + boundsMs',
   },
   'there is no wait between unrelated timescales': {
-    replace: 'startMs + longestMs(own.horizonMs, driftPpm) + boundsMs',
+    replace: 'startMs + maxElapsedMs(timescale.horizonMs, driftPpm) + boundsMs',
     by: 'startMs',
   },
   'a right may end beyond the horizon': {
-    replace: 'if (endMs > reached)',
+    replace: 'if (endMs > latestEndMs)',
     by: 'if (endMs > Number.POSITIVE_INFINITY)',
   },
   'the horizon is measured from the grant instead of the last known presence': {
-    replace: 'presentUntilMs(state, command, nodes) + newest.horizonMs',
+    replace: 'computeMajorityPresenceMs(state, command, nodes) + newest.horizonMs',
     by: 'nowMs + newest.horizonMs',
   },
   'half of the nodes count as a majority': {
@@ -60,25 +60,27 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
     by: 'Math.floor((nodes.length - 1) / 2)',
   },
   'a node counts as present as soon as it joins another cluster': {
-    replace: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
-    by: '0 * longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
+    replace:
+      'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
+    by: '0 * maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
   },
   'the settling time of a joining node omits the clock bound': {
-    replace: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
-    by: 'longestMs(timing.rightHorizonMs, ',
+    replace: 'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
+    by: 'maxElapsedMs(timing.rightHorizonMs, ',
   },
   'the settling time of a joining node omits the clock drift': {
-    replace: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
-    by: 'longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, 0 * timing.clockDriftPpmMax)',
+    replace:
+      'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
+    by: 'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, 0 * timing.clockDriftPpmMax)',
   },
   'a released right can be extended': { replace: 'if (extended.released)', by: 'if (false)' },
   'a release from any incarnation is accepted': {
-    replace: 'if (life !== incarnation)',
+    replace: 'if (registeredIncarnation !== incarnation)',
     by: 'if (false)',
   },
   'a right is discarded as soon as it ends': {
-    replace: 'clearOf(state, known) > nowMs &&',
-    by: 'known.untilMs > nowMs + 0 * clearOf(state, known) &&',
+    replace: 'computeClearTimeMs(state, interval) > nowMs &&',
+    by: 'interval.untilMs > nowMs + 0 * computeClearTimeMs(state, interval) &&',
   },
   'a permissive green can be extended as a protected green': {
     replace: 'if (grant.permissive !== extended.permissive)',

@@ -42,8 +42,8 @@ const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number>
 test('without a pre-vote, an isolated node that rejoins deposes the leader', async () => {
   const noPreVote = {
     file: 'machines/consensus/election.ts',
-    replace: "{ guard: 'mayStand', target: '#election.prospective' },",
-    by: "{ guard: 'mayStand', target: '#election.candidate' },",
+    replace: "{ guard: 'canCampaign', target: '#election.prospective' },",
+    by: "{ guard: 'canCampaign', target: '#election.candidate' },",
   };
   expect(await leadersAfterReturn(original)).toBe(1);
   expect(await leadersAfterReturn(sabotaged(noPreVote))).toBeGreaterThan(1);
@@ -73,8 +73,8 @@ test('seeded runs detect an acknowledgement that is sent before the entry is per
 test('a voter in a busy loop of election timers is detected quickly', async () => {
   const noStore = {
     file: 'machines/consensus/quorum.ts',
-    replace: 'if (place < 0 || !isVoter(self)) return line.length + 1;',
-    by: 'if (place < 0) return line.length + 1;',
+    replace: 'if (position < 0 || !isVoter(self)) return candidates.length + 1;',
+    by: 'if (position < 0) return candidates.length + 1;',
   };
   const lose = async ({ load }: Pick<Copy, 'load'>) => {
     const { createSimulation } = (await load('simulation/district/simulation.ts')) as typeof Cities;

@@ -65,8 +65,8 @@ test.each<[string, Run, Sabotage, string[]]>([
     largeSkew,
     {
       file: 'machines/shared-intersection/granted-greens.ts',
-      replace: 'boundMs(atMs) + lampBoundMs + MOVED_MS <= allowedMs;',
-      by: 'boundMs(atMs) + lampBoundMs + MOVED_MS <= allowedMs * 9;',
+      replace: 'boundMs(atMs) + lampBoundMs + RESEND_TOLERANCE_MS <= allowedMs;',
+      by: 'boundMs(atMs) + lampBoundMs + RESEND_TOLERANCE_MS <= allowedMs * 9;',
     },
     ['greens have a right', 'never two greens'],
   ],
@@ -75,7 +75,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     smallSkew,
     {
       file: 'machines/replicated-state/right-of-way.ts',
-      replace: 'const boundsMs = newest.clockBoundMs + own.clockBoundMs;',
+      replace: 'const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;',
       by: 'const boundsMs = newest.clockBoundMs;',
     },
     ['never two greens'],
@@ -95,8 +95,8 @@ test.each<[string, Run, Sabotage, string[]]>([
     callsAndLeaderChanges,
     {
       file: 'machines/replicated-state/right-of-way.ts',
-      replace: 'if (own === newest) return interval.untilMs + boundsMs;',
-      by: 'if (own === newest) return interval.untilMs - 6_000 + boundsMs;',
+      replace: 'if (timescale === newest) return interval.untilMs + boundsMs;',
+      by: 'if (timescale === newest) return interval.untilMs - 6_000 + boundsMs;',
     },
     // A right of way that has ended is removed from the replicated state, so its holder drops it
     // too.
@@ -107,8 +107,8 @@ test.each<[string, Run, Sabotage, string[]]>([
     lateGreen,
     {
       file: 'machines/shared-intersection/granted-greens.ts',
-      replace: 'untilMs: Math.max(gave.untilMs, clearMs + clock.offsetMs)',
-      by: 'untilMs: gave.untilMs + 0 * clearMs',
+      replace: 'untilMs: Math.max(release.untilMs, clearMs + clock.offsetMs)',
+      by: 'untilMs: release.untilMs + 0 * clearMs',
     },
     ['never two greens'],
   ],
@@ -117,8 +117,8 @@ test.each<[string, Run, Sabotage, string[]]>([
     callsAndLeaderChanges,
     {
       file: 'machines/consensus/replica-leader.ts',
-      replace: 'const index = reached[Math.floor(voters.length / 2)] ?? 0;',
-      by: 'const index = reached[0 * voters.length] ?? 0;',
+      replace: 'const index = matchIndices[Math.floor(voters.length / 2)] ?? 0;',
+      by: 'const index = matchIndices[0 * voters.length] ?? 0;',
     },
     ['committed is final', 'logs match', 'states agree', 'leaders are complete'],
   ],
@@ -127,8 +127,8 @@ test.each<[string, Run, Sabotage, string[]]>([
     apart,
     {
       file: 'machines/replicated-state/right-of-way.ts',
-      replace: '): number => longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
-      by: '): number => 1 + 0 * longestMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
+      replace: '): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
+      by: '): number => 1 + 0 * maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
     },
     ['never two greens'],
   ],
