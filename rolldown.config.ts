@@ -1,35 +1,49 @@
 /**
- * Bundles TypeBox and the CLI, which would otherwise load slowly as hundreds of small modules. This
- * step runs after `tsc`, which emits the library as individual modules. All other packages stay
- * external, so that an installation has only one copy of each.
+ * Bundles the code that would load slowly as hundreds of small modules: TypeBox and the commands.
+ * Rolldown runs after `tsc`, which emits the library module by module. Other packages stay external,
+ * so that an installation has one copy of each.
+ *
+ * The commands are CommonJS, which Node.js loads about 100 ms faster than ES modules. That saving is
+ * noticeable because `greenwave up` starts eight processes.
  */
 import { rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'rolldown';
 
-const PACKAGE = /^[^./]/;
+const common = { platform: 'node', external: /^[^./]/ } as const;
 const comments = { legal: true, annotation: false, jsdoc: false };
 
 rmSync('dist/bin', { recursive: true, force: true });
 
-/** Makes the CLI import the same TypeBox bundle as the library. */
-const sharedTypeBox: Plugin = {
-  name: 'shared-typebox',
-  resolveId(source, importer = '') {
-    if (resolve(importer, '..', source) !== resolve('protocol/typebox.ts')) return null;
-    return { id: '../protocol/typebox.js', external: 'absolute' };
-  },
-};
+/** Imports the separately built file `target` instead of bundling the source file `source`. */
+const builtSeparately = (source: string, target: string): Plugin => ({
+  name: 'built-separately',
+  resolveId: (specifier, importer = '') =>
+    resolve(importer, '..', specifier) === resolve(source)
+      ? { id: target, external: 'absolute' }
+      : null,
+});
 
 export default defineConfig([
   { input: 'protocol/typebox.ts', output: { file: 'dist/protocol/typebox.js', comments } },
   {
-    // `io-program` runs as a child process and must be in the same directory as the code that
-    // spawns it.
+    ...common,
+    input: 'cli/program.ts',
+    plugins: [builtSeparately('protocol/typebox.ts', '../protocol/typebox.js')],
+    output: {
+      dir: 'dist/bin',
+      format: 'cjs',
+      entryFileNames: '[name].cjs',
+      chunkFileNames: '[name].cjs',
+      sourcemap: true,
+      comments,
+    },
+  },
+  {
+    ...common,
+    // `io-program` runs as a child process, and must be beside the code that starts it.
     input: ['cli/greenwave.ts', 'runtime/io/io-program.ts'],
-    platform: 'node',
-    external: PACKAGE,
-    plugins: [sharedTypeBox],
-    output: { dir: 'dist/bin', chunkFileNames: '[name].js', sourcemap: true, comments },
+    plugins: [builtSeparately('cli/program.ts', './program.cjs')],
+    output: { dir: 'dist/bin', comments },
   },
 ]);

@@ -110,7 +110,8 @@ export default defineConfig({
           name: 'processes',
           include: processes,
           exclude: [...smoke, ...alone],
-          maxWorkers: 2,
+          // These processes spend most of their time waiting for signal timings.
+          maxWorkers: 3,
           sequence: { groupOrder: 2 },
         },
       },

@@ -12,7 +12,7 @@ test('CONTRIBUTING.md lists exactly the dependencies of package.json, each with 
     Record<string, string>
   >;
   const [, table = ''] = read('CONTRIBUTING.md').split('## Dependencies');
-  const rows = [...table.matchAll(/^\| ([^|]+) \| ([^|]+) \|$/gm)];
+  const rows = [...table.matchAll(/^\| ([^|]+) \| ([^|]+) \|$/gm)].slice(1);
   const documented = rows
     .filter(([, , reason = '']) => reason.trim().length > 5)
     .flatMap(([, names = '']) => names.split(',').map((name) => name.trim()));

@@ -87,11 +87,11 @@ type ShiftTimestamps = (context: unknown, by: number) => object;
  */
 export const shifts: Readonly<Record<string, ShiftTimestamps>> = {
   lease: (context, by) => {
-    const { blockedUntilMs: barredUntilMs, untilMs, sentAt, timing, ...rest } = context as Lease;
+    const { blockedUntilMs, untilMs, sentAt, timing, ...rest } = context as Lease;
     return {
       ...rest,
       timing,
-      blockedUntilMs: Math.max(0, barredUntilMs - by),
+      blockedUntilMs: Math.max(0, blockedUntilMs - by),
       untilMs: untilMs === null ? null : Math.max(0, untilMs - by),
       sentAt: Math.max(-timing.leaseMs, sentAt - by),
     };
@@ -114,12 +114,12 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
   // equivalent to no lease. `sentAt` is read only during a renewal round. A new leader always
   // starts a new waiting period.
   lease: (context, { state }) => {
-    const { blockedUntilMs: barredUntilMs, untilMs, sentAt, ...rest } = context as Lease;
+    const { blockedUntilMs, untilMs, sentAt, ...rest } = context as Lease;
     return {
       ...rest,
       leader: null,
       // Rounding up is safe: for an integer clock, `now < t` is equivalent to `now < ceil(t)`.
-      blockedUntilMs: state.startsWith('leading') ? Math.max(0, Math.ceil(barredUntilMs)) : 0,
+      blockedUntilMs: state.startsWith('leading') ? Math.max(0, Math.ceil(blockedUntilMs)) : 0,
       untilMs: untilMs !== null && untilMs > 0 ? untilMs : null,
       sentAt: state === 'leading.renewing' ? sentAt : 0,
     };

@@ -7,7 +7,7 @@ import { ROOT } from '../source-text.ts';
 
 const page = readFileSync(join(ROOT, 'docs', 'architecture.md'), 'utf8');
 const codeIn = (text: string): string[] =>
-  [...text.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code);
+  [...text.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
 
 test('the layer table matches the enforced import rules', () => {
   const rows = [...page.matchAll(/^\| `([a-z-]+)\/` \| .* \|([^|]*)\|$/gm)];

@@ -94,7 +94,7 @@ describe('a miswired action or guard', () => {
   const OTHER = 'clock.due';
 
   test('throws an error that names the received and the expected event type', () => {
-    const machine = rewire(electionMachine, { on: { [OTHER]: { actions: 'noteVoters' } } });
+    const machine = rewire(electionMachine, { on: { [OTHER]: { actions: 'recordVoters' } } });
     expect(() => transition(machine, initialTransition(machine)[0], { type: OTHER })).toThrow(
       /"clock\.due".*"replica\.configured"/,
     );
@@ -104,36 +104,36 @@ describe('a miswired action or guard', () => {
   test.each([
     {
       where: 'on a transition',
-      idle: { on: { [OTHER]: { actions: 'noteVoters' } } },
-      found: `noteVoters on ${OTHER}`,
+      idle: { on: { [OTHER]: { actions: 'recordVoters' } } },
+      found: `recordVoters on ${OTHER}`,
     },
     {
       where: 'on exit',
-      idle: { ...leaveIdle, exit: 'noteVoters' },
-      found: `noteVoters on ${OTHER}`,
+      idle: { ...leaveIdle, exit: 'recordVoters' },
+      found: `recordVoters on ${OTHER}`,
     },
     {
       where: 'on entry to a nested initial state',
       idle: leaveIdle,
-      busy: { initial: 'inner', states: { inner: { entry: 'noteVoters' } } },
-      found: `noteVoters on ${OTHER}`,
+      busy: { initial: 'inner', states: { inner: { entry: 'recordVoters' } } },
+      found: `recordVoters on ${OTHER}`,
     },
     {
       where: 'on entry to a parallel region that is not the target',
       idle: { on: { [OTHER]: 'busy.left' } },
-      busy: { type: 'parallel' as const, states: { left: {}, right: { entry: 'noteVoters' } } },
-      found: `noteVoters on ${OTHER}`,
+      busy: { type: 'parallel' as const, states: { left: {}, right: { entry: 'recordVoters' } } },
+      found: `recordVoters on ${OTHER}`,
     },
-    { where: 'at start-up', idle: { entry: 'noteVoters' }, found: 'noteVoters on xstate.init' },
+    { where: 'at start-up', idle: { entry: 'recordVoters' }, found: 'recordVoters on xstate.init' },
     {
       where: 'on an eventless transition',
-      idle: { always: { target: 'busy', actions: 'noteVoters' } },
-      found: `noteVoters on ${ANY_EVENT}`,
+      idle: { always: { target: 'busy', actions: 'recordVoters' } },
+      found: `recordVoters on ${ANY_EVENT}`,
     },
     {
       where: 'on a delayed transition',
-      idle: { after: { 5: { actions: 'noteVoters' } } },
-      found: 'noteVoters on xstate.after.5.miswired.idle',
+      idle: { after: { 5: { actions: 'recordVoters' } } },
+      found: 'recordVoters on xstate.after.5.miswired.idle',
     },
     {
       where: 'inside a combined guard',

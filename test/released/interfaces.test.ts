@@ -26,7 +26,7 @@ describe.skipIf(!hasReleases).each(RELEASES)('release $release', ({ release }) =
 
   test('its exported types still exist', () => {
     const names = exportedNames(read('greenwave.d.ts'));
-    const current = exportedNames(readSource('index.ts'));
+    const current = ['index.ts', 'deprecated.ts'].map(readSource).flatMap(exportedNames);
     expect(names.length).toBeGreaterThan(100);
     expect(names.filter((name) => !current.includes(name))).toEqual([]);
   });

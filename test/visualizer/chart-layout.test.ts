@@ -46,13 +46,13 @@ describe('the graph of a statechart', () => {
     const { nodes, edges } = buildChartGraph(chartNamed('election'), { showsDetails: true });
     const face = nodes.get('leader');
     const lines = face?.kind === 'state' ? face.lines.map(({ text }) => text) : [];
-    expect(lines).toContain('entry / lead, scheduleQuorumCheck');
-    expect(lines).toContain('replica.drained / handOver');
+    expect(lines).toContain('entry / becomeLeader, scheduleQuorumCheck');
+    expect(lines).toContain('replica.drained / transferLeadership');
     const inward = edges.get('/#any > follower.following')?.lines.map(({ text }) => text);
     expect(inward?.slice(0, 3)).toEqual([
       'detector.beat',
       '[isFromLeader]',
-      '/ advance, noteLeader',
+      '/ advanceTerm, recordLeader',
     ]);
   });
 

@@ -52,17 +52,17 @@ describe('between two traffic reports', () => {
   const at = (ms: number) => interpolateVehicles(district, ms);
 
   test('a moving vehicle is interpolated between its two positions', () => {
-    expect(at(2500)[0]).toEqual({ lane: 0, from: undefined, m: 55, stands: false });
+    expect(at(2500)[0]).toEqual({ lane: 0, from: undefined, m: 55, isStopped: false });
     expect(at(9000)[0]?.m).toBe(60);
   });
 
   test('a vehicle that crosses a stop line moves to the next lane and records its previous lane', () => {
-    expect(at(2250)[1]).toEqual({ lane: 1, from: undefined, m: 93.5, stands: false });
-    expect(at(3000)[1]).toEqual({ lane: 2, from: 1, m: 4, stands: false });
+    expect(at(2250)[1]).toEqual({ lane: 1, from: undefined, m: 93.5, isStopped: false });
+    expect(at(3000)[1]).toEqual({ lane: 2, from: 1, m: 4, isStopped: false });
   });
 
   test('a stopped vehicle is marked, and a new vehicle is interpolated from the start of its lane', () => {
-    expect(at(2500)[2]).toEqual({ lane: 1, from: undefined, m: 80, stands: true });
+    expect(at(2500)[2]).toEqual({ lane: 1, from: undefined, m: 80, isStopped: true });
     expect(at(2500)[3]?.m).toBe(5);
   });
 

@@ -153,14 +153,14 @@ test('slow, suspended or killed readers do not affect the lamps', async () => {
 test('prom-client is imported lazily on request, so nodes never load it', () => {
   const built = fileURLToPath(new URL('../../../dist/bin', import.meta.url));
   const files = readdirSync(built)
-    .filter((name) => name.endsWith('.js'))
+    .filter((name) => name.endsWith('.cjs'))
     .map((name) => ({ name, text: readFileSync(join(built, name), 'utf8') }));
   const users = files.filter(({ text }) => text.includes('"prom-client"'));
   expect(users).toHaveLength(1);
   const loaders = files.filter(({ text }) => text.includes(`/${users[0]?.name}"`));
   expect(loaders.length).toBeGreaterThan(0);
   const staticImporters = loaders.filter(({ text }) =>
-    new RegExp(`^(import|export)\\b[^(]*"./${users[0]?.name}"`, 'm').test(text),
+    new RegExp(`^(const \\S+ = )?require\\("./${users[0]?.name}"`, 'm').test(text),
   );
   expect(staticImporters.map(({ name }) => name)).toEqual([]);
 });

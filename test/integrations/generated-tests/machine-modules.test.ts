@@ -30,7 +30,7 @@ describe('the example of docs/generated-tests.md', () => {
 });
 
 test('a missing module is reported by its path', async () => {
-  await expect(loadMachines('./nothing.js', '.')).rejects.toThrow(/nothing\.js: there is no such/);
+  await expect(loadMachines('./nothing.js', '.')).rejects.toThrow(/nothing\.js: no such file/);
 });
 
 test('a module without a machine is rejected with advice on what to export', async () => {

@@ -36,7 +36,7 @@ test.each(['metrics/alerts.yml', 'metrics/dashboard.json'])(
 
 test('every alarm that requires a site visit refers to an existing alert', () => {
   const [, part = ''] = read('alarms.md').split('## On-site action required');
-  const rows = (part.split('\n## ')[0] ?? '').split('\n').filter((line) => line.startsWith('| `'));
+  const rows = (part.split('\n#')[0] ?? '').split('\n').filter((line) => line.startsWith('| `'));
   expect(rows.length).toBeGreaterThan(5);
   const named = rows.map((row) => /`(Greenwave\w+)` \|$/.exec(row)?.[1] ?? row);
   expect(named.filter((name) => !alerts.includes(name))).toEqual([]);

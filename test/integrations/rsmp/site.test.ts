@@ -250,7 +250,7 @@ test('alarms can be raised, acknowledged, suspended, resumed and cleared', async
 });
 
 test('changes that occur while disconnected are sent once after reconnecting', async () => {
-  const harness = await connected({ kept: new Set(['S0014']) });
+  const harness = await connected({ bufferedStatuses: new Set(['S0014']) });
   const sS = [
     { sCI: 'S0014', n: 'status', uRt: '0', sOc: true },
     { sCI: 'S0001', n: 'stage', uRt: '0', sOc: true },

@@ -210,7 +210,7 @@ describe('a follower', () => {
       when: 1,
       emits: [outputs.lost(2), sends(ALL, { type: 'election.poll', term: 3 })],
       state: 'prospective',
-      context: { leader: null, lost: 'a' },
+      context: { leader: null, lostLeader: 'a' },
     },
     {
       proves: 'becomes leaderless when the leader leaves the view, and reports the reason',

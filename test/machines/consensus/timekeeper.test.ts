@@ -203,7 +203,11 @@ describe('a follower', () => {
       exchange(runner, 1, 1);
       const emitted = runner.send(timeResponse(requestTime(runner), runner.nowMs + 5002));
       expect(typesOf(emitted)).toEqual(['timekeeper.voided', 'timekeeper.ask', 'clock.wake']);
-      expect(runner.snapshot.context).toMatchObject({ estimates: [], samples: [], heardMs: null });
+      expect(runner.snapshot.context).toMatchObject({
+        estimates: [],
+        samples: [],
+        lastLeaderTimeMs: null,
+      });
     });
 
     test.each([

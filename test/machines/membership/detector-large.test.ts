@@ -255,5 +255,5 @@ test('no node is marked as failed when a view grows or shrinks across the thresh
     emitted.push(...runner.send({ type: 'membership.left', peer, how: 'goodbye', reason: '' }));
   }
   expect(typesOf(emitted).filter((type) => /failed|obituary/.test(type))).toEqual([]);
-  expect(runner.snapshot.context.peers[victim]).toMatchObject({ everyMs: beatMs });
+  expect(runner.snapshot.context.peers[victim]).toMatchObject({ expectedIntervalMs: beatMs });
 });

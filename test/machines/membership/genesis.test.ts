@@ -278,7 +278,7 @@ describe('a proposer (section 2.2, phases 1a and 2a)', () => {
       when: retryMs,
       emits: [],
       state: { groupless: 'seeking' },
-      context: { waited: -3 },
+      context: { windowsWaited: -3 },
     },
   );
 });

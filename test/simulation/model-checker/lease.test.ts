@@ -63,13 +63,13 @@ test('timers of untimed machines have no deadline', () => {
 test('timestamps shift back as the clock advances, and expired ones stay at zero', () => {
   const timing = { leaseMs: 2 };
   const moved = (context: object) => shifts['lease']?.({ timing, ...context }, 2);
-  expect(moved({ barredUntilMs: 3, untilMs: 1, sentAt: -1 })).toMatchObject({
-    barredUntilMs: 1,
+  expect(moved({ blockedUntilMs: 3, untilMs: 1, sentAt: -1 })).toMatchObject({
+    blockedUntilMs: 1,
     untilMs: 0,
     sentAt: -2,
   });
-  expect(moved({ barredUntilMs: 0, untilMs: null, sentAt: 0 })).toMatchObject({
-    barredUntilMs: 0,
+  expect(moved({ blockedUntilMs: 0, untilMs: null, sentAt: 0 })).toMatchObject({
+    blockedUntilMs: 0,
     untilMs: null,
     sentAt: -2,
   });

@@ -230,9 +230,9 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
   const [first, second] = district.streets.intersections;
   expect(resolveLamps(district, first!)).toEqual({
     lamps: { NS: 'green', EW: 'red', walk: 'green' },
-    isTold: true,
+    isInferred: true,
   });
-  expect(resolveLamps(district, second!)).toEqual({ lamps: undefined, isTold: false });
+  expect(resolveLamps(district, second!)).toEqual({ lamps: undefined, isInferred: false });
   // During a flash override, the stage that was previously green is not shown as green.
   const flashing = after({
     t: 1_000,
@@ -245,7 +245,7 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
   });
   expect(resolveLamps(flashing, first!)).toEqual({
     lamps: { NS: 'flashingAmber', EW: 'flashingAmber', walk: 'dark' },
-    isTold: true,
+    isInferred: true,
   });
   applyLine(district, {
     t: 2_000,
@@ -254,7 +254,7 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
     intersection: 'x1',
     lamps: { NS: 'amber' },
   });
-  expect(resolveLamps(district, first!)).toEqual({ lamps: { NS: 'amber' }, isTold: false });
+  expect(resolveLamps(district, first!)).toEqual({ lamps: { NS: 'amber' }, isInferred: false });
 });
 
 test('the last transition of a machine is retained until the process restarts', () => {
