@@ -1,6 +1,6 @@
 /**
- * The main entry point, `greenwave`: nodes and lamp drivers for your own program, simulation on a
- * virtual clock, and the state machines. The commands are built from the same functions.
+ * The main entry point, `greenwave`. It exports embeddable nodes and lamp drivers, simulation in
+ * virtual time, and the state machines. The CLI is built on the same functions.
  *
  * District files use seconds and metres. The API uses milliseconds, and each name ends in its unit.
  *
@@ -13,7 +13,7 @@
 
 /// <reference types="node" preserve="true" />
 
-// Nodes, on this host or with custom I/O.
+// Run a node with the host's clock, network and disk, or with custom I/O.
 
 export type { Clock, Suspension, WatchSuspension } from './actors/bus/clock.ts';
 export { realClock } from './actors/bus/clock.ts';
@@ -58,7 +58,7 @@ export type { FaultLevel } from './simulation/scenarios/fault-schedule.ts';
 export type { Outcome, SimulateOptions } from './simulation/scenarios/run-seed.ts';
 export { simulate } from './simulation/scenarios/run-seed.ts';
 
-// The compiled stepper, for any XState machine.
+// Compiles any XState machine into a faster transition function.
 
 export { compiled, interpreted } from './simulation/stepper/compiled-machine.ts';
 

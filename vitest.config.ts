@@ -22,8 +22,8 @@ const smoke = [
  */
 const processes = ['test/e2e/**/*.test.ts', 'test/integrations/sumo/**/*-process.test.ts'];
 /**
- * Timing-sensitive tests. Each runs alone in a fresh process, because code that earlier tests have
- * run is JIT-compiled differently, which distorts the measured ratios.
+ * Timing-sensitive tests. Each runs alone in a fresh process, because JIT state left by earlier
+ * tests would distort the measured ratios.
  */
 const alone = [
   'test/tools/admission-cost.test.ts',
@@ -44,9 +44,9 @@ const reference = [
   'test/simulation/model-checker/{election,electorate,event-order,genesis,lease,replica,rights,voters}.test.ts',
 ];
 /**
- * V8 flags for simulations, which allocate many short-lived objects while no core is free for
- * parallel garbage collection. Inlining is limited because optimisation would cost short tests more
- * time than it saves.
+ * V8 flags for simulations, which allocate many short-lived objects and leave no core free for
+ * parallel garbage collection. Inlining is limited because in short tests the JIT compilation costs
+ * more time than it saves.
  */
 const flags = [
   '--max-semi-space-size=64',

@@ -59,8 +59,8 @@ export class CabinetInputs {
   }
 
   /**
-   * Clears the physical inputs after a disconnect. The cabinet reports its active inputs again when
-   * it reconnects.
+   * Clears the stored state of the cabinet's physical inputs after a disconnect. The cabinet
+   * reports its active inputs again when it reconnects.
    */
   clearPhysicalInputs(): void {
     this.#preempting = new Set();

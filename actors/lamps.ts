@@ -33,7 +33,7 @@ export interface LampHandlers {
    * `ready` call.
    *
    * @param reason A human-readable explanation.
-   * @param code Set if the driver has a different description of the intersection.
+   * @param code Set if the driver's intersection configuration differs from the node's.
    */
   lost(reason: string, code?: 'descriptionMismatch'): void;
   /**
@@ -53,7 +53,10 @@ export interface LampHandlers {
    * @param code Set if the driver is latched, so that the node raises an alarm.
    */
   refused(reason: string, code?: 'latched'): void;
-  /** Reports that the driver has accepted the sequence with this ticket and is now executing it. */
+  /**
+   * Reports that the lamp driver has accepted the sequence with this request id (`ticket`) and is
+   * now executing it.
+   */
   accepted(ticket: number): void;
   /**
    * Reports that this node has been superseded: the driver has seen a newer incarnation and rejects
@@ -78,7 +81,8 @@ export interface LampPort {
    */
   flash?(order: Flash & Pick<ShowLampsRequest, 'ticket' | 'boundMs'>): void;
   /**
-   * Releases the lamps during a graceful stop. The driver runs the accepted sequence to its end.
+   * Gives up control of the lamps during a graceful stop. The driver still completes the sequence
+   * that it has already accepted.
    */
   leave(): void;
   /** Closes the connection. */
@@ -120,8 +124,8 @@ export const lampsActor = (
       digest: digestOf(intersection),
     };
     /**
-     * True once no other node is known to use this id. Commanding the lamps earlier would let a
-     * duplicate node fence off the running node, whose incarnation is older.
+     * True once the duplicate id check has passed. If a duplicate node commanded the lamps earlier,
+     * its newer incarnation would make the driver reject the node that is already running.
      */
     let isSettled = false;
     let ready: { boundMs: number } | undefined;
@@ -157,8 +161,9 @@ export const lampsActor = (
           emitReady();
         }
         if (event.type === 'orders.changed') inputs.setOverrides(event.orders);
-        // Before `membership.settled` the node has sent no commands, and a duplicate node must not
-        // release the lamps that the running node controls.
+        // Do nothing until the duplicate id check has passed (`membership.settled`): this node has
+        // sent no commands yet, and a duplicate must not release the lamps that the original node
+        // controls.
         if (event.type === 'lamps.leave' && isSettled) port.leave();
         if (event.type !== 'lamps.show') return;
         const { flash, ticket, boundMs } = event;

@@ -19,7 +19,7 @@ export const createLifecycle = (
     next: ({ value }: { readonly value: unknown }) => {
       if (value === 'left') for (const callback of onLeft) callback();
     },
-    // The supervisor reports the errors of its children.
+    // Errors in child actors are reported by the supervisor machine.
     error: () => {},
   });
 
@@ -67,7 +67,10 @@ export const reportFailures = (wiring: NodeWiring, options: ResolvedNodeOptions)
   wiring.supervisor.subscribe({ error: (error) => report(String(error)) });
 };
 
-/** Calls the `yielded` or `outlived` callback when the node must be restarted. */
+/**
+ * Requests a restart: calls `yielded` if the node is merging into another cluster, or `outlived` if
+ * a newer incarnation has superseded it.
+ */
 export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
   // The callbacks stop the node, so they must wait until the bus has delivered the current event.
   const defer = (callback: () => void) => void options.clock.setTimeout(callback, 0);

@@ -51,8 +51,8 @@ export interface NodeOptions {
   readonly suspension?: WatchSuspension;
   /**
    * Returns the wall-clock time in milliseconds since the Unix epoch, for journals and message
-   * headers. The only control decision that depends on it is the choice of plan by timetable.
-   * Defaults to `Date.now`.
+   * headers. The only control decision that depends on it is time-of-day plan selection. Defaults
+   * to `Date.now`.
    */
   readonly wall?: () => number;
   /**
@@ -69,8 +69,8 @@ export interface NodeOptions {
   /** Hooks for measuring the processing time of each bus event. */
   readonly stopwatch?: Stopwatch | undefined;
   /**
-   * Failure callback: called when one of the node's actors fails. The lamps end in red, and the
-   * node stops all activity.
+   * Called when one of the node's actors fails. The lamps finish their sequence and turn red, and
+   * the node stops all activity.
    */
   readonly failed?: (reason: string) => void;
   /**
@@ -121,7 +121,7 @@ export type BusListener = (event: Emitted & { at: number }, by?: string) => void
  * status.
  */
 export interface SurveyOptions {
-  /** Requests active alarms and operator orders, which arrive as `node.alarms` events. */
+  /** Requests active alarms and operator overrides, which arrive as `node.alarms` events. */
   readonly alarms?: boolean;
   /** Requests signal forecasts, which arrive as `node.forecast` events. */
   readonly forecasts?: boolean;

@@ -45,7 +45,8 @@ const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
 
 /** Returns a function that reads the local time and calendar day, for timetables. */
 const createTimeOfDay = ({ district, wall, minute }: ResolvedNodeOptions) => {
-  // A caller that provides `minute` has its own clock, so the host's time zone must not apply.
+  // If the caller provides the time of day through the `minute` option, the host's time zone must
+  // not be applied.
   const localTime = createLocalTimeConverter(district.timeZone ?? (minute && 'UTC'));
   return () => {
     const wallMs = wall();

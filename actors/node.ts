@@ -99,6 +99,6 @@ const readUnderLease = async (wiring: NodeWiring, requests: RequestClient): Prom
   const { problems, transient } = await requests.request({ type: 'lease.ask' });
   const replica = wiring.stateOf('replica')?.context as Replica | undefined;
   if (problems.length > 0 || !replica) return { problems, transient };
-  // The replica has applied at least all entries that the lease response covers.
+  // The replica has already applied every log entry up to the index in the lease response.
   return { state: replica.state, index: replica.commit };
 };

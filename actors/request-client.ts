@@ -1,6 +1,6 @@
 /**
- * Sends external requests to a node's machines. Responses are matched to requests by ticket number,
- * because they may arrive late and out of order.
+ * Sends external requests to a node's machines. Responses are matched to requests by request id
+ * (`ticket`), because they may arrive late and out of order.
  */
 import type {
   AppendRequest,
@@ -26,7 +26,7 @@ const OPERATOR = 'operator';
 
 export class RequestClient {
   readonly #send: (request: AppendRequest | LeaseReadRequest) => void;
-  /** The callbacks of pending requests, keyed by ticket number. */
+  /** The callbacks of pending requests, keyed by request id (`ticket`). */
   readonly #pending = new Map<number, (answer: Answer) => void>();
   #lastTicket = 0;
 

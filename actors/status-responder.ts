@@ -69,7 +69,8 @@ export const createStatusResponder = (
 
   if (!options.isObserver) {
     wiring.watch((emitted) => {
-      // The bus also carries messages from other nodes, which the listener's type omits.
+      // The bus also carries messages from other nodes, although the listener's TypeScript type
+      // does not include them.
       const event = emitted as BusEvent;
       alarms.onEvent(event);
       intersectionStatus.onEvent(event);

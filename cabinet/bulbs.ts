@@ -22,8 +22,8 @@ export interface Switch {
   readonly bulb: Bulb;
   readonly isOn: boolean;
   /**
-   * True if this operation releases traffic (green or red-amber). Skip it if an earlier operation
-   * failed.
+   * True if this operation lights a bulb that lets traffic proceed (green or red-amber). Skip the
+   * operation if an earlier one failed.
    */
   readonly isGo: boolean;
 }

@@ -144,7 +144,7 @@ const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => 
   if (ALLOWED_TRANSITIONS[lamp] && claim !== 'none') {
     return [{ lamp, claim, fromMs: isGreen(lamp) ? greenSinceMs : dueMs, untilMs: nowMs }];
   }
-  // Flashing always ends with the start-up red, which `SignalHeads` enforces.
+  // Flashing is always followed by the start-up all-red interval, which `SignalHeads` enforces.
   const redFromMs = lamp === 'red' ? dueMs : nowMs;
   const previous: LampInterval = {
     lamp: 'amber',
@@ -156,8 +156,8 @@ const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => 
 };
 
 /**
- * Returns the time until which a red signal group stays red. If too little of its scheduled green
- * remains for the minimum green, the group skips that green entirely.
+ * Returns the time until which a red signal group stays red. If the remainder of its scheduled
+ * green is shorter than the minimum green, the signal group skips that green.
  */
 const computeSkippedGreenEndMs = (
   group: Group,
@@ -204,8 +204,8 @@ const validateIntervals = (
 type ExpandedSchedule = GroupSchedule & { readonly intervals: readonly LampInterval[] };
 
 /**
- * Describes the first time at which `b` releases traffic while the conflicting group `a` is active
- * or in its red clearance. Returns undefined if that never happens.
+ * Describes the first time at which signal group `b` lets traffic proceed while the conflicting
+ * signal group `a` is active or in its red clearance. Returns undefined if there is no such time.
  */
 const findConflict = (
   table: ConflictTable,

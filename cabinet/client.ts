@@ -40,8 +40,8 @@ const UNREAD_BYTES_MAX = 262_144;
 /** The node's callbacks for driver events. They run in socket event handlers and must not throw. */
 export interface LampsClientHandlers {
   /**
-   * Called once the driver has accepted this node and the clock offset is known. `digest`
-   * identifies the intersection description that the driver validates commands against.
+   * Called once the driver has accepted this node and the clock offset is known. `digest` is the
+   * hash of the intersection configuration that the driver validates commands against.
    */
   readonly onRegistered: (line: LampsEntered) => void;
   /**
@@ -59,8 +59,8 @@ export interface LampsClientHandlers {
    */
   readonly onInput: (line: LampsInput) => void;
   /**
-   * Called when the driver rejects a line as malformed or not allowed, for example because this
-   * node does not serve the intersection.
+   * Called when the driver rejects a protocol message as malformed or not allowed, for example
+   * because this node does not control the intersection.
    */
   readonly onRejected: (reason: string) => void;
   /**

@@ -14,7 +14,9 @@ interface Sample extends ClockOffset {
   readonly atMs: number;
 }
 
-/** Maximum relative drift between two clocks on the same host or in the same street: 100 ppm. */
+/**
+ * Maximum relative drift between two clocks, whether on the same host or on nearby hosts: 100 ppm.
+ */
 const DRIFT_MAX = 1e-4;
 const SAMPLES_MAX = 8;
 const PENDING_REQUESTS_MAX = 16;

@@ -9,7 +9,10 @@ import type { LampsSequence } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { isNewerSequence, type LastSequence } from '../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 
-/** Counter value that marks an incarnation as having left. No command can have a higher counter. */
+/**
+ * Sentinel counter value for an incarnation that has shut down. No command can have a higher
+ * counter, so all its later commands are rejected.
+ */
 const LEFT_COUNTER = Number.MAX_SAFE_INTEGER;
 
 type FencedCommand = Pick<LampsSequence, 'incarnation' | 'counter' | 'timelines'>;
@@ -77,7 +80,9 @@ export class CommandFence {
     if (node !== undefined) this.advance(node, command);
   }
 
-  /** Advances the fence of `node`, so that only newer commands from that node are accepted. */
+  /**
+   * Advances the fencing token of `node`, so that only newer commands from that node are accepted.
+   */
   advance(node: string, { incarnation, counter }: LastSequence): void {
     this.#fences.set(node, { incarnation, counter });
   }

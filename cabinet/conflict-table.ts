@@ -1,8 +1,8 @@
 /**
- * The lamp driver's conflict table: the claim on the road that each lamp state makes, and which
- * claims of two signal groups are mutually exclusive. It deliberately duplicates logic in
- * `protocol`, because a check that shared its table with the code under check would also share its
- * bugs.
+ * The lamp driver's conflict table. It maps each lamp state to a claim (the priority that the state
+ * gives to road users) and defines which claims of two signal groups are mutually exclusive. It
+ * deliberately duplicates logic in `protocol`, because a check that shared its table with the code
+ * being checked would also share its bugs.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
@@ -16,13 +16,13 @@ import type { Group, Intersection } from '../protocol/district/district.ts';
 export type Claim = 'none' | 'cautious' | 'yielding' | 'protected';
 
 /**
- * The claim of each lamp state. Amber after a permissive green still yields, which `claimOf`
- * handles using the previous claim.
+ * The claim (priority given to road users) of each lamp state. Traffic must still yield on amber
+ * after a permissive green, so `claimOf` also considers the previous claim.
  */
 const CLAIMS: Record<Lamp, Claim> = {
   red: 'none',
-  // Traffic is about to start, so red-amber conflicts with every group that this group does not
-  // yield to.
+  // On red-amber, traffic is about to start, so it conflicts with every signal group that this
+  // signal group does not yield to.
   redAmber: 'yielding',
   green: 'protected',
   greenPermissive: 'yielding',
@@ -32,13 +32,19 @@ const CLAIMS: Record<Lamp, Claim> = {
   dark: 'none',
 };
 
-/** Returns the claim of `lamp`, given the claim of the preceding lamp state. */
+/**
+ * Returns the claim (priority given to road users) of `lamp`, given the claim of the preceding lamp
+ * state.
+ */
 export const claimOf = (lamp: Lamp, previous: Claim = 'none'): Claim =>
   lamp === 'amber' && previous === 'yielding' ? 'yielding' : CLAIMS[lamp];
 
 export const isGreen = (lamp: Lamp): boolean => lamp === 'green' || lamp === 'greenPermissive';
 
-/** The current lamp state of a signal group, and the history that still constrains it. */
+/**
+ * The current lamp state of a signal group, with the times of earlier changes that limit when it
+ * may change next.
+ */
 export interface HeadState {
   readonly lamp: Lamp;
   readonly claim: Claim;
@@ -53,22 +59,29 @@ export interface HeadState {
    */
   readonly dueMs: number;
   /**
-   * The scheduled start of the current uninterrupted green. The minimum green of new sequences is
-   * validated from this time.
+   * The scheduled start of the current uninterrupted green. New sequences are checked for minimum
+   * green relative to this time.
    */
   readonly greenSinceMs: number;
   /** The time at which the green was actually lit. The minimum green is enforced from this time. */
   readonly greenLitMs: number;
-  /** The claim that the group held before it turned red. It determines the red clearance. */
+  /**
+   * The claim (priority given to road users) that the signal group had before it turned red. It
+   * determines the red clearance.
+   */
   readonly previousClaim: Claim;
   /**
-   * The time until which vehicles that entered on a protected green may still be in the junction
-   * after that green turned permissive. The group's claim counts as protected until then.
+   * After a protected green turns permissive, the time until which vehicles that entered during the
+   * protected green may still be in the junction. Conflict checks treat the signal group as
+   * protected until then.
    */
   readonly insideUntilMs?: number;
 }
 
-/** A signal group and its claim at one point in time. */
+/**
+ * A signal group and its claim (the priority that its lamps give to road users) at one point in
+ * time.
+ */
 export interface GroupClaim {
   readonly group: string;
   readonly claim: Claim;
@@ -102,7 +115,7 @@ export const computeMaxShutdownMs = ({ groups }: Intersection): number =>
   );
 
 export interface ConflictTable {
-  /** Returns true if the two claims must not be active at the same time. */
+  /** Returns true if the claims (traffic priorities) of two signal groups conflict. */
   readonly hasConflict: (a: GroupClaim, b: GroupClaim) => boolean;
 }
 
@@ -138,7 +151,10 @@ const indexPairs = (list: readonly (readonly [string, string])[]) => {
   return index;
 };
 
-/** Returns the first conflicting pair of claims, or undefined if there is no conflict. */
+/**
+ * Returns the first pair of signal groups whose claims (traffic priorities) conflict, or undefined
+ * if there is none.
+ */
 export const findFirstConflict = (
   table: ConflictTable,
   claims: readonly GroupClaim[],

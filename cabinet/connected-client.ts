@@ -14,7 +14,7 @@ import type { Driver } from './driver.ts';
 
 export interface ConnectedClient {
   readonly socket: Socket;
-  /** The client's `lamps.enter` registrations, keyed by intersection id. */
+  /** The client's registrations as a node (`lamps.enter`), keyed by intersection id. */
   readonly registrations: Map<string, LampsEnter>;
   /**
    * The intersections whose lamp changes the client has subscribed to, explicitly or by setting an

@@ -115,8 +115,8 @@ export interface Driver {
   lamps(): Lamps;
   status(): DriverStatus;
   /**
-   * Returns true if traffic may be moving under the current lamps, or if an accepted sequence has
-   * not finished.
+   * Returns true if the current lamp states may allow traffic to move, or if an accepted sequence
+   * has not finished.
    */
   isBusy(): boolean;
   /**
@@ -160,14 +160,14 @@ class LampDriver implements Driver {
   /** The cause of the latch. */
   #latchReason = '';
   /**
-   * Set while the stored latch is being deleted. Records whether the lamps have failed again in the
-   * meantime.
+   * Set while the persisted latch is being deleted. Records whether a new lamp fault occurred
+   * during the deletion.
    */
   #clearing: { hasFailed: boolean } | undefined;
   /** The active operator override to flashing or dark lamps. */
   #override: Pick<FlashCommand, 'lamps' | 'untilMs'> | undefined;
   #timelines = new Map<string, Timeline>();
-  /** The end of the start-up red. No green may start before this time. */
+  /** The end of the start-up all-red interval. No green may start before this time. */
   #greenFromMs: number;
   #skippedGroups = new Set<string>();
   #onStopped: () => void = () => {};
@@ -240,8 +240,8 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Ends only the greens that `node` commands. Other nodes may have greens that this node is
-   * unaware of.
+   * Ends the greens of the signal groups that `node` controls. The greens of other nodes continue,
+   * because `node` may be unaware of them.
    */
   #endGreensOf(node: string): void {
     const ending = this.#heads.endGreens();
@@ -461,7 +461,7 @@ class LampDriver implements Driver {
     return [...this.#timelines.values()].every((timeline) => isTimelineFinished(timeline, nowMs));
   }
 
-  /** Discards all earlier commands, ends every green and repeats the start-up red. */
+  /** Discards all earlier commands, ends every green and repeats the start-up all-red interval. */
   #discardSequences(cause: string, nowMs: number): void {
     this.#report(`${cause}; discarded all sequences`);
     this.#timer.clear();
@@ -477,9 +477,9 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Switches to flashing red immediately. The right of way may have expired during the suspension,
-   * and another driver, whose state is unknown here, may have lit a conflicting green. There is no
-   * time for amber, which would also still let traffic enter.
+   * Switches to flashing red immediately after a host suspension. The right of way may have expired
+   * in the meantime, and another lamp driver may already show a conflicting green. Amber is
+   * skipped, because it would still let traffic enter.
    */
   #flashRedImmediately(nowMs: number): void {
     this.#timelines.clear();
@@ -498,7 +498,7 @@ class LampDriver implements Driver {
     this.#skippedGroups = new Set(skippedGroups);
   }
 
-  /** Switches from flashing to the steady start-up red. */
+  /** Switches from flashing to the start-up all-red interval. */
   #startUp(nowMs: number): void {
     this.#mode = 'steady';
     this.#heads.stopFlashing(nowMs);

@@ -49,7 +49,7 @@ export interface HardwareLock {
 }
 
 export interface LockOptions {
-  /** The intersections that the files belong to, for use in messages. */
+  /** The intersections that the bulb files belong to, for use in error messages. */
   readonly served: string;
   /** Called with a warning if the files cannot be locked. The driver still runs. */
   readonly report: (message: string) => void;
@@ -103,7 +103,7 @@ const openAll = async (
   const seen = new Set<string>();
   for (const path of paths) {
     const { dev, ino } = await stat(path, { bigint: true });
-    // Two bulbs may be wired to one pin, which cannot be locked twice.
+    // Two bulbs may be wired to the same pin, and the pin's file cannot be locked twice.
     if (seen.has(`${dev} ${ino}`)) continue;
     seen.add(`${dev} ${ino}`);
     try {

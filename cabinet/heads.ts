@@ -37,7 +37,10 @@ import {
   TOLERANCE_MS,
 } from './timeline.ts';
 
-/** The display that an operator override can select instead of normal signalling. */
+/**
+ * The lamp mode (flashing or dark) that an operator override can select instead of normal
+ * operation.
+ */
 export type OverrideDisplay = 'amber' | 'dark' | 'red';
 
 /** Returns the state that the accepted sequences specify for a signal group. */
@@ -51,8 +54,8 @@ interface Head {
    */
   heldUntilMs?: number;
   /**
-   * The scheduled start of a green that was interrupted because it lost its protection. Undefined
-   * if no green is interrupted.
+   * The scheduled start of a green that the driver interrupted with amber and red because it
+   * changed from protected to permissive. Undefined if no green is interrupted.
    */
   interruptedGreenSinceMs?: number | undefined;
 }
@@ -99,7 +102,10 @@ export class SignalHeads {
     return Object.fromEntries([...this.#heads].map(([id, { shown }]) => [id, shown.lamp]));
   }
 
-  /** Returns the current time together with the current tolerance for late green starts. */
+  /**
+   * Returns the current time and the maximum delay with which a green still counts as starting on
+   * time.
+   */
   startTiming(nowMs: number): StartTiming {
     return { nowMs, startToleranceMs: this.#startToleranceMs };
   }
@@ -109,8 +115,8 @@ export class SignalHeads {
   }
 
   /**
-   * Returns the current state and future timeline of each signal group, assuming that `commanded`
-   * replaces the `accepted` timelines.
+   * Returns the current state and future timeline of each signal group, as they would be if the new
+   * timelines (`commanded`) replaced the current ones (`accepted`).
    */
   buildSchedules(
     commanded: Timelines,
@@ -182,8 +188,8 @@ export class SignalHeads {
   }
 
   /**
-   * Records that the lamps changed at `nowMs` were physically switched by `litMs`. Safety intervals
-   * are measured from `litMs`, not from the time at which the change was decided.
+   * Records the time (`litMs`) at which the hardware completed the lamp change requested at
+   * `nowMs`. Safety intervals are measured from `litMs`.
    */
   recordSwitchTime(nowMs: number, litMs: number): void {
     for (const head of this.#heads.values()) {
@@ -195,7 +201,7 @@ export class SignalHeads {
   }
 
   /**
-   * Returns the red signal groups whose scheduled green has too little time left for the minimum
+   * Returns the red signal groups whose remaining scheduled green is shorter than the minimum
    * green.
    */
   findSkippedGreens(nowMs: number, getTarget: TargetLookup): string[] {
@@ -218,7 +224,7 @@ export class SignalHeads {
     );
   }
 
-  /** Returns the next time at which a clearance interval, an amber or a held green ends. */
+  /** Returns the next time at which a red clearance, an amber or an extended green ends. */
   nextDeadlineMs(nowMs: number): number | undefined {
     const instants = [...this.#heads.values()].flatMap((head) => [
       head.shown.lamp === 'amber' ? amberEndMs(head) : clearanceEndMs(head),
@@ -242,7 +248,7 @@ export class SignalHeads {
     }
   }
 
-  /** Switches all signal groups to the display that an operator override selects. */
+  /** Switches all signal groups to flashing or dark, as selected by an operator override. */
   applyOverride(nowMs: number, display: OverrideDisplay): void {
     for (const head of this.#heads.values()) {
       const lamp = this.#overrideLamps[display][head.group.id] ?? 'flashingRed';
@@ -271,7 +277,8 @@ export class SignalHeads {
       if (nowMs < head.heldUntilMs) return;
       if (isInterrupted) this.#interruptGreen(head);
       const amber = claimOf('amber', claimAt(head.shown, nowMs));
-      // An unscheduled amber uses the current time as its scheduled start.
+      // If the sequence did not schedule this amber, record the current time as its scheduled
+      // start.
       const amberDueMs = target.lamp === 'amber' ? due : nowMs;
       head.shown = {
         ...head.shown,
@@ -306,8 +313,8 @@ export class SignalHeads {
   }
 
   /**
-   * Interrupts a green that the sequence would continue. Subsequent greens may start late by the
-   * length of the interruption.
+   * Interrupts a green with amber and red although the sequence continues it. Later greens may be
+   * delayed by the length of the interruption.
    */
   #interruptGreen(head: Head): void {
     head.interruptedGreenSinceMs = head.shown.greenSinceMs;
@@ -359,8 +366,8 @@ export class SignalHeads {
 }
 
 /**
- * Returns the effective claim of a signal group, which stays protected while vehicles from its
- * protected green may still be in the junction.
+ * Returns the claim (traffic priority) of a signal group for conflict checks. The claim stays
+ * protected while vehicles that entered on a protected green may still be in the junction.
  */
 const claimAt = ({ claim, insideUntilMs = 0 }: HeadState, nowMs: number): Claim =>
   claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;
@@ -382,7 +389,8 @@ const computeEarliestGreenEndMs = (
 ): number => {
   const { greenLitMs, greenSinceMs } = shown;
   const minGreenEndMs = greenLitMs + durationsOf(group).minGreenMs;
-  // A green that is cut short after a suspension is not held for its full minimum duration.
+  // A green that is terminated early after a host suspension is not extended to the full minimum
+  // green.
   return Math.min(minGreenEndMs, (target?.fromMs ?? minGreenEndMs) + greenLitMs - greenSinceMs);
 };
 

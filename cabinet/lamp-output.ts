@@ -12,12 +12,15 @@ import type { Hardware } from './hardware.ts';
 
 /** Duration of the on phase, and of the off phase, of a flashing lamp. */
 export const FLASH_HALF_PERIOD_MS = 500;
-/** Interval between bulb checks. A shorter interval is used after a mismatch. */
+/**
+ * Interval between checks that the lit bulbs match the requested ones. A shorter interval is used
+ * after a mismatch.
+ */
 export const BULB_POLL_INTERVAL_MS = 250;
 const MISMATCH_POLL_INTERVAL_MS = 50;
 /**
- * Maximum time for a bulb to follow its switch. A mismatch that lasts longer is a fault. (Cabinet
- * conflict monitors wait at least this long and at most 450 ms; NEMA TS 2 §4.)
+ * Maximum time for a bulb to respond after it is switched. A longer mismatch is a fault. Cabinet
+ * conflict monitors wait at least this long and at most 450 ms (NEMA TS 2 §4).
  */
 export const FAULT_THRESHOLD_MS = 200;
 

@@ -26,7 +26,7 @@ const SHUTDOWN_TIMEOUT_MS = 60_000;
 export interface MonitoredSocketOptions {
   readonly server: Server;
   readonly address: SocketAddress;
-  /** The name of what the server provides, such as intersection ids, for use in messages. */
+  /** A label for the server in error messages, such as the ids of its intersections. */
   readonly served: string;
   /** Called with warnings for the operator. */
   readonly report: (message: string) => void;
@@ -41,8 +41,8 @@ export interface MonitoredSocketOptions {
 export class MonitoredSocket {
   readonly #options: MonitoredSocketOptions;
   /**
-   * The stats of the socket file that this server created, read shortly after creation. `gone` if
-   * the file had already been deleted by then.
+   * The `stat` result for this server's socket file, taken shortly after the file was created, or
+   * `gone` if the file had already been deleted.
    */
   #ownStats: BigIntStats | 'gone' | undefined;
   /** The last reported error, so that a persistent error is reported only once. */
@@ -136,7 +136,7 @@ export class MonitoredSocket {
     await ensureSocketDirectory(dirname(address.path));
     await removeStaleSocket(address.path, served);
     if (this.#isClosed) return;
-    // This only stops listening. Existing connections stay open.
+    // Closing the server only stops it from listening. Existing connections stay open.
     server.close();
     await this.#listen();
     report(

@@ -21,11 +21,15 @@ import {
 import { type TargetState, targetStateAt } from './timeline.ts';
 
 /**
- * Minimum red time before an interrupted green resumes, regardless of the group's red clearance.
+ * Minimum red time before an interrupted green resumes, regardless of the signal group's red
+ * clearance.
  */
 export const MIN_RED_BEFORE_RESUME_MS = 1_000;
 
-/** Another signal group, with its current claim and its target state. */
+/**
+ * Another signal group of the intersection, with its current claim (traffic priority) and its
+ * target lamp state.
+ */
 export interface OtherGroup {
   readonly group: string;
   readonly claim: Claim;
@@ -33,8 +37,9 @@ export interface OtherGroup {
 }
 
 /**
- * Returns true if, while `group` continues on a permissive green, another movement starts or
- * becomes protected and conflicts with the vehicles that entered on the protected green.
+ * Returns true if the green of `group` turns from protected to permissive while a conflicting
+ * movement starts or becomes protected. That movement would endanger the vehicles that entered on
+ * the protected green.
  */
 export const hasConflictingStart = (
   table: ConflictTable,
@@ -53,8 +58,8 @@ export const hasConflictingStart = (
 };
 
 /**
- * Returns the time that vehicles which entered on a protected green need to clear the junction:
- * amber plus red clearance.
+ * Returns the clearance time for vehicles that entered on a protected green: amber plus red
+ * clearance.
  */
 export const computeClearanceMs = (group: Group): number => {
   const { amberMs, redClearanceMs } = durationsOf(group);
@@ -62,9 +67,9 @@ export const computeClearanceMs = (group: Group): number => {
 };
 
 /**
- * Returns the state that a signal group would have if its green, which started at `greenSinceMs`,
- * had continued according to the `accepted` timeline. New sequences are validated against this
- * state.
+ * Returns the state that a signal group would have if the driver had not interrupted its green. The
+ * green started at `greenSinceMs` and follows the `accepted` timeline. New sequences are validated
+ * against this state.
  */
 export const computePlannedState = (
   shown: HeadState,

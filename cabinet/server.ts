@@ -62,8 +62,8 @@ export interface CabinetOptions {
    */
   readonly operators?: OperatorAuthenticator | undefined;
   /**
-   * Loads the latch of an intersection. Called only after the previous driver has released the
-   * lamps.
+   * Loads the persisted latch of an intersection. Called only after the previous driver process has
+   * stopped controlling the lamps.
    */
   readonly latchOf: (intersection: string) => MaybePromise<Latch>;
   /**
@@ -99,7 +99,7 @@ export interface Cabinet {
    * Discards all earlier commands after the host, and therefore its monotonic clock, was suspended.
    */
   handleSuspension(byMs: number): void;
-  /** Stops listening and leaves the hardware at red. The drivers must be stopped first. */
+  /** Stops listening and leaves all signal heads red. The drivers must be stopped first. */
   close(): Promise<void>;
 }
 
@@ -163,7 +163,8 @@ class CabinetServer implements Cabinet {
       if (!hardware) continue;
       this.#files.push(...(hardware.files ?? []));
       const onFault = (reason: string, lamps: Lamps = {}) => {
-        // Check for conflicts first, so that a conflict is recorded as the cause of the latch.
+        // Check for conflicting lamps first, so that a conflict takes precedence as the recorded
+        // cause of the latch.
         this.drivers.get(id)?.checkSensedLamps(lamps);
         this.drivers.get(id)?.fail(reason);
       };

@@ -16,15 +16,15 @@ import { isGreen } from './conflict-table.ts';
  */
 export const START_TOLERANCE_MS = 250;
 /**
- * The tolerance for late green starts when a single driver controls the whole intersection. Such a
- * driver can hold a late green for its minimum duration, because the following greens wait. A busy
- * host that is late on every change therefore does not skip greens.
+ * The tolerance for late green starts when one driver controls the whole intersection. That driver
+ * can extend a late green to the minimum green and delay the following greens, so a busy host with
+ * consistently late timers does not skip greens.
  */
 export const SINGLE_DRIVER_START_TOLERANCE_MS = 1_000;
 
 /**
- * Allowed difference between the times in consecutive sequences, because each sequence is converted
- * with a new clock offset estimate.
+ * Tolerance when comparing timestamps from consecutive sequences. Each sequence is converted to the
+ * driver's clock with a new offset estimate, so the same instant may differ slightly.
  */
 export const TOLERANCE_MS = 50;
 

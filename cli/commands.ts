@@ -51,7 +51,8 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'city',
-      description: 'Connect a running district to its city over NATS',
+      description:
+        'Run the NATS gateway that connects a district to the other districts of its city',
       import: async () => (await import('./commands/city.ts')).cityCommand,
     },
     {
@@ -106,7 +107,7 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'clear',
-      description: 'Clear the fault of an intersection that is latched to flashing',
+      description: 'Clear a latched fault, so that the intersection stops flashing',
       import: async () => (await import('./commands/clear.ts')).clearCommand,
     },
     {
@@ -121,7 +122,7 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'recover',
-      description: 'Create a new cluster from one store after losing a majority of voters',
+      description: 'Create a new cluster from one node’s data after losing a majority of voters',
       import: async () => (await import('./commands/recover.ts')).recoverCommand,
     },
   ],

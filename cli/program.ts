@@ -98,9 +98,8 @@ export const runProgram = async (args: readonly string[]): Promise<void> => {
   const argsWithoutHelp = args.filter((arg) => arg !== 'help' || args[0] !== arg);
   const program = await createProgram(argsWithoutHelp.find((arg) => !arg.startsWith('-')));
 
-  // Force the exit: all work is done and printed by then, but Node.js would still wait for open
-  // handles. After a TLS connection is reset during a write, Node.js 20.20 spins forever at full
-  // CPU load.
+  // Force the exit, because Node.js would wait for open handles even though all output is written.
+  // Node.js 20.20 also busy-loops forever if a TLS connection was reset during a write.
   process.on('exit', () => process.exit());
 
   let called = program;

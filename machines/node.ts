@@ -95,7 +95,7 @@ export interface NodeInput {
   readonly links: readonly Link[];
   /** Signal plans from the district file. */
   readonly filedPlans: readonly ConfiguredPlan[];
-  /** Maximum duration for which an operator can force a sensor or an input, in milliseconds. */
+  /** Maximum duration of an operator override that forces a sensor or an input, in milliseconds. */
   readonly forcedMsMax?: number;
   /** State loaded from the node's store. */
   readonly stored: Stored;

@@ -9,8 +9,8 @@ export interface Stored {
   readonly group: { readonly group: string; readonly voters: readonly Voter[] } | null;
   readonly ballot: StoredBallot | null;
   /**
-   * The cluster in which this node has settled, meaning that no right of way from another cluster
-   * can still affect it.
+   * The cluster in which this node has been a member long enough for all greens granted by any
+   * previous cluster to have expired.
    */
   readonly settled: { readonly group: string } | null;
   /**

@@ -14,10 +14,11 @@ import { type Static, Type } from './schema.ts';
 export const alarmTable = {
   /** The lamp driver latched the intersection to flashing red. */
   lampsLatched: 'urgent',
-  /** The node and its lamp driver have different descriptions of the intersection. */
+  /** The node and its lamp driver have different configurations for the intersection. */
   lampsMismatched: 'urgent',
   /**
-   * The store cannot be written or read, so the node stops voting or returns as a different voter.
+   * The store cannot be written or read. The node either stops voting or rejoins with a new voter
+   * identity.
    */
   storeFailed: 'urgent',
   /** The leader lacks committed entries that this node has. */
@@ -35,7 +36,10 @@ export const alarmTable = {
 } as const satisfies Record<string, 'urgent' | 'passing'>;
 export type AlarmKind = keyof typeof alarmTable;
 
-/** Maximum number of active alarms per node. Further alarms would have the same cause. */
+/**
+ * Maximum number of active alarms per node. Any alarms beyond this limit are assumed to share a
+ * cause with the listed ones.
+ */
 export const ALARMS_MAX = 100;
 /** Maximum length of an alarm's reason, in characters. */
 export const REASON_CHARS_MAX = 300;

@@ -36,7 +36,7 @@ export const nodeStatusSchema = Type.Object({
   leader: Type.Optional(name),
   term: count,
   commit: count,
-  /** Number of nodes in the membership view, including this node. */
+  /** Number of nodes in this node's membership list, including itself. */
   inView: count,
   /** Suspicion level (φ) of each peer that this node monitors. */
   phi: recordOf(Type.Number()),

@@ -8,8 +8,8 @@
  */
 
 /**
- * Thrown if a file cannot be decoded. The message is written to follow the file name, and includes
- * the remedy.
+ * Thrown if a file cannot be decoded. The message includes the remedy and is meant to be printed
+ * after the file name.
  */
 export class EncodingError extends Error {
   override readonly name = 'EncodingError';

@@ -15,8 +15,9 @@ interface Shape {
 }
 
 /**
- * Returns a copy in which each array and object ends after `errorsMax` children that are invalid or
- * beyond its size limit. An invalid value therefore stays invalid. Unions are left unchanged.
+ * Returns a copy of the value in which each array and object is truncated after `errorsMax`
+ * children that are invalid or exceed its size limit. An invalid value therefore stays invalid.
+ * Unions are left unchanged.
  */
 export const truncateInvalid = (value: unknown, schema: Shape, errorsMax: number): unknown => {
   if (value === null || typeof value !== 'object') return value;
@@ -36,7 +37,10 @@ const truncateArray = (array: unknown[], { items, maxItems }: Shape, errorsMax: 
   return retained.map((item) => truncateInvalid(item, items, errorsMax));
 };
 
-/** A record (`recordOf`) has one pattern, whose schema applies to all values. */
+/**
+ * A record schema (`recordOf`) has a single key pattern, and that pattern's schema applies to all
+ * values.
+ */
 const truncateRecord = (
   record: object,
   patternProperties: Readonly<Record<string, Shape>>,

@@ -38,7 +38,10 @@ export const groupForecastSchema = Type.Object({
  */
 export type GroupForecast = Static<typeof groupForecastSchema>;
 
-/** A range of at most this length is displayed as an exact time. */
+/**
+ * A forecast whose earliest and latest times differ by at most this much is displayed as an exact
+ * time.
+ */
 const EXACT_RANGE_MS = 1000;
 
 /**

@@ -8,7 +8,10 @@ import * as TypeBox from 'typebox';
 export { Check, Compile, Errors } from 'typebox/schema';
 export { Settings } from 'typebox/system';
 
-/** The builders in use. Listing them keeps the rest of TypeBox out of the bundle. */
+/**
+ * The TypeBox schema builders that Greenwave uses. Listing them explicitly keeps the rest of
+ * TypeBox out of the bundle.
+ */
 export const Type = {
   Array: TypeBox.Array,
   Boolean: TypeBox.Boolean,

@@ -32,8 +32,8 @@ interface CrashHandlerOptions {
   /** Receives a message that describes the crash and gives the path of the crash report. */
   readonly report: (message: string) => void;
   /**
-   * Flushes the crash message. The process exits when the promise resolves, which must also happen
-   * if the output is currently blocked.
+   * Flushes the crash message. The process exits when the returned promise resolves, so the promise
+   * must resolve even if the output is blocked.
    */
   readonly flush?: () => Promise<void>;
 }
@@ -59,7 +59,7 @@ export const handleCrashes = ({
     process.exit(CRASH_EXIT_CODE);
   };
   const crash = (how: Crash['how'], error: unknown) => {
-    // An error during exit must not prevent the process from exiting.
+    // Ignore errors here, so that they cannot prevent the process from exiting.
     if (isExiting) process.exit(CRASH_EXIT_CODE);
     // The first error may cause further errors before the crash report is written.
     if (hasCrashed) return;

@@ -71,7 +71,7 @@ const SENDER = /"sender_id":"((?:[^"\\]|\\.)*)"/;
 
 /**
  * Extracts the sender id from an encoded message. The header is serialised first, so the first
- * match is always the header's field.
+ * match of the pattern is in the header and not in the payload.
  */
 const senderOf = (bytes: Uint8Array): string | undefined => {
   const match = SENDER.exec(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString());

@@ -12,7 +12,7 @@ import { newIncarnation, newStoreId, openLevelStore } from './store/level-store.
 /** The state that an incarnation passes on to its successor. */
 export interface PreviousIncarnation {
   readonly store: Store;
-  /** The cluster that the node decided to join in place of its own. */
+  /** The cluster that the node joins after the restart, replacing its current cluster. */
   readonly group?: string;
   /** A newer incarnation of this node that peers have seen. The next incarnation must exceed it. */
   readonly supersededBy?: number;
@@ -41,7 +41,10 @@ export interface RestartOptions {
   readonly yielded: (group: string) => void;
   /** Must be called when peers have seen the newer incarnation `by` of this node. */
   readonly outlived: (by: number) => void;
-  /** Number of restarts caused by `outlived` so far. */
+  /**
+   * Number of restarts so far that were caused by peers having seen a newer incarnation
+   * (`outlived`).
+   */
   readonly outbids: number;
 }
 
@@ -65,7 +68,7 @@ export const runIncarnations = (
   const start = (store: Store, outbids: number): GreenwaveNode => {
     let hasEnded = false;
     const restart = (cause: Omit<PreviousIncarnation, 'store'>, restartCount: number) => {
-      // Restart only once, even if both restart conditions occur.
+      // Restart only once, even if the node both changes cluster and learns of a newer incarnation.
       if (hasEnded) return;
       hasEnded = true;
       node.kill();

@@ -54,7 +54,7 @@ export class InspectorStream implements InspectorOutput {
     return this.#state;
   }
 
-  /** Switches the stream to the feed of a new incarnation of the node. */
+  /** Starts streaming the inspection events of a new incarnation of the node. */
   attach(inspector: Pick<InspectorFeed, 'describeAll' | 'flush'>): void {
     // Flush first, so that all events of the previous incarnation precede those of the new one.
     this.#inspector?.flush();

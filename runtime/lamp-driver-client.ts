@@ -28,8 +28,9 @@ export interface LampDriverAddress {
 
 /**
  * Creates the `lamps` option for a node that uses a lamp driver in another process. The connection
- * is retried until the driver is available. Errors are never thrown; they are reported through the
- * `lost`, `refused` and `outlived` handlers.
+ * is retried until the driver is available. Errors are never thrown. They are reported through the
+ * handlers `lost` (driver unavailable), `refused` (command rejected) and `outlived` (the driver has
+ * accepted a newer incarnation).
  *
  * @param options The driver's socket address and optional hooks.
  * @returns A function that connects each incarnation of the node to the driver.
@@ -100,8 +101,8 @@ export const lampsAt =
       if (ticket !== undefined) pending = { counter, ticket };
       const currentBoundMs = client.clockOffset()?.boundMs ?? 0;
       if (currentBoundMs > boundMs) {
-        // The command assumes a tighter clock error bound than the current one. Report the current
-        // bound instead of sending it, so that the node plans again.
+        // The lamp command assumes a tighter clock error bound than the current one. Drop the
+        // command and report the current bound, so that the node recomputes its lamp sequence.
         readiness.updateBound(currentBoundMs);
       } else if (!send()) handlers.refused('the lamp driver is not connected');
     };
@@ -155,8 +156,8 @@ class Readiness {
   }
 
   /**
-   * Reports that the driver has a different description of the intersection, even if the driver was
-   * already reported as lost.
+   * Reports that the driver's intersection configuration differs from the node's, even if the
+   * driver was already reported as unavailable.
    */
   markMismatched(reason: string): void {
     if (this.#reported === 'rejected') return;

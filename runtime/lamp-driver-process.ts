@@ -7,8 +7,8 @@ import type { District } from '../protocol/district/resolved-district.ts';
 import { startGreenwave } from './io/process-io.ts';
 
 /**
- * How long a lamp driver that was started by a node outlives that node, so that it can end every
- * green with amber.
+ * How long a lamp driver keeps running after the node that started it has exited. This gives the
+ * driver time to end every green with amber.
  */
 const LINGER_S = 60;
 
@@ -54,7 +54,8 @@ export const findOrStartLampDriver = async ({
   const path = cabinetSocket(district, intersection.id);
   if (socket === 'own') return { path, isExternal: true };
   if (socket !== undefined) return { path: socket, isExternal: false };
-  // A driver that is shutting down counts as absent. The new driver waits for it to exit.
+  // Treat a driver that is shutting down as not running. The new driver waits for the old one to
+  // exit.
   const isRunning = (await isListening(path)) && !(await queryDriverProcess(path))?.isEnding;
   if (isRunning) return { path, isExternal: true };
   const json = sharesJournal ? ['--json'] : [];

@@ -11,11 +11,14 @@ import { multicastAdvice } from './multicast-advice.ts';
 
 /** Interval at which the node's peers and leader are checked. */
 const POLL_INTERVAL_MS = 5_000;
-/** Time without any peer after which a warning is reported. A normal start takes a few seconds. */
+/**
+ * How long a node may have no peers before a warning is reported. A normal start takes a few
+ * seconds.
+ */
 const ISOLATED_WARNING_MS = 10_000;
 /**
- * Time with peers but without a leader after which a warning is reported. Elections take longer on
- * a busy host.
+ * How long a node may have peers but no leader before a warning is reported. Elections take longer
+ * on a busy host.
  */
 const LEADERLESS_WARNING_MS = 30_000;
 /** Maximum number of nodes that a warning lists by name. */

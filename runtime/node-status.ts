@@ -1,7 +1,7 @@
 /**
  * Collects the status of a node for `greenwave metrics`. Most values are read from the machines on
- * request. Values that no machine stores (elections, greens and bytes) are counted from bus events.
- * The counters persist across incarnations within the same process.
+ * request. Counters that no machine stores (elections, green intervals and bytes transferred) are
+ * computed from bus events. The counters persist across incarnations within the same process.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
 import { readProcessMetrics, TimerLag } from '../cabinet/process-metrics.ts';
@@ -38,7 +38,8 @@ export class NodeStatusCollector {
       this.#electedTerm = event.term;
     } else if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'phases.changed') {
-      // `endedBy` refers to the previous green, so the first event has no green end to count.
+      // `endedBy` gives the reason why the previous green ended. The first event has no previous
+      // green, so it is not counted.
       if (this.#mode !== undefined) increment(this.#greenEnds, event.endedBy ?? 'forceOff');
       this.#mode = event.mode;
       increment(this.#greens, event.mode);

@@ -37,7 +37,8 @@ export interface LampsOptions {
   readonly intersections?: readonly Intersection[];
   /**
    * Returns the hardware that switches an intersection's bulbs. Without hardware, the lamp state is
-   * only reported to `shown`. The function should throw a `CabinetError` if bulbs are missing.
+   * only reported to the `shown` callback. The function should throw a `CabinetError` if bulbs are
+   * missing.
    */
   readonly hardwareOf?: (intersection: Intersection) => Hardware | undefined;
   /**
@@ -46,8 +47,8 @@ export interface LampsOptions {
    */
   readonly socket?: string;
   /**
-   * The directory in which latches are persisted. Defaults to a subdirectory of the user's state
-   * directory.
+   * The directory for latch files, which keep an intersection latched to flashing across restarts.
+   * Defaults to a subdirectory of the user's state directory.
    */
   readonly latch?: string;
   /** The path of the node key file. If set, clearing a latch requires the operator key. */
@@ -55,8 +56,8 @@ export interface LampsOptions {
   /** Called whenever the lamps of an intersection change. */
   readonly shown?: (shown: Shown) => void;
   /**
-   * Receives messages for the operator, for example about latches, rejected sequences or a
-   * suspended host.
+   * Receives messages for the operator, for example when an intersection is latched to flashing, a
+   * lamp sequence is rejected or the host was suspended.
    */
   readonly report: (report: Report) => void;
 }
@@ -110,7 +111,8 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
     for (const cabinet of cabinets) cabinet.handleSuspension(byMs);
   };
   const suspension = watchSuspension(hostClock, hostUptimeMs, onSuspended, lateness);
-  // Check for a suspension on every clock read, so that a stale command is never executed.
+  // On every clock read, check whether the host was suspended, so that a stale command is never
+  // executed.
   const now = () => {
     suspension.look();
     return hostClock.now();

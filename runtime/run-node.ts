@@ -80,8 +80,8 @@ export interface RunNodeOptions extends KeyOptions {
   /** Called before each incarnation starts, so that you can subscribe to its events. */
   readonly began?: (node: GreenwaveNode, store: Store) => void;
   /**
-   * Called when the node exits without a call to `stop`. Its lamps end at red. You must still call
-   * `stop` to release the node's resources.
+   * Called when the node exits without a call to `stop`. Its lamps are left at red. You must still
+   * call `stop` to release the node's resources.
    */
   readonly ended: (end: ExitReason) => void;
   /** The node's clock. Defaults to the host's clock. */
@@ -114,7 +114,7 @@ export interface RunningNode {
    */
   now(): GreenwaveNode;
   /**
-   * Stops the node gracefully: hands over leadership, leaves the district and lets the lamps end at
+   * Stops the node gracefully: transfers leadership, leaves the district and brings the lamps to
    * red. Resolves when the node has stopped.
    */
   stop(): Promise<void>;
@@ -158,8 +158,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const keyring = loadKeyring(district.name, address, options);
   const open = createStoreOpener(options.data, report);
   const store = await open();
-  // Pin the operator key only if a store exists. Otherwise the failure has already been reported,
-  // and there is nothing to recover.
+  // Record the operator key's id for `greenwave recover` only if the store exists. If it does not,
+  // that failure has already been reported and there is nothing to recover.
   if (options.data !== undefined && hasStore(options.data)) {
     pinOperatorKey(options.data, keyring, report);
   }
@@ -212,8 +212,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const onRestartError = (error: unknown) => {
     const cause = error instanceof Error ? error.message : String(error);
     const reason = `${id} cannot start its next incarnation: ${cause}`;
-    // The store was closed for the restart. A process that has opened it since is a duplicate of
-    // this node.
+    // The store was closed for the restart. If another process has opened it since then, that
+    // process is a duplicate of this node.
     if (error instanceof StoreInUseError) return ended({ why: 'duplicate', reason });
     ended({ why: error instanceof OperatorError ? 'refused' : 'failed', reason });
   };

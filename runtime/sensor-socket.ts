@@ -2,7 +2,7 @@
  * The socket between the sensors of an intersection and its nodes.
  *
  * The process that reads the sensors listens on one socket per intersection, and sends each
- * connected node one line of readings per step. The socket is separate from the lamp driver, whose
+ * connected node one line of readings at a time. The socket is separate from the lamp driver, whose
  * safety must not depend on traffic data. It also works for nodes that were not started by
  * `greenwave up`.
  *
@@ -21,7 +21,10 @@ import { OperatorError } from './files/operator-error.ts';
 
 /** Delay between connection attempts. */
 const RETRY_DELAY_MS = 2000;
-/** Maximum length of a line, which holds the readings of one intersection for one step. */
+/**
+ * Maximum length of a line, which holds one intersection's sensor readings for one sampling
+ * interval.
+ */
 const LINE_BYTES_MAX = 1_000_000;
 
 const frameCheck = schemaCheck(sensorFrameSchema);
@@ -127,7 +130,7 @@ export class SensorSockets {
     }
   }
 
-  /** Sends the readings of one step to all nodes of an intersection. */
+  /** Sends the sensor readings of one sampling interval to all nodes of an intersection. */
   publish = (intersection: string, frame: SensorFrame): void => {
     const nodes = this.#nodes.get(intersection);
     if (!nodes?.size) return;

@@ -81,8 +81,8 @@ const measureDifference = (clock: DriverClock, uptimeMs: () => number): Differen
 };
 
 /**
- * Returns the smallest change of the difference that is consistent with both measurements, or 0 if
- * they overlap.
+ * Returns the smallest change in the offset between uptime and monotonic clock that is consistent
+ * with both measurements. Returns 0 if their intervals overlap.
  */
 const computeJump = (before: Difference, now: Difference): number => {
   if (now.minMs > before.maxMs) return now.minMs - before.maxMs;

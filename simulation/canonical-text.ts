@@ -1,6 +1,6 @@
 /**
- * A text that is equal for equal plain values, whatever the order of their keys. Searches and the
- * test generator compare whole machines by it.
+ * Serialises plain values canonically: equal values give the same text regardless of key order. The
+ * model checker and the test generator use this text to compare machine states.
  */
 export const canonicalText = (value: unknown): string => {
   if (typeof value === 'string') return JSON.stringify(value);

@@ -14,8 +14,8 @@ import { LAYERS } from './layers.ts';
 import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
 
 /**
- * Local events that no machine or effect actor handles, each with its consumer in the journal or on
- * the event bus.
+ * Local events that no machine or effect actor handles. Each entry names the code that consumes the
+ * event from the journal or the event bus.
  */
 const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'wire.refused': 'operators: the sender of a rejected message and the reason',

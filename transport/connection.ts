@@ -133,9 +133,8 @@ export class Connection {
   }
 
   /**
-   * Restarts the timeout after which the peer is reported as unreachable. Pending input is
-   * processed before the timeout takes effect, because the delay may have been a pause of this
-   * process.
+   * Restarts the timeout after which the peer is reported as unreachable. When the timeout expires,
+   * pending input is read first, because a pause of this process may have caused the delay.
    */
   #restartTimeout(ms: number) {
     clearTimeout(this.#timeout);

@@ -37,8 +37,8 @@ export class DelayQueue {
   #waitingBytes = 0;
   #isCut: boolean;
   /**
-   * The reason why the connection was lost. It is not reported while the link is cut, because the
-   * sender could not detect the loss yet.
+   * The reason why the connection was lost. The loss is not reported while the simulated link is
+   * cut, because a real sender could not detect it yet.
    */
   #lossReason: Loss | undefined;
   #timer: unknown;

@@ -45,7 +45,7 @@ export interface LinkFaults {
 export const noFaults: LinkFaults = { peers: [], lossRatio: 0, latencyMsMax: 0 };
 
 export interface FaultyOptions {
-  /** The id of the node that owns the transport. A node is never cut off from itself. */
+  /** The id of the node that owns the transport. A node's link to itself is never cut. */
   readonly node: string;
   /** Extracts the sender's node id from a message, or returns undefined if it has none. */
   readonly senderOf: (bytes: Uint8Array) => string | undefined;

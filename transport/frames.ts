@@ -22,7 +22,8 @@ export const assertFrame = (bytes: Uint8Array): void => {
 
 /** Returns a copy of the frame with the newline delimiter appended. */
 export const encodeFrame = (bytes: Uint8Array): Uint8Array => {
-  const line = Buffer.allocUnsafe(bytes.length + 1); // Uninitialised, but fully overwritten below.
+  // The buffer is uninitialised, but every byte is overwritten below.
+  const line = Buffer.allocUnsafe(bytes.length + 1);
   line.set(bytes);
   line[bytes.length] = NEWLINE;
   return line;

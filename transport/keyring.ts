@@ -224,13 +224,17 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
     return { by: 'operator', limits: grant.limits };
   }
 
-  /** The grant of this key, which verifiers need in order to check its text signatures. */
+  /**
+   * The operator's delegation certificate (`grant`) for this key. Verifiers need it to check texts
+   * signed with this key.
+   */
   get grant(): string | undefined {
     return this.#keySet.grant;
   }
 
   /**
-   * Signs a text, other than a protocol message, as an operator. Throws if there is no private key.
+   * Signs arbitrary text (not a protocol message) as an operator. Throws if there is no private
+   * key.
    */
   signText(text: string): string {
     return this.#sign(this.#encodeText(text));
@@ -260,7 +264,7 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
     return { limits: granted.limits };
   }
 
-  /** Computes a MAC with the district key over a text other than a protocol message. */
+  /** Computes a MAC over arbitrary text (not a protocol message) with the district key. */
   computeTextMac(text: string): string {
     return buildMacField(this.#activeKey, this.#encodeText(text));
   }

@@ -10,8 +10,8 @@
 export const QUEUE_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * The part of the send queue that droppable messages may use. The rest is reserved for messages
- * that peers are waiting for.
+ * The part of the send queue that low-priority (droppable) messages may use. The rest is reserved
+ * for high-priority messages.
  */
 export const DROPPABLE_QUEUE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
 

@@ -90,7 +90,7 @@ export class Listener {
   /** Enforces the per-host connection limit on a new connection, before the TLS handshake. */
   #admit(socket: Socket) {
     const host = socket.remoteAddress;
-    if (host === undefined) return void socket.destroy(); // Already closed.
+    if (host === undefined) return void socket.destroy(); // The socket is already closed.
     const count = this.#connectionsByHost.get(host) ?? 0;
     if (count >= CONNECTIONS_PER_HOST_MAX) {
       socket.destroy();
@@ -109,7 +109,7 @@ export class Listener {
 
   #read(socket: Socket) {
     const host = socket.remoteAddress;
-    if (host === undefined) return void socket.destroy(); // Already closed.
+    if (host === undefined) return void socket.destroy(); // The socket is already closed.
     const disconnect = (reason: string) => {
       socket.destroy();
       this.#options.onError('peer', `disconnected ${host}: ${reason}`);
@@ -133,7 +133,7 @@ export class Listener {
           return disconnect('the peer is not reading acknowledgements');
         if (socket.writable) socket.write('\n'.repeat(frames));
       })
-      .on('error', () => {}); // Ignored: the sending side detects and reports the loss.
+      .on('error', () => {}); // The sender detects and reports a lost connection.
   }
 }
 

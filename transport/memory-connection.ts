@@ -27,21 +27,22 @@ export class MemoryConnection {
   readonly #options: MemoryConnectionOptions;
   readonly #frames: Uint8Array[] = [];
   #framesBytes = 0;
-  /** The number of frames whose latency has passed. */
+  /** The number of queued frames whose simulated latency has elapsed. */
   #dueCount = 0;
   /**
-   * The receiver of the port that accepted the connection. A port opened later on the same host
-   * receives nothing from this connection.
+   * The receiver of the port that accepted the connection. If the host later opens a new port, that
+   * port receives nothing from this connection.
    */
   #receiver: Receiver | undefined;
   #state: 'connecting' | 'established' | 'ended' = 'connecting';
   /**
-   * The reason why due frames are blocked: a lost packet is being retransmitted, or the link is
-   * cut.
+   * The reason why frames cannot be delivered although their latency has elapsed: a lost packet is
+   * being retransmitted, or the link is cut.
    */
   #blockedBy: 'loss' | 'cut' | undefined;
   /**
-   * Number of network repairs so far. A timeout that started before the latest repair is ignored.
+   * Number of times that a simulated link has been restored. A timeout that started before the
+   * latest restoration is ignored.
    */
   #repairs = 0;
   #hasTimeout = false;
@@ -72,7 +73,8 @@ export class MemoryConnection {
    * Handles the closing of the peer's port. The peer's host sends a reset if the link allows it.
    */
   handlePeerClose() {
-    if (this.#state !== 'established') return; // A pending connection is refused during its handshake.
+    // A connection that is still pending is refused later, in its handshake.
+    if (this.#state !== 'established') return;
     const { links } = this.#options;
     const receiveReset = () => {
       if (this.#canPeerReply()) this.#end('reset');

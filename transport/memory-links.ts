@@ -67,7 +67,8 @@ export interface Host {
   readonly multicastOrigin: Origin;
   readonly unicastOrigin: Origin;
   /**
-   * The partition that the host is in. Two hosts can communicate only if they are on the same side.
+   * The network partition that the host is in. Two hosts can communicate only if they are in the
+   * same partition.
    */
   side: number;
   /** The receiver of the port that is currently open on this host. */
@@ -167,8 +168,8 @@ export class MemoryLinks {
   }
 
   /**
-   * Adds a host to the batch for a random latency step. Steps of `LATENCY_STEPS` and above hold
-   * reordered datagrams.
+   * Adds a host to the delivery batch of a randomly chosen latency bucket. Buckets from
+   * `LATENCY_STEPS` upwards hold reordered datagrams.
    */
   #addToBatch(host: Host, batches: (Host[] | undefined)[]) {
     const isReordered = this.chance(this.faults.reorderRatio);

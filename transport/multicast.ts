@@ -38,8 +38,8 @@ export class Multicast {
   #pollCount = 0;
   #socket: Socket | undefined;
   /**
-   * In the `rejoined` state, recovery has not been reported yet. A send must succeed first, because
-   * a faulty interface would otherwise log a message every second.
+   * In the `rejoined` state, the socket is in the multicast group again, but recovery is reported
+   * only after a send succeeds. Otherwise a faulty interface would log a message every second.
    */
   #state: 'joined' | 'lost' | 'rejoined' | 'closed' = 'joined';
   #pollTimer: NodeJS.Timeout | undefined;

@@ -1,6 +1,6 @@
 /**
- * Entry point of the web UI: selects the source of journal lines and renders the shell. The URL
- * encodes what is displayed, so that it can be shared.
+ * Entry point of the web UI: selects the data source (simulation, live district or file) and
+ * renders the page layout. The URL encodes what is displayed, so that it can be shared.
  *
  * The web UI uses no router, and no state library other than Preact signals. The map is a 2D
  * canvas, which is fast enough for two thousand lamps.
@@ -19,7 +19,7 @@ import { ViewModel } from './view-model/view-model.ts';
 
 const model = signal<ViewModel | undefined>(undefined);
 
-/** Closes the current source and opens a new one. */
+/** Closes the current data source and opens a new one. */
 const openSource = (source: Source, pausedAtMs?: number): void => {
   model.value?.close();
   model.value = new ViewModel(source, { pausedAtMs });

@@ -94,7 +94,7 @@ export interface QueueOptions {
    * delivered.
    */
   readonly observe: (event: TimestampedEvent, by?: string) => void;
-  /** Tracks which message caused each event. Only set if the node writes a journal. */
+  /** Tracks which received message caused each bus event. Only set if the node writes a journal. */
   readonly trace?: Trace | undefined;
   readonly stopwatch?: Stopwatch | undefined;
 }

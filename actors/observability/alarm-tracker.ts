@@ -70,7 +70,7 @@ export class AlarmTracker {
     const { node, intersection } = this.#options;
     switch (event.type) {
       case 'lamps.refused':
-        // A custom `LampPort` may forward the driver's message without a code.
+        // A custom `LampPort` may forward the lamp driver's error message without an error code.
         if (event.reason.startsWith(LATCHED_PREFIX)) {
           this.raise('lampsLatched', event.reason.slice(LATCHED_PREFIX.length), intersection);
         } else if (event.code === 'latched') this.raise('lampsLatched', event.reason, intersection);
@@ -110,8 +110,8 @@ export class AlarmTracker {
         this.end('nodeLost', event.peer);
         return;
       case 'replica.committed':
-        // The dismissed node may have failed, restarted and left gracefully while this node was
-        // down.
+        // Clear the `nodeLost` alarm of a node that is removed from the district. It may have
+        // failed, restarted and left gracefully while this node was down.
         if (event.command.kind === 'district.dismiss') this.end('nodeLost', event.command.node);
         return;
       case 'election.lost':
@@ -121,7 +121,8 @@ export class AlarmTracker {
         this.end('leaderless');
         return;
       case 'replica.refused':
-        // The leader emits this event too, but the alarm belongs to the node that lost the entries.
+        // The leader also emits `replica.refused` when committed entries are lost, but only the
+        // follower that detected the loss raises the alarm.
         if (event.code === 'entriesLost' && event.peer !== node) {
           this.raise('entriesLost', event.reason);
         }

@@ -40,8 +40,8 @@ const PAUSE_FACTOR = 5;
 /** The destination of inspection messages. */
 export interface InspectorOutput {
   /**
-   * `shut` means that no viewer is connected. `full` means that records are being dropped; viewers
-   * are notified of the loss later.
+   * The state of the output: `shut` if no viewer is connected, or `full` if records are being
+   * dropped. Viewers are notified of dropped records later.
    */
   readonly state: 'shut' | 'open' | 'full';
   send(messages: readonly string[]): void;
@@ -181,8 +181,8 @@ export class InspectorFeed {
   }
 
   /**
-   * Returns the entry for an actor, registering the actor on first use. The first use is at the
-   * actor's start, when it already has a name and a snapshot.
+   * Returns the feed's record of an actor, and creates the record on first use. The first use is
+   * when the actor starts, so it already has a name and a snapshot.
    */
   #register(actor: AnyActorRef): ObservedActor {
     const existing = this.#actors.get(actor);

@@ -20,7 +20,10 @@ const PART_LENGTH_MAX = 256 * 1024;
 
 /** The identity of an actor in inspection messages. */
 export interface ActorIdentity {
-  /** Consists of the district, node and actor names, so that the id is unique across processes. */
+  /**
+   * The actor's id, built from the district, node and actor names so that it is unique across
+   * processes.
+   */
   readonly id: string;
   readonly name: string;
   readonly root: string;

@@ -104,7 +104,7 @@ export const createJournal = (options: JournalOptions) => {
       last = value;
       if (!isSame) write({ t: wall(), node, kind: 'state', machine, value, ...getCauseField() });
     };
-    // The supervisor reports the errors of its children.
+    // Errors in child actors are reported by the supervisor machine.
     actor.subscribe({ next, error: () => {} });
   };
 
@@ -123,7 +123,10 @@ const refusalFields = ({ reason, code, peer }: Refusal): Refusal => ({
   ...(peer !== undefined && { peer }),
 });
 
-/** Returns true if the event is journalled as a `refused` line in addition to its `fact` line. */
+/**
+ * Returns true if the event is a rejection, which the journal records twice: as a local event
+ * (`fact`) and as a `refused` line.
+ */
 const isRefusal = (fact: Fact): fact is Fact & Refusal =>
   fact.type === 'membership.refused' ||
   fact.type === 'replica.refused' ||

@@ -17,7 +17,7 @@ export type StateOf = (
   concern: 'phases' | 'holder' | 'arrivals',
 ) => { readonly value: unknown; readonly context: unknown } | undefined;
 
-/** The states of the phases machine in which the lamps follow that machine's sequences. */
+/** The states in which the `phases` machine controls the lamps. */
 const SEQUENCED_STATES: ReadonlySet<unknown> = new Set([
   'allRed',
   'green',
@@ -25,7 +25,7 @@ const SEQUENCED_STATES: ReadonlySet<unknown> = new Set([
   'redClearance',
 ]);
 
-/** Returns true if the lamps are following the sequences of the phases machine. */
+/** Returns true if the `phases` machine currently controls the lamps. */
 export const followsPhases = ({ value }: { readonly value: unknown }): boolean =>
   SEQUENCED_STATES.has(typeof value === 'string' ? value : Object.keys(value ?? {})[0]);
 

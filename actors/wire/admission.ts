@@ -53,8 +53,8 @@ export interface AdmissionOptions {
   /** Returns the index of the last entry in the node's log. */
   readonly getLastLogIndex: () => number;
   /**
-   * The authenticator that verifies messages and the challenger for unknown senders. Undefined if
-   * the node has no keys.
+   * Verifies message authentication codes and sends replay challenges to unknown senders. Undefined
+   * if the node has no keys.
    */
   readonly keyed:
     | { readonly seal: MessageAuthenticator; readonly proof: FreshnessChallenge }
@@ -178,8 +178,8 @@ export class Admission {
   }
 
   /**
-   * Logs a duplicate message only above the normal rate, because networks duplicate the occasional
-   * datagram.
+   * Logs duplicate messages only if they exceed the normal rate, because networks occasionally
+   * duplicate datagrams.
    */
   #rejectDuplicate(source: string): void {
     if (this.#duplicateBudget.take(this.#options.now())) return;
@@ -200,7 +200,8 @@ export class Admission {
   #isRelevant(message: ReceivedMessage): boolean {
     const { type, from, group, incarnation } = message;
     if (from === this.#options.node.id && !this.#isDuplicateId(message)) return false;
-    // Nodes of the same district exchange these message types before they share a cluster.
+    // Nodes of the same district exchange these message types even before they are in the same
+    // cluster.
     if (hasOpenScope(type)) return !('district' in message) || this.#isOurDistrict(message);
     if (this.#group === '' || group !== this.#group) return false;
     const knownIncarnation = this.#incarnations.get(from);
@@ -265,8 +266,8 @@ export class Admission {
   }
 
   /**
-   * Checks an index against the node's own log. The lookup is slow, so it is only done for large
-   * indices.
+   * Checks a received log index against the node's own log. The lookup is slow, so it is only done
+   * for large indices.
    */
   #isPlausibleIndex(index: number): boolean {
     this.#indexBound.advanceTo(this.#options.getLastLogIndex());

@@ -11,18 +11,18 @@
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 
 /**
- * Maximum distance by which a term may be ahead, and the maximum growth of the bound per second.
- * Elections never use this many terms. At this rate, bogus values need four thousand years to
- * exhaust the range.
+ * Maximum amount by which a received term may exceed the node's own, and the amount by which that
+ * bound may grow per second. Real elections never use this many terms. At this rate, bogus terms
+ * need four thousand years to exhaust the range.
  */
 export const TERM_STEP_MAX = 65_536;
 /**
- * Maximum distance by which a log index may be ahead, and the maximum growth of the bound per
- * second. No log grows this fast. At this rate, bogus values need seventeen years to exhaust the
- * range.
+ * Maximum amount by which a received log index may exceed the node's own, and the amount by which
+ * that bound may grow per second. No real log grows this fast. At this rate, bogus indices need
+ * seventeen years to exhaust the range.
  */
 export const INDEX_STEP_MAX = 16_777_216;
-/** Minimum interval between two increases of the bound. */
+/** Minimum interval between two increases of the upper bound on accepted terms or log indices. */
 const STEP_INTERVAL_MS = 1_000;
 
 export class CounterBound {
@@ -39,8 +39,8 @@ export class CounterBound {
   }
 
   /**
-   * Records a value that this node has reached. The first call passes the value recovered from the
-   * store.
+   * Records a term or log index that this node has reached. The first call passes the value
+   * recovered from the store.
    */
   advanceTo(value: number): void {
     if (!this.#isInitialised) {
@@ -93,7 +93,8 @@ export const latestTermOf = (message: ReceivedMessage): number => {
 };
 
 /**
- * Returns the log index from which the receiver would continue, or 0 if the message specifies none.
+ * Returns the log index that a message would advance the receiver to, or 0 if the message specifies
+ * none.
  */
 export const logIndexOf = (message: ReceivedMessage): number => {
   const { index = 0, prevIndex = 0 } = message as LogFields;

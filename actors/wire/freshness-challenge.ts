@@ -21,15 +21,15 @@ const CHALLENGE_INTERVAL_MS_MIN = 200;
 /** Maximum backoff interval between challenges to a sender that does not respond. */
 const CHALLENGE_INTERVAL_MS_MAX = 5_000;
 /**
- * Once the backoff interval reaches this value, the sender's messages are considered replays, or
- * the sender is unable to receive challenges.
+ * Once the challenge backoff reaches this interval, the node assumes that the sender's messages are
+ * replays or that the sender cannot receive challenges.
  */
 const UNRESPONSIVE_BACKOFF_MS = 1_600;
 /** Maximum number of unverified senders to track. The oldest is evicted first. */
 const UNPROVEN_MAX = 500;
 /** How long incoming challenges are collected before a single response covers them all. */
 const COLLECT_MS = 10;
-/** Minimum interval between two responses. */
+/** Minimum interval between two responses to challenges. */
 const RESPONSE_INTERVAL_MS_MIN = 100;
 
 export interface ChallengeOptions {
@@ -37,7 +37,7 @@ export interface ChallengeOptions {
   readonly clock: Clock;
   readonly nonce: () => string;
   readonly send: (message: Message) => void;
-  /** Returns the announcement to repeat after a response. */
+  /** Returns the node's last announcement, which is sent again after responding to a challenge. */
   readonly announcement: () => Message | undefined;
 }
 
@@ -138,8 +138,8 @@ export class FreshnessChallenge {
     const nonces = [...this.#receivedNonces];
     this.#receivedNonces.clear();
     send({ type: 'wire.proof', district, nonces });
-    // Delay the announcement slightly. Networks reorder closely spaced datagrams, and an
-    // announcement that arrives before the proof is ignored.
+    // Delay the announcement slightly. Networks reorder closely spaced datagrams, and peers ignore
+    // an announcement that arrives before the challenge response.
     this.#announcementTimer = clock.setTimeout(() => {
       const lastAnnouncement = announcement();
       if (lastAnnouncement) send(lastAnnouncement);

@@ -6,7 +6,7 @@
 
 /**
  * High-priority message types: elections, log replication, leases, cluster bootstrap, and messages
- * that decide whether an incarnation has ended.
+ * that determine whether a node has failed or left.
  */
 const HIGH_PRIORITY_TYPES: ReadonlySet<string> = new Set([
   'election.poll',

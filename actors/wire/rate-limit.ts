@@ -29,7 +29,7 @@ interface PeerBuckets {
 
 export class RateLimit {
   /**
-   * Only peers in the membership view have their own buckets, because an unknown sender can claim
+   * Only known cluster members have their own token buckets, because an unknown sender can claim
    * any id.
    */
   readonly #senders = new Map<string, PeerBuckets>();

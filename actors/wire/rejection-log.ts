@@ -111,7 +111,7 @@ export class ReportLimit {
   #count = 0;
   #omitted = 0;
 
-  /** Counts a report and returns true if it is within the current second's limit. */
+  /** Counts one occurrence, and returns true if it may be logged within the per-second limit. */
   isDue(nowMs: number): boolean {
     if (nowMs - this.#sinceMs >= REPORT_WINDOW_MS) {
       this.#omitted = Math.max(0, this.#count - REPORTS_MAX);

@@ -19,15 +19,15 @@ type Freshness = 'new' | 'repeated' | 'unproven' | 'neither';
 const IDLE_TIMEOUT_MS = 1_000;
 
 /**
- * Narrows a message whose `type` the caller has already checked. The result has all fields except
- * `at`.
+ * Narrows the TypeScript type of a message whose `type` field the caller has already checked. The
+ * result has all fields except the arrival time (`at`).
  */
 export const messageAs = <K extends InboundMessage['type']>(message: object): InboundMessageOf<K> =>
   message as InboundMessageOf<K>;
 
 /**
- * Returns true for challenge and proof messages, which the network actor handles without involving
- * a machine.
+ * Returns true for replay challenges and their responses, which the network actor handles without
+ * involving a machine.
  */
 export const isChallengeOrProof = ({ type }: ReceivedMessage): boolean =>
   type === 'wire.challenge' || type === 'wire.proof';
@@ -62,14 +62,14 @@ export class ReplayCheck {
         this.#respondIfChallenged(message, proof);
         return accepted;
       }
-      // If an incarnation sends only old counters, either its messages are replays, or an attacker
-      // has sent a counter far ahead that would block the real sender forever. In both cases,
-      // challenge the incarnation like an unknown sender.
+      // If a sender's messages all have old counters, either they are replays, or an attacker has
+      // forged a very high counter that would block the real sender forever. In both cases,
+      // challenge the sender as if it were unknown.
       if (!this.#windows.isIdle(senderKey, IDLE_TIMEOUT_MS)) return 'repeated';
     }
     this.#respondIfChallenged(message, proof);
-    // A connection cannot carry messages from before it was established, so only multicast messages
-    // need a proof.
+    // Only multicast messages need a replay challenge, because a new connection cannot replay
+    // messages from an earlier one.
     if (via === 'all' && !isProof(message, senderKey, proof)) {
       return proof.challenge(senderKey) ? 'unproven' : 'neither';
     }

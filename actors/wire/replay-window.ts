@@ -20,7 +20,7 @@ class CounterWindow {
   readonly #seen = new Uint32Array(WINDOW_SIZE / 32);
   #highest: number;
 
-  /** If `rejectsEarlier` is true, only counters above `highest` are accepted as new. */
+  /** If `rejectsEarlier` is true, the window accepts only message counters above `highest`. */
   constructor(highest: number, rejectsEarlier: boolean) {
     this.#highest = highest;
     if (rejectsEarlier) this.#seen.fill(0xffff_ffff);

@@ -50,11 +50,14 @@ export const wireEvents = [
 /** Maximum number of peer addresses to store. */
 const ADDRESSES_MAX = 2000;
 /**
- * Minimum number of entries in consecutive oversized batches that counts as high load. Cluster
- * bootstrap produces fewer.
+ * The node is considered under high load once consecutive batches that are too large for a datagram
+ * total this many log entries. Cluster bootstrap stays below this threshold.
  */
 const LOAD_ENTRIES_MIN = 32;
-/** High load ends when no batch has exceeded the datagram size for this long. */
+/**
+ * The node is no longer considered under high load once no replication batch has exceeded the
+ * datagram size for this long.
+ */
 const LOAD_TIMEOUT_MS = 200;
 /**
  * Maximum number of peers for which short replication messages switch to TCP under load. With more
@@ -137,8 +140,8 @@ class Wire {
   #announcement: Message | undefined;
   #counter = 0;
   /**
-   * The number of entries in the latest run of oversized batches, and the time at which that run
-   * expires.
+   * Detects high replication load. `entries` counts the log entries in recent batches that were too
+   * large for a datagram. The count resets at `untilMs` unless another such batch is sent.
    */
   #load = { entries: 0, untilMs: 0 };
   #port: Port | undefined;

@@ -57,6 +57,6 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
     const text =
       alarms.length > 0 ? `${by} acknowledged ${about}: ${list}` : `no active alarm for ${about}`;
     printResult({ about, by, alarms }, options, () => text);
-    // Exit explicitly, because the timers of the observer's transport would keep the process alive.
+    // Exit explicitly, because the timers of the network transport would keep the process alive.
     process.exit(alarms.length > 0 ? 0 : 1);
   });

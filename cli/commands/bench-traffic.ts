@@ -81,7 +81,8 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   )
   .option(
     '--held-out <seed>',
-    'first generate congested scenarios in the directory, using any string as the seed',
+    'generate congested scenarios in the directory before the benchmark; the seed is any ' +
+      'string',
   )
   .option('--towns <number>', 'number of scenarios to generate', integerInRange(1, 99), 30)
   .addOption(
@@ -175,7 +176,7 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
 };
 
 /**
- * Runs one scenario in a child process, because a simulation leaves a lot of garbage to collect.
+ * Runs one scenario in a child process, so that its memory is released when the simulation ends.
  */
 const runDrive = async (
   { file, ...run }: BenchmarkRun,

@@ -20,8 +20,9 @@ export const callCommand: DocumentedCommand = new DocumentedCommand('call')
   .document({
     notes: [
       'A signal group with `onCall` in the district file is served only after a call. Other ' +
-        'groups are served in every cycle, so for them the command only waits for the next ' +
-        'green. At a shared intersection, the leader adds the crossing to an upcoming stage.',
+        'signal groups are served in every cycle, so for them the command only waits for the ' +
+        'next green. At a shared intersection, the leader adds the pedestrian crossing to an ' +
+        'upcoming stage.',
     ],
     examples: [
       {

@@ -1,7 +1,8 @@
 /**
- * `greenwave check`: runs the model checker, with one process per model and one concurrent process
- * per core. The command fails if an invariant is violated, if a state space is not exhausted, or if
- * a required condition is never reached, because the model would then prove nothing.
+ * `greenwave check`: runs the model checker. Each model runs in its own process, with at most one
+ * process per CPU core. The command fails if an invariant is violated or a state space is not fully
+ * explored. It also fails if a required condition is never reached, because the invariants would
+ * then hold vacuously.
  */
 
 import pc from 'picocolors';

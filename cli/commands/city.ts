@@ -1,7 +1,8 @@
 /**
- * `greenwave city`: connects a running district to its city over NATS. The gateway observes the
- * district like `greenwave watch`, forwards commands from the control centre and from corridor
- * coordination, and reports approaching vehicles to neighbouring districts.
+ * `greenwave city`: runs the gateway that connects a district to the rest of its city over NATS.
+ * The gateway observes the district without voting, like `greenwave watch`. It forwards commands
+ * from the control centre and from green wave coordination, and reports approaching vehicles to
+ * neighbouring districts.
  */
 
 import pc from 'picocolors';

@@ -1,7 +1,7 @@
 /**
- * `greenwave clear`: clears a latched fault after an operator has inspected the lamps. The request
- * is sent to the lamp driver, so the printed result is the driver's own response. If no driver is
- * running, the command removes the latch file that the driver left behind.
+ * `greenwave clear`: clears a latched fault after an operator has inspected the lamps. The command
+ * sends the request to the lamp driver and prints the driver's response. If no driver is running,
+ * the command deletes the file in which the driver persisted the fault.
  */
 
 import { readDistrict } from '../../runtime/files/district-file.ts';
@@ -25,7 +25,8 @@ export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
   .option('--socket <path>', 'Unix socket of the lamp driver (default: the intersection’s socket)')
   .option(
     '--latch <dir>',
-    'latch directory, used if no lamp driver is running (default: in the state directory)',
+    'directory of persisted faults, used if no lamp driver is running (default: in the ' +
+      'state directory)',
   )
   .addOption(keyFileOption())
   .option('--json', 'print the result as JSON')

@@ -27,7 +27,10 @@ import {
 } from '../options/options.ts';
 import { formatFindings, formatMissingNode } from '../output/conformance-text.ts';
 
-/** Offset from the district's TCP port to the first port that the emulated members try. */
+/**
+ * Offset added to the district's TCP port to get the first port that the emulated cluster members
+ * try to bind.
+ */
 const PORT_OFFSET = 100;
 const STEPS_MAX = 1_000;
 
@@ -71,7 +74,8 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
   .option('--wait <seconds>', 'maximum time to wait for the node to start', parseSeconds, 30)
   .option(
     '--leave',
-    'after the tests, wait for you to stop the node and check that it leaves correctly',
+    'after the tests, wait for you to stop the node and check that it leaves the cluster ' +
+      'gracefully',
   )
   .option('--json', 'print the result as JSON')
   .document({

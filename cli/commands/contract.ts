@@ -1,7 +1,7 @@
 /**
  * `greenwave contract`: changes the cluster configuration (timing parameters) of a running district
- * in two committed steps. Prints when each node was ready and when each node applied the new
- * configuration.
+ * by committing two log entries: prepare, then switch. Prints when each node was ready and when it
+ * applied the new configuration.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -38,15 +38,15 @@ export const contractCommand: DocumentedCommand = new DocumentedCommand('contrac
         'changes the listed keys. The change has two steps: first every node prepares to ' +
         'accept both configurations, then all nodes switch to the new one. If the command is ' +
         'interrupted, run it again to complete the pending change.',
-      'Absent members are listed in the output. They receive the new configuration when ' +
-        'they rejoin, as does any node that starts with the district file of a recent ' +
-        'configuration. You should still deploy the new file to every node.',
+      'The output lists the members that were absent during the change. They receive the ' +
+        'new configuration when they rejoin. So does any node whose district file contains a ' +
+        'recent earlier configuration. You should still deploy the new file to every node.',
     ],
     examples: [
       {
         does: 'Set the announcement interval to six seconds',
         run: `echo '{"timing": {"announceMs": 6000}}' > calmer.json\ngreenwave contract calmer.json`,
-        prints: `  announceMs 5000 → 6000: at each node with the next wait that it begins
+        prints: `  announceMs 5000 → 6000: takes effect on each node when it next starts the timer
 step 1 committed as entry 55 of term 1, after 12 ms
 step 2 committed after 0.3 s: the change is in effect
 …

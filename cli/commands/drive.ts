@@ -1,6 +1,7 @@
 /**
- * `greenwave drive`: runs a SUMO scenario controlled by real nodes on the virtual clock. Prints the
- * delay, as defined in published benchmarks, and any lamp safety violations.
+ * `greenwave drive`: runs a SUMO scenario in virtual time, with its signals controlled by the
+ * production node code. Prints the vehicle delay, as defined in published benchmarks, and any lamp
+ * safety violations.
  */
 import { basename } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
@@ -106,8 +107,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .option('--no-forecasts', 'ignore the arrival forecasts from neighbouring nodes')
   .option(
     '--most <count>',
-    'maximum number of intersections per district, as in greenwave split; ' +
-      'each district has its own leader (default: one district)',
+    'maximum number of intersections per district, as in greenwave split; each district ' +
+      'has its own leader (default: all intersections form one district)',
     integerInRange(1, INTERSECTIONS_MAX),
   )
   .option(
@@ -119,8 +120,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .addOption(
     new Option(
       '--kill <node@from[..to]>',
-      'kill a node, the `leader` or a `majority` of the voters; ' +
-        'restart after 10 s or at time `to` (repeatable)',
+      'kill a node, the `leader` or a `majority` of the voters at time `from`; restart at ' +
+        'time `to` or after 10 s (repeatable)',
     )
       .argParser(collect)
       .default([], 'none'),
@@ -128,7 +129,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .addOption(
     new Option(
       '--cut <a-b@from[..to]>',
-      'cut the link between two nodes, a `third` of all links or `all` links (repeatable)',
+      'cut the network link between two nodes, a `third` of all links or `all` links ' +
+        '(repeatable)',
     )
       .argParser(collect)
       .default([], 'none'),

@@ -1,6 +1,7 @@
 /**
  * `greenwave event-log`: reads the event log that is stored for an intersection on this host.
- * Writes the log in industry formats, or serves it over HTTP as a MAXTIME controller does.
+ * Writes the log in industry formats, or serves it over HTTP in the format of MAXTIME signal
+ * controllers.
  */
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';

@@ -41,7 +41,8 @@ export const exportCommand: DocumentedCommand = new DocumentedCommand('export')
   .argument('<district>', 'district file')
   .option(
     '--sumo <network>',
-    'export the signal programs as an additional file for this SUMO network of the same streets',
+    'export the signal programs as a SUMO additional file for this network, which must ' +
+      'have the same streets as the district',
   )
   .option(
     '--nema <utdf>',
@@ -55,8 +56,8 @@ export const exportCommand: DocumentedCommand = new DocumentedCommand('export')
   .option('--origin <lat,lon>', 'with --geojson: coordinates of the first intersection, in degrees')
   .option(
     '--status <file>',
-    'with --geojson: add green signals and alarms from the output of ' +
-      'greenwave status --json; - reads standard input',
+    'with --geojson: include current greens and alarms from this file, written by ' +
+      'greenwave status --json; use - for standard input',
   )
   .addOption(new Option('-o, --output <file>', 'output file').default('-', 'standard output'))
   .option('--json', 'print the summary as JSON')

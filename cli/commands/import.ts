@@ -64,10 +64,11 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
   .option('--name <name>', 'name of the district (default: the input file name)')
   .option('--amber <seconds>', 'amber time for vehicle signals (default: from the network)')
   .option('--red-clearance <seconds>', 'red clearance time (default: from the network)')
-  .option('--min-green <seconds>', 'minimum green time (default: from the network, at most 5)')
+  .option('--min-green <seconds>', 'minimum green time (default: from the network, at most 5 s)')
   .option(
     '--as-filed',
-    'keep the network’s pedestrian clearance times, even if they are too short at walking speed',
+    'keep the network’s pedestrian clearance times, even if they are too short to cross ' +
+      'at walking speed',
   )
   .addOption(reachOption())
   .option(
@@ -92,7 +93,7 @@ two-lights: 2 intersections, 2 links, 1 warning, written to two-lights.json`,
     runImport(network, { ...options, planFiles }),
   );
 
-/** Runs `greenwave import`. Nothing has been written if it rejects with an `OperatorError`. */
+/** Runs `greenwave import`. If it throws an `OperatorError`, no file has been written. */
 export const runImport = async (
   file: string,
   options: ImportArguments,
@@ -107,7 +108,8 @@ export const runImport = async (
   }
   if (output !== '-') withWriteErrors(output, () => assertWritableFile(output));
   const result = await importFile(file, options, times);
-  // A city file is input for `greenwave split`, and does not match the district schema.
+  // A network too large for one district is written as input for `greenwave split`, and does not
+  // match the district schema.
   const needsSplit = isCity(result.district);
   const $schema = output === '-' ? SCHEMA_URL : relativeSchemaPath(output);
   const district = needsSplit ? result.district : { $schema, ...result.district };
@@ -118,7 +120,10 @@ export const runImport = async (
   if (needsSplit && !json) writer.writeMessage(formatSplitHint(output));
 };
 
-/** Selects the importer by the content of the file, and rejects the other importer's options. */
+/**
+ * Selects the SUMO or Synchro importer based on the file's content, and rejects options that do not
+ * apply to it.
+ */
 const importFile = async (
   file: string,
   { name, reach, plan, planFiles = [] }: ImportArguments,
@@ -143,7 +148,10 @@ const importFile = async (
   return importSumo(file, { ...times, name, rootDirectory: reach });
 };
 
-/** Returns the hint to split an imported network that is too large to run as one district. */
+/**
+ * Returns a message that suggests `greenwave split` if the imported network is too large for one
+ * district.
+ */
 const formatSplitHint = (output: string): string =>
   `a district can have at most ${INTERSECTIONS_MAX} intersections; split the city with: ` +
   `greenwave split ${output === '-' ? 'CITY.json' : output} -o FOLDER\n`;

@@ -34,7 +34,7 @@ export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
         'that may issue only certain commands. Nodes accept the key immediately ' +
         'and reject all commands outside its scope. To revoke a restricted key, ' +
         'rotate the keys without including its file.',
-      'A key file that missed a rotation step is out of date, and its owner is locked out. ' +
+      'A key file that missed a rotation step is out of date, so the nodes reject its user. ' +
         '`greenwave key repair` updates it from the key file that the nodes use.',
     ],
     examples: [

@@ -65,7 +65,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       .default({ kind: 'terminal' }, 'terminal'),
   )
   .option('--socket <path>', 'Unix socket to listen on (requires a single intersection)')
-  .option('--linger <seconds>', 'exit after no node has been connected for this long', parseSeconds)
+  .option('--linger <seconds>', 'exit after this time without a connected node', parseSeconds)
   .option(
     '--latch <dir>',
     'directory in which latched faults persist across restarts (default: in the state directory)',
@@ -135,8 +135,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     const recordLine = handleCrashes({
       name: 'lamps',
       folder: options.crashes ?? crashFolder(district),
-      // The lamp driver is the last safety check. After it crashes, the intersection stays latched
-      // until an operator has inspected it.
+      // The lamp driver is the last line of defence. After a driver crash, the intersection keeps
+      // flashing until an operator inspects it and clears the fault.
       enterSafeState: (reason) => running?.fail(reason),
       report: (message) => printError(`greenwave: ${message}`),
       flush: flushOutput,

@@ -95,7 +95,7 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
       {
         does: 'Show the share of vehicles that arrived on green',
         run: 'greenwave measures examples/event-log/main-street.csv --detectors examples/event-log/detectors.csv --measure arrival_on_green',
-        prints: `arrival_on_green: share of vehicles that came on green
+        prints: `arrival_on_green: proportion of vehicles that arrived on green
 ┌─────────────────────┬──────────┬───────┬──────────────────┬─────────────┐
 │ TimeStamp           │ DeviceId │ Phase │ Total_Actuations │ Percent_AOG │
 ├─────────────────────┼──────────┼───────┼──────────────────┼─────────────┤

@@ -32,10 +32,10 @@ export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics'
   )
   .document({
     notes: [
-      'Run one exporter on each host, as the same user and with the same TMPDIR as the ' +
-        'nodes. `/metrics` is the Prometheus endpoint. `/healthz` succeeds while this process ' +
-        'is running, and `/readyz` succeeds while all nodes and lamp drivers on this host are ' +
-        'running. `greenwave up` serves the same endpoints alongside its web UI. See ' +
+      'Run one exporter on each host, under the same user account and with the same TMPDIR ' +
+        'as the nodes. `/metrics` is the Prometheus endpoint. `/healthz` succeeds while this ' +
+        'process is running, and `/readyz` succeeds while all nodes and lamp drivers on this ' +
+        'host are running. `greenwave up` serves the same endpoints alongside its web UI. See ' +
         'docs/metrics.md for all metrics, alert rules and a dashboard.',
     ],
     examples: [

@@ -77,9 +77,9 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .option('--data <dir>', 'data directory of the node (default: none; state is not persisted)')
   .option(
     '--lamps <socket>',
-    'Unix socket of the lamp driver, or `own` to wait for a driver on ' +
-      'the intersection’s socket (default: use the intersection’s ' +
-      'socket, and start a driver if none is running)',
+    'Unix socket of the lamp driver, or `own` to wait for a separately started driver on ' +
+      'the intersection’s default socket (default: use that socket, and start a driver if ' +
+      'none is running)',
   )
   .addOption(inspectOption())
   .option('--reference', 'deprecated and ignored: a node always runs on the XState interpreter')
@@ -124,7 +124,8 @@ const runUntilStopped = async (
   { file, id, district, intersection }: NodeToRun,
   options: Options,
 ) => {
-  // A lamp driver started by this process inherits its output and would switch it to blocking mode.
+  // Open the log before spawning a lamp driver. The driver inherits this process's output and would
+  // switch it to blocking mode.
   if (options.lamps === undefined) openLog();
   let hasStartedDriver = false;
   const printText = options.json ? () => {} : createLivePrinter();
@@ -148,8 +149,8 @@ const runUntilStopped = async (
   const exitCode = new Promise<number>((settle) => {
     resolve = settle;
   });
-  // Handle stop signals before starting the lamp driver, or a signal during startup would orphan
-  // it.
+  // Install the SIGINT and SIGTERM handlers first. Otherwise a signal during startup would orphan
+  // the lamp driver process.
   onStopSignal(() => resolve(0));
   const lamps = await findOrStartLampDriver({
     file,

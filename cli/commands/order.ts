@@ -31,9 +31,12 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .usage(
     '[options] [district]\n       greenwave order [options] <intersection> <order> [district]\n       greenwave order [options] --all <order> [district]',
   )
-  .argument('[args...]', 'intersection (omit with --all), order, and optionally the district file')
+  .argument(
+    '[args...]',
+    'intersection (omit with --all), override to apply, and optionally the district file',
+  )
   .option('--all', 'apply the override to all intersections of the district')
-  .option('--next', 'with stage: advance to the next stage')
+  .option('--next', 'with the `stage` override: advance to the next stage')
   .option(
     '--for <duration>',
     'end the override after this duration, such as 90s, 30m, 2h or 3d',
@@ -47,18 +50,18 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'An order is an operator override. Without an order, the command lists the active ' +
-        'overrides. The orders are `flash` (yellow flash), `dark` (lamps off), `stage STAGE` ' +
-        'or `stage --next` (manual control: the stage is held until the next order), `fixed` ' +
-        '(fixed-time control, ignoring sensors) and `normal`, which ends these overrides. ' +
-        '`flash`, `dark` and `stage` replace each other.',
+      'Without an override argument, the command lists the active overrides. The overrides ' +
+        'are `flash` (yellow flash), `dark` (lamps off), `stage STAGE` or `stage --next` ' +
+        '(manual control: the stage is held until the next command), and `fixed` (fixed-time ' +
+        'control, ignoring sensors). `normal` ends these overrides. `flash`, `dark` and ' +
+        '`stage` replace each other.',
       '**If people are working in the intersection:** `flash` and `dark` stay active until ' +
-        'they expire or until any operator ends them. They survive a leader failure, a restart ' +
-        'of a node or its host, and a power cut. Without `--for` or `--until`, only another ' +
-        'order ends them. The lamps change safely: every green first completes its minimum ' +
-        'time, amber and red clearance. Therefore, do not rely on the command output; wait ' +
-        'until you see the lamps flash. If the command reports that an intersection did not ' +
-        'respond, the override may not have reached it.',
+        'they expire or until any operator ends them. They survive a leader failure, a ' +
+        'restart of a node or its host, and a power cut. Without `--for` or `--until`, only ' +
+        'another operator command ends them. The lamps change safely: every green first ' +
+        'completes its minimum time, amber and red clearance. Therefore, do not rely on the ' +
+        'command output; wait until you see the lamps flash. If the command reports that an ' +
+        'intersection did not respond, the override may not have reached it.',
       '`sensor SENSOR occupied` or `empty` overrides a sensor, and `input preempt:GROUP` or ' +
         '`call:GROUP` with `on` or `off` overrides an input. The value `normal` restores the ' +
         'hardware value. SENSOR is a sensor name as shown in alarms, or a lane or approach to ' +

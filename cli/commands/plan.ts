@@ -1,6 +1,6 @@
 /**
- * `greenwave plan`: applies an operator plan to a running district, either from a file or as a
- * change to the active plan. Prints when each node received the plan and when its lamps followed
+ * `greenwave plan`: applies a signal plan to a running district, either from a file or as a change
+ * to the active plan. Prints when each node received the plan and when its lamps started to follow
  * it. With `--automatic`, returns the district to automatic plan selection.
  */
 
@@ -63,7 +63,7 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
       'red clearance): INTERSECTION:STAGE=SECONDS,…',
     parseSplits,
   )
-  .option('--automatic', 'release the operator plan and return to automatic plan selection')
+  .option('--automatic', 'cancel the manually applied plan and return to automatic plan selection')
   .addOptions(operatorOptions())
   .document({
     notes: [
@@ -71,13 +71,15 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
         'listed. A plan that covers every intersection stays active after a leader change and ' +
         'at all times of day, even when the district file schedules another plan. When an ' +
         'intersection is added, the leader computes a new plan for the whole district.',
-      '`--cycle`, `--offset` and `--split` apply a modified copy of the active plan ' +
-        'under a new name. When the cycle or a split changes, the other stages share ' +
-        'the remaining time in the same proportions as before, and never get less than ' +
-        'their minimum. The result is also an operator plan.',
-      'An operator plan stays active until it is replaced or released with `--automatic`. ' +
-        'After a release, the district selects plans by time of day and traffic again.',
-      'The command does not wait for nodes whose signal groups are all served only on call.',
+      '`--cycle`, `--offset` and `--split` apply a modified copy of the active plan under a ' +
+        'new name. When the cycle or a split changes, the other stages share the remaining ' +
+        'time in the same proportions as before, and never get less than their minimum. The ' +
+        'modified plan also counts as manually applied.',
+      'A manually applied plan stays active until it is replaced, or released with ' +
+        '`--automatic`. After a release, the district again selects plans by time of day and ' +
+        'traffic.',
+      'The command does not wait for a node if all of its signal groups turn green only on ' +
+        'demand.',
     ],
     examples: [
       {
@@ -126,7 +128,8 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
   });
 
 /**
- * Rejects arguments that conflict with changing or releasing the active plan, such as a plan file.
+ * Rejects arguments, such as a plan file, that cannot be combined with `--cycle`, `--offset`,
+ * `--split` or `--automatic`.
  */
 const assertNoConflicts = (
   isChange: boolean,

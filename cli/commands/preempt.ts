@@ -45,7 +45,7 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
   )
   .option(
     '--for <seconds>',
-    'maximum duration of the call if it is not cleared',
+    'time after which the preemption call expires, unless it is cleared first',
     parseShortDuration,
     DEFAULT_DURATION_S,
   )
@@ -53,10 +53,11 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
     '--route <stops>',
     'preempt a route: INTERSECTION:GROUP,INTERSECTION:GROUP,… in the order of travel',
   )
-  .option('--clear', 'clear the call')
+  .option('--clear', 'clear the preemption call')
   .option(
     '--local',
-    'use the input of the cabinet on this host, which needs no connection to the district',
+    'set the preemption input of the cabinet on this host; works without a connection to ' +
+      'the district',
   )
   .addOptions(operatorOptions())
   .document({
@@ -68,14 +69,15 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
       'With `--route`, each intersection is preempted early enough to turn green before ' +
         'the vehicle arrives, based on the link lengths and speeds in the district file. An ' +
         'intersection without a known link is preempted immediately.',
-      '`--local` does not require consensus. A cabinet input takes precedence over all ' +
-        'calls from the district, and works even if the node is disconnected.',
-      'For a shared intersection, the command shows when each node received the call, ' +
-        'gave way and turned green. If a node that holds a conflicting green does not ' +
-        'respond, its right of way must first expire, which takes up to 30 seconds. At a ' +
-        'shared intersection, `--local` is best effort: the node must propose the call to ' +
-        'the district, which requires a leader and a quorum. Such a call takes precedence ' +
-        'over calls that did not come from a cabinet.',
+      '`--local` does not require consensus. The cabinet’s preemption input takes ' +
+        'precedence over all calls in the replicated log, and works even if the node is ' +
+        'disconnected.',
+      'For a shared intersection, the command shows when each node received the call, ended ' +
+        'its conflicting green and turned green. If a node with a conflicting green does not ' +
+        'respond, the others wait up to 30 seconds for its right of way (a time-limited ' +
+        'grant) to expire. At a shared intersection, `--local` is best effort: the node must ' +
+        'commit the call to the replicated log, which requires a leader and a quorum. Such a ' +
+        'call takes precedence over calls that did not come from a cabinet.',
     ],
     examples: [
       {

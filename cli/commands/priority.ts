@@ -35,13 +35,13 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'A green for GROUP is extended by up to 10 s if it would end too early. ' +
-        'Conflicting greens are shortened, but keep at least half of their time above ' +
-        'the minimum. No stage is skipped and the plan’s offset is preserved: the ' +
-        'other groups regain their time within one or two cycles.',
-      'The request has no effect during preemption. At a shared ' +
-        'intersection, it applies only after the rights of way that are ' +
-        'already granted, which extend about 20 seconds ahead.',
+      'A green for GROUP is extended by up to 10 s if it would end before the vehicle ' +
+        'arrives. Conflicting greens are shortened, but keep their minimum green plus at ' +
+        'least half of the remainder. No stage is skipped and the plan’s offset is preserved: ' +
+        'the other signal groups regain their time within one or two cycles.',
+      'The request has no effect during preemption. At a shared intersection, greens are ' +
+        'granted about 20 seconds in advance, and the request affects only greens that have ' +
+        'not been granted yet.',
     ],
     examples: [
       {
@@ -51,7 +51,7 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
       },
     ],
     exits: {
-      0: 'the signal group got its green',
+      0: 'the signal group received an early or extended green',
       1: 'the request expired without a green',
       2: USAGE_OR_DISTRICT_ERROR,
     },

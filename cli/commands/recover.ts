@@ -26,7 +26,7 @@ interface Options {
 
 export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover')
   .argument('<district>', 'district file')
-  .argument('<node>', 'node that owns the store; it must be stopped')
+  .argument('<node>', 'node whose data to recover; it must be stopped')
   .requiredOption('--data <dir>', 'data directory of the node')
   .option('--yes', 'perform the recovery; without this option, only show the contents of the store')
   .option(
@@ -41,16 +41,16 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
       'First run the command without `--yes` on every surviving node, and choose the node ' +
         'with the most recent log: the highest term, then the highest index. Run the command ' +
         'with `--yes` on that node only, then start all nodes as usual. The other nodes ' +
-        'discard their stores and join the new cluster; their lamps behave as after any ' +
+        'discard their stored state and join the new cluster; their lamps behave as after any ' +
         'restart. Log entries after the snapshot are kept, even though they may never have ' +
-        'been committed. Committed entries that are missing from this store are lost.',
+        'been committed. Committed entries that are missing from the chosen node are lost.',
       'Never run a recovery while a majority of the voters is merely unreachable. Those ' +
         'voters would keep running as a separate cluster, and then discard everything ' +
         'they had committed when they discover the recovered cluster.',
       'If the node ran with `--key-file`, `--yes` requires the operator key. Pass it with `--key-file`.',
-      'Use `--by-file` for changes that cannot be applied to a running ' +
-        'district: stop all nodes, update all district files, recover one ' +
-        'store with this option, and start all nodes.',
+      'Use `--by-file` for configuration changes that cannot be applied to a running ' +
+        'district: stop all nodes, update all district files, recover one node with this ' +
+        'option, and start all nodes.',
     ],
     examples: [
       {

@@ -104,7 +104,8 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .addOption(keyFileOption())
   .option(
     '--insecure',
-    'accept commands without TLS; without --key-file, also disable authentication in the district',
+    'accept commands without TLS; if there is no --key-file, messages to the nodes are ' +
+      'also unauthenticated',
   )
   .option('--json', 'print JSON lines')
   .document({
@@ -145,7 +146,8 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
         json ? formatJson(intersection, event) : `${intersection} ${event.event}: ${event.text}`,
       );
     const stopped = waitForStopSignal();
-    // With a key file, --insecure applies only to the RSMP connection.
+    // If a key file is given, `--insecure` disables only the TLS requirement for RSMP. Messages to
+    // the nodes stay authenticated.
     const keys = keyFile === undefined ? insecure && { insecure } : { keyFile };
     await runRsmpGateway(district, {
       interface: address,

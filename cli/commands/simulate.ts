@@ -83,19 +83,23 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
     'number of nodes (2, 3 or 4) that share each intersection',
     parseSharerCount,
   )
-  .option('--apart', 'start with a partitioned network and without `expect` in the district')
+  .option(
+    '--apart',
+    'bootstrap on a partitioned network, without the expected node count (`expect`)',
+  )
   .option('--orders', 'also issue operator overrides: yellow flash, dark mode and manual control')
   .addOption(
     new Option(
       '--city <districts>',
-      'simulate this many districts that report to a control centre over unreliable servers',
+      'simulate this many districts that report to a control centre through servers that ' +
+        'fail at random',
     )
       .argParser(integerInRange(1, DISTRICTS_MAX))
       .conflicts(['seeds', 'district', 'shared', 'sharers', 'apart', 'orders', 'only', 'shrink']),
   )
   .option(
     '--only <indices>',
-    'inject only these faults from the schedule, such as 3,17,21',
+    'inject only the faults with these indices in the schedule, such as 3,17,21',
     parseIndexList,
   )
   .addOption(jobsOption())

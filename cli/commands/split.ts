@@ -35,9 +35,9 @@ export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
         'their length, as estimated from lanes and green times. Signals with a ' +
         'common cycle stay in one district where possible, and a shared ' +
         'intersection is never split. The result is deterministic.',
-      'Each district gets its own name and multicast address, its part of the ' +
-        'plans, and a `borders` list of the streets that lead to other ' +
-        'districts. Intersections keep their city-wide numbers.',
+      'Each district gets its own name and multicast address, the plan entries for its ' +
+        'intersections, and a `borders` list of the streets that lead to other districts. ' +
+        'Intersections keep their city-wide numbers.',
     ],
     examples: [
       {
@@ -51,7 +51,7 @@ arterial: 2 districts of 3 intersections, written to town`,
   })
   .action((file: string, options: Options) => runSplit(file, options));
 
-/** Runs `greenwave split`. No district file has been written if it throws an `OperatorError`. */
+/** Runs `greenwave split`. If it throws an `OperatorError`, no district file has been written. */
 export const runSplit = (
   file: string,
   { output, most = DEFAULT_DISTRICT_SIZE_MAX, json }: Options,

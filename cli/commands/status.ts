@@ -1,7 +1,7 @@
 /**
  * `greenwave status`: listens on the network for a fixed time and prints the status that the nodes
- * report. The command is passive: it makes no promises, does not vote and is not in any node's
- * membership view.
+ * report. The command is a passive observer: it takes no part in consensus and does not become a
+ * cluster member.
  */
 
 import pc from 'picocolors';
@@ -88,7 +88,8 @@ contract …
       ].join('\n'),
     );
     if (status.nodes.length === 0) process.exitCode = 1;
-    // Exit explicitly, so that a stop signal does not wait for the rest of the listening time.
+    // Exit explicitly, so that SIGINT or SIGTERM ends the command before the listening time has
+    // elapsed.
     process.exit();
   });
 

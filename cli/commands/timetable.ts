@@ -1,6 +1,6 @@
 /**
  * `greenwave timetable`: shows the time-of-day schedule of plans, or sets a timetable that
- * overrides the hours in the district file.
+ * overrides the schedule in the district file.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
@@ -29,15 +29,15 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     'start a plan on the given days and time, such as "mon-fri 07:00 rush" (repeatable)',
     (row: string, rows: readonly string[] = []) => [...rows, row],
   )
-  .option('--from-file', 'revert to the hours in the district file')
+  .option('--from-file', 'revert to the schedule in the district file')
   .addOptions(operatorOptions())
   .document({
     notes: [
       `Plan names refer to the district file; \`${AUTOMATIC_PLAN}\` lets the leader select ` +
-        'the plan. A plan stays active until the next row starts, even past ' +
-        'midnight. The new rows replace all previous rows, and override the hours in ' +
-        'the district file on ordinary days. On holidays and special dates listed in ' +
-        'the file, the hours in the file still apply.',
+        'the plan. A plan stays active until the next timetable entry starts, even past ' +
+        'midnight. The new entries replace all previous ones, and override the schedule in ' +
+        'the district file on ordinary days. On holidays and special dates listed in the ' +
+        'file, the schedule in the file still applies.',
       'Times are in the district’s time zone. The plan changes within one minute of ' +
         'the scheduled time. A plan applied with `greenwave plan` takes precedence ' +
         'until it is released with `greenwave plan --automatic`.',

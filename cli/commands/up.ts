@@ -55,7 +55,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .addOption(crashesOption())
   .option(
     '--demand <vehicles>',
-    'traffic demand in vehicles per hour (default: based on the capacity of the greens)',
+    'traffic demand in vehicles per hour (default: derived from the capacity of the signals)',
     parseVehiclesPerHour,
   )
   .option(
@@ -124,7 +124,8 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   })
   .action(async (file: string | undefined, options: Options) => {
     const setup = await setUp(file, options);
-    // Validate the keys and the interface here, because otherwise every node would fail separately.
+    // Validate the keys and the network interface once here. Otherwise every node process would
+    // fail with the same error.
     loadKeyring(setup.district.name, options.interface, options);
     const interfaceError = validateLocalAddress(options.interface);
     if (interfaceError !== undefined) throw new OperatorError(interfaceError);

@@ -1,7 +1,7 @@
 /**
- * `greenwave watch`: shows a running district in the web UI. The command joins as an observer and
- * streams the messages that it receives to the browser. It is read-only, does not vote and is not
- * in any node's membership view.
+ * `greenwave watch`: shows a running district in the web UI. The command is a read-only observer
+ * that streams the messages it receives to the browser. It does not vote or become a cluster
+ * member.
  */
 
 import pc from 'picocolors';
@@ -73,6 +73,6 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     } finally {
       server.close();
     }
-    // Exit explicitly, because the timers of the observer's transport would keep the process alive.
+    // Exit explicitly, because the timers of the network transport would keep the process alive.
     process.exit();
   });

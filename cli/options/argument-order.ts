@@ -5,9 +5,10 @@
 import { extname } from 'node:path';
 
 /**
- * Returns the arguments with the district file moved to the correct position, if `missing` was
- * parsed as the district file and another argument is an existing file. Returns undefined if
- * `missing` has an extension, because the user then intended it as a file name.
+ * Corrects the position of the district file in the arguments. `missing` is the argument that was
+ * parsed as the district file but does not exist. If another argument is an existing file, returns
+ * the arguments with that file moved to the correct position. Returns undefined if `missing` has a
+ * file extension, because it was then intended as a file name.
  */
 export const reorderArguments = (
   args: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * Connects an operator command to a district: directly on the district's network, or through its
- * city gateway with `--nats`. The NATS client is loaded only in the second case.
+ * Connects an operator command to a district, either directly or, with `--nats`, through the
+ * district's NATS gateway. The NATS client is loaded only with `--nats`.
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';

@@ -1,7 +1,7 @@
 /**
  * A Commander command with attached documentation. The help text and the command's section in
  * docs/commands.md are generated from the same notes, examples and exit codes, so they cannot
- * diverge. A test runs the examples exactly as printed.
+ * diverge. A test runs the examples verbatim.
  */
 import { Command, type Help, type Option } from 'commander';
 import { findSimilarOptions } from './similar-options.ts';

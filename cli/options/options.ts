@@ -96,7 +96,8 @@ export const inspectOption = (): Option =>
     .argParser(parseWebSocketUrl);
 
 /**
- * Creates `--reference`, which runs a simulation on the XState interpreter instead of the stepper.
+ * Creates `--reference`, which runs a simulation on the XState interpreter instead of on compiled
+ * machines.
  */
 export const referenceOption = (): Option =>
   new Option(
@@ -154,7 +155,11 @@ export const keyFileArguments = ({ keyFile }: KeyOptions): string[] =>
 
 /** Creates `--insecure`, for commands that use the network. */
 export const insecureOption = (): Option =>
-  new Option('--insecure', 'run without keys on a shared network; anyone on it can issue commands');
+  new Option(
+    '--insecure',
+    'run without authentication on a shared network; anyone on that network can issue ' +
+      'commands',
+  );
 
 /** Creates the options shared by all operator commands that act on a running district. */
 export const operatorOptions = (): Option[] => [

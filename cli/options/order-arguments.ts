@@ -1,5 +1,5 @@
 /**
- * Parses the positional arguments of `greenwave order`: the intersection, the order and the
+ * Parses the positional arguments of `greenwave order`: the intersection, the override and the
  * district file.
  */
 
@@ -16,7 +16,7 @@ export interface OrderArguments {
   readonly file: string;
 }
 
-/** The arguments that each order takes, as shown in error messages. */
+/** The arguments that each kind of override takes, as shown in error messages. */
 const ORDER_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
   flash: [],
   dark: [],

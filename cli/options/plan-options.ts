@@ -30,7 +30,7 @@ export const parseOffsets = (text: string, previous: Offsets = []): Offsets => [
 ];
 
 /**
- * Parses the value of `--split`. As in routes, the last colon separates the intersection from the
+ * Parses the value of `--split`. The last colon in each name separates the intersection from the
  * stage.
  */
 export const parseSplits = (text: string, previous: Splits = []): Splits => [

@@ -5,7 +5,7 @@
 
 /**
  * Returns the options that share a hyphen-separated part with `typed`. If there are none, returns
- * the options that are one typo away.
+ * the options within edit distance 1.
  */
 export const findSimilarOptions = (typed: string, options: readonly string[]): string[] => {
   const parts = splitOptionName(typed);

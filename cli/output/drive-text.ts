@@ -52,7 +52,10 @@ export const roundNumbers = <T extends object>(figures: T): T =>
     ]),
   ) as T;
 
-/** Returns the results that `--json` prints, with the diagram paths instead of the recording. */
+/**
+ * Returns the results that `--json` prints. They include the paths of the diagram files and omit
+ * the recorded diagram data.
+ */
 export const toJsonResults = (
   { findings, ...figures }: DriveOutcome,
   diagrams: readonly string[],

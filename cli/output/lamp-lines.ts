@@ -1,4 +1,6 @@
-/** Writes the lamp changes and reports of `greenwave lamps` as journal lines or as text. */
+/**
+ * Writes the lamp changes and diagnostics of `greenwave lamps` as JSON journal lines or as text.
+ */
 
 import pc from 'picocolors';
 import { hostTimestamp } from '../../cabinet/host-clock.ts';
@@ -10,7 +12,7 @@ import type { LampsKind } from '../../runtime/lamp-hardware.ts';
 import type { Shown } from '../../runtime/run-lamp-driver.ts';
 import { formatLogTime } from './journal-text.ts';
 
-/** Destination for the lamp changes and reports of a lamp driver. */
+/** Destination for the lamp changes and diagnostics of a lamp driver. */
 interface LineWriter {
   lamps(shown: Shown, node: string): void;
   report(report: Report, node: string): void;

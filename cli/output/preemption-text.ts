@@ -40,7 +40,7 @@ const formatOutcome = ({ greenMs, isCleared, group }: CallOutcome): string => {
   return formatGreenDelay(greenMs);
 };
 
-/** Describes whether any node had to give up a conflicting green, and whether it responded. */
+/** Reports whether any node had to end a conflicting green, and whether that node responded. */
 const formatConflicts = ({ waitedFor: waited, nodes }: CallOutcome): string => {
   if (waited.length > 0) {
     const whose = waited.length === 1 ? 'its right' : 'their rights';
@@ -72,8 +72,8 @@ export const formatLocalCall = (
 };
 
 /**
- * Returns a note for shared intersections, where a local call needs consensus because other nodes
- * must give way.
+ * Returns the note that a `--local` preemption at a shared intersection needs consensus, because
+ * other nodes must end their conflicting greens.
  */
 const formatSharedNote = ({ intersections }: District, intersection: string): string => {
   const found = intersections.find(({ id }) => id === intersection);

@@ -8,8 +8,7 @@ const INTERVAL_MS_MIN = 2_000;
 const INTERVAL_RATIO = 0.05;
 
 /**
- * Creates a throttled progress reporter, which prints often at first and rarely once the work has
- * run for hours.
+ * Creates a throttled progress reporter. The interval between reports grows with the elapsed time.
  */
 export const createProgressReporter = (): ((text: () => string) => void) => {
   const startedMs = performance.now();

@@ -10,8 +10,8 @@ const formatTimestamp = (time: Date): string =>
     .replace(/(\.000)?Z$/, '');
 
 /**
- * Formats a number with nine significant digits, enough to distinguish the 32-bit floats in Oregon
- * DOT's tables.
+ * Formats a number with nine significant digits. This preserves 32-bit floats, which Oregon DOT's
+ * performance measure tables use.
  */
 const formatNumber = (value: number): string => `${Number(value.toPrecision(9))}`;
 

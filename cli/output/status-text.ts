@@ -17,8 +17,8 @@ import { formatOrdersTable } from './orders-table.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
 
 /**
- * Formats all sections of the status output. `isRejected` is true if messages were rejected; the
- * caller prints those warnings.
+ * Formats all sections of the status output. `isRejected` is true if any received message was
+ * rejected. The caller prints the rejection warnings.
  */
 export const formatStatusLines = (
   status: DistrictStatus,

@@ -55,7 +55,7 @@ export const nodeArguments = (
     '--lamps',
     cabinetSocket(district, intersection?.id ?? ''),
     ...(inspect === undefined ? [] : ['--inspect', inspect]),
-    // The web UI needs message payloads.
+    // Record message payloads in the journal if the web UI is served, because it displays them.
     ...(contents === true || isWebUiEnabled(options) ? ['--contents'] : []),
     ...keyFileArguments(options),
     ...(insecure ? ['--insecure'] : []),

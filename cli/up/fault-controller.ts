@@ -6,8 +6,8 @@
  * Only traffic between the district's nodes is affected: operator commands still reach every node.
  *
  * Rejected alternatives:
- * - `nft` and `tc` require root and affect all users of the interface. The tests in `test/network`
- *   use them on dedicated hosts.
+ * - `nft` and `tc` require root and affect all users of the network interface. The tests in
+ *   `test/network` use them on dedicated hosts.
  * - A fault injection port would be reachable by anyone on the network.
  */
 import type { ChildProcess } from 'node:child_process';
@@ -133,7 +133,8 @@ export class FaultController {
 
   #send(node: string): void {
     const child = this.#options.running(node);
-    // Ignore send errors: a node that has just exited receives its faults when it restarts.
+    // Ignore IPC errors: if the node has just exited, the active faults are sent again when it
+    // restarts.
     if (child?.connected) child.send(this.#computeFaults(node), () => {});
   }
 

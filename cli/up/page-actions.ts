@@ -1,7 +1,7 @@
 /**
- * The actions that the web UI can perform on the district of `greenwave up`: sending signals to
- * node processes, injecting network faults, and issuing operator commands. The lamp driver process
- * cannot be targeted, because it is the last safeguard.
+ * The actions that the web UI can perform on the district of `greenwave up`: sending POSIX signals
+ * to node processes, injecting network faults, and issuing operator commands. The lamp driver
+ * process cannot be targeted, because it is the last line of defence for lamp safety.
  */
 import type { ChildProcess } from 'node:child_process';
 import type { Stop } from '../../protocol/cluster/route.ts';
@@ -21,7 +21,10 @@ export interface ActionHandlerOptions {
   readonly start: (node: string) => void;
   /** Records in the journal that a process was paused (SIGSTOP) or resumed (SIGCONT). */
   readonly reportStatus: (node: string, status: 'stopped' | 'continued') => void;
-  /** Preempts the intersections along a route. Rejects if the district rejects the call. */
+  /**
+   * Requests preemption at the intersections along a route. The promise rejects if the cluster
+   * rejects the request.
+   */
   readonly preempt: (route: readonly Stop[], forS: number) => Promise<void>;
   readonly network: FaultController;
   /** Sets the traffic demand. Undefined if the traffic source does not support this. */
@@ -69,7 +72,7 @@ export const createActionHandler = ({
         signal(child, 'SIGSTOP');
         reportStatus(node, 'stopped');
         const resume = () => {
-          // The process may have been killed and restarted during the stall.
+          // The process may have been killed and restarted while it was paused.
           if (running(node) !== child || !child.kill('SIGCONT')) return;
           reportStatus(node, 'continued');
         };

@@ -17,7 +17,9 @@ const POLL_INTERVAL_MS = 100;
 export interface QueueModelTrafficOptions {
   readonly district: District;
   readonly seed: number;
-  /** Traffic demand in vehicles per hour. Defaults to the district's normal demand. */
+  /**
+   * Traffic demand in vehicles per hour. The default is derived from the capacity of the signals.
+   */
   readonly demand?: number | undefined;
   readonly onJournalLine: (line: JournalLine) => void;
 }

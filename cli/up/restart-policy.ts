@@ -13,7 +13,7 @@ const DELAY_MS_MAX = 30_000;
 /** The backoff is reset once a node has run for this long. */
 const STABLE_UPTIME_MS = 60_000;
 
-/** Signals that operators and the web UI use to stop a process deliberately. */
+/** POSIX signals that indicate a deliberate stop by an operator or the web UI. */
 const STOP_SIGNALS: readonly (NodeJS.Signals | null)[] = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
 /**
  * Exit codes for a usage error and for a duplicate node id. A restart would fail in the same way.
@@ -56,7 +56,7 @@ export const hostTimers: Pick<RestartPolicyOptions, 'random' | 'now' | 'later'> 
 export class RestartPolicy {
   readonly #options: RestartPolicyOptions;
   readonly #startedMs = new Map<string, number>();
-  /** Number of consecutive crashes per node since its last stable run. */
+  /** Number of consecutive crashes of each node since its backoff was last reset. */
   readonly #crashes = new Map<string, number>();
   #isStopped = false;
 

@@ -1,6 +1,6 @@
 /**
- * Process supervisor for `greenwave up`. Starts the district's processes, reads and displays their
- * journals, restarts crashed nodes, and finally stops all processes, the lamp driver last.
+ * Process supervisor for `greenwave up`. Starts the district's processes, displays their journals
+ * and restarts crashed nodes. On shutdown, it stops the nodes first and the lamp driver last.
  */
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -113,7 +113,7 @@ export class Supervisor {
       start,
       reportStatus: (node, status) => this.#reportProcessStatus(node, { standing: status }),
       preempt: async (route, forS) => {
-        // Imported on demand, because the preemption module loads all of a node's machines.
+        // Imported on demand, because the preemption module loads every state machine of a node.
         const { preemptRoute } = await import('../../runtime/operator/preemption.ts');
         return preemptRoute(district, options, { route, forS });
       },
@@ -207,13 +207,13 @@ export class Supervisor {
     try {
       line = JSON.parse(text) as JournalLine;
     } catch {
-      return; // The process died in the middle of the line.
+      return; // Ignore a truncated line from a process that died while writing.
     }
     this.#display(line);
     this.#traffic?.handleJournalLine(line);
     this.#network.handleJournalLine(line);
-    // Nodes load in parallel with the lamp driver, but are held until it is ready. Otherwise they
-    // would report a lost connection to the driver.
+    // Node processes load in parallel with the lamp driver, but wait until it is ready before they
+    // start. Otherwise they would report a lost connection to the driver.
     if (line.kind === 'lamps' && !this.#hasLamps) {
       this.#hasLamps = true;
       this.#traffic?.begin();
@@ -248,7 +248,7 @@ export class Supervisor {
   #reportError(name: string, message: string): void {
     const line: JournalLine = { t: Date.now(), node: name, kind: 'error', message };
     if (this.#options.json) this.#print(JSON.stringify(line));
-    // A lamp driver failure ends the run and is printed then, so do not show it twice.
+    // A lamp driver failure is printed when the run ends, so do not print it here as well.
     if (name !== 'lamps') this.#screen.handleJournalLine(line);
     this.#stream.append(line);
   }

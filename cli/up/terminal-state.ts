@@ -53,8 +53,8 @@ export interface TrafficSummary {
 export class TerminalState {
   readonly district: District;
   /**
-   * The most recent traffic line. It is stored separately because the district view has traffic
-   * statistics only if the journal describes the roads, which is not the case with SUMO.
+   * The most recent `traffic` journal line. It is stored separately because `DistrictView` has
+   * traffic statistics only if the journal includes road geometry, and SUMO runs do not record any.
    */
   traffic: TrafficRecord | undefined;
   readonly #view: DistrictView;
@@ -101,7 +101,8 @@ export class TerminalState {
         this.#refused += 1;
         return;
       case 'error':
-        // Injected faults are logged as errors of the pseudo-node `city` and are not counted.
+        // Injected faults are logged as errors under the reserved node name `city`. Do not count
+        // them as errors.
         if (line.node !== 'city') this.#errors += 1;
         return;
       case 'traffic':
@@ -110,9 +111,7 @@ export class TerminalState {
     }
   }
 
-  /**
-   * True if all running nodes have each other in their membership views and follow the same leader.
-   */
+  /** True if all running nodes list each other as members and follow the same leader. */
   isConverged(): boolean {
     const running = this.nodes.filter(isRunning);
     const [first] = running;

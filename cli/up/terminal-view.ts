@@ -21,7 +21,7 @@ const REDRAW_INTERVAL_MS = 200;
 const RECENT_LINES = 8;
 /** Identical messages within this time window are printed only once. */
 const DEDUPLICATION_WINDOW_MS = 3000;
-/** Interval between traffic lines in plain output. */
+/** Interval between traffic statistics lines if the output is not a terminal. */
 const TRAFFIC_INTERVAL_MS = 30_000;
 
 /**
@@ -50,7 +50,7 @@ type RunSummary = Summary & { readonly traffic?: TrafficSummary };
 
 export interface TerminalView {
   handleJournalLine(line: JournalLine): void;
-  /** Shows a status message from `greenwave up` itself. */
+  /** Shows a status message from the `greenwave up` supervisor process. */
   note(text: string): void;
   summary(summary: RunSummary): string;
   close(): Promise<void> | void;
@@ -65,7 +65,7 @@ export const createTerminalView = (
   return process.stdout.isTTY ? createLiveView(state) : createPlainView(state, print);
 };
 
-/** Creates a view that prints events line by line, omitting individual lamp changes. */
+/** Creates a display that prints events line by line, omitting individual lamp changes. */
 const createPlainView = (state: TerminalState, print: (line: string) => void): TerminalView => {
   const formatLine = createLineFormatter();
   let wasConverged = false;
@@ -93,10 +93,7 @@ const createLiveView = (state: TerminalState): TerminalView => {
   const screen = new Screen();
   let draw: ReturnType<typeof createLogUpdate> | undefined;
   let loading: Promise<void> | undefined;
-  /**
-   * Imports `log-update` lazily, once there is something to show, because the import takes as long
-   * as starting a node.
-   */
+  /** Imports `log-update` on first use, because the import takes as long as starting a node. */
   const load = async () => {
     // Without `showCursor`, `log-update` would hide and show the cursor itself, using blocking
     // writes to the terminal.

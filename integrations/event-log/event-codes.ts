@@ -52,7 +52,7 @@ export const OFFSET_CHANGE = 133;
  */
 export const SPLIT_CHANGE_FIRST = 134;
 export const SPLIT_CHANGE_17 = 203;
-/** The part of the cycle length that exceeds 255 s. */
+/** Event code for the additional cycle length: the part of the cycle length that exceeds 255 s. */
 export const ADDITIONAL_CYCLE_LENGTH = 156;
 /** Flash status change. The parameter is an NTCIP 1202 `unitFlashStatus`. */
 export const FLASH_CHANGE = 173;
@@ -60,7 +60,9 @@ export const CLOCK_UPDATED = 181;
 export const POWER_RESTORED = 184;
 export const ALARM_ON = 200;
 export const ALARM_OFF = 201;
-/** Higher codes are vendor-specific, and are ignored when a log is checked for gaps. */
+/**
+ * Event codes above this value are vendor-specific, and are ignored when a log is checked for gaps.
+ */
 export const STANDARD_CODE_MAX = 218;
 export const SPLIT_FIRST = 300;
 export const ACTUAL_CYCLE_LENGTH = 316;

@@ -51,8 +51,8 @@ export class History {
   #messages: Buffer[] = [];
   #messageBytes = 0;
   /**
-   * The number of dropped messages at the front of the array. `#start` is the position of the
-   * array's first element among all messages ever received.
+   * The number of dropped messages that are still at the front of the array. `#start` is the
+   * absolute index of the array's first element, counted over all messages ever received.
    */
   #dropped = 0;
   #start = 0;
@@ -149,8 +149,8 @@ export class History {
   }
 
   /**
-   * Evicts the actors of disconnected nodes, in order of disconnection, until the actors fit their
-   * limit.
+   * Evicts the actors of disconnected nodes, earliest disconnection first, until the stored
+   * definitions and snapshots fit their size limit.
    */
   #evictDisconnected(): void {
     for (const node of this.#disconnected) {

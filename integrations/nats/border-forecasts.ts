@@ -2,16 +2,15 @@
  * Exchanges platoon forecasts across district borders. Nodes forecast departures into all streets,
  * including streets that lead to other districts. The gateway sends those forecasts to the other
  * districts, and relays their forecasts to its own nodes. A node treats a relayed forecast like one
- * from any neighbour: it expects only the share of vehicles that actually arrives, and uses the
- * forecast only while doing so would not delay a detected vehicle
+ * from any neighbour: it scales the forecast by the share of vehicles that actually arrives, and
+ * ignores the forecast if using it would delay a detected vehicle
  * (`machines/vehicle-detection/platoon-forecast.ts`).
- *
  * False forecasts from another district can therefore waste green time, but have no other effect. A
  * district can forecast only for streets that lead from it into this district, and messages above
  * its rate limit are dropped without being parsed.
- *
- * Rejected alternative: also reporting full streets (spillback) across borders. Nodes give no green
- * into a full street, so a false report could block the traffic of a neighbouring district.
+ * Rejected alternative: also reporting spillback across borders. Nodes withhold green from
+ * movements into a street with spillback, so a false report could block the traffic of a
+ * neighbouring district.
  */
 import type { Forecast } from '../../machines/vehicle-detection/platoon-forecast.ts';
 import { messages } from '../../protocol/cluster/event.ts';
@@ -48,7 +47,10 @@ interface Neighbour {
   readonly arriving: Set<string>;
   /** Intersections of the neighbouring district at which the arriving streets start. */
   readonly origins: Set<string>;
-  /** Local intersections whose last forecast contained vehicles and must be withdrawn later. */
+  /**
+   * Local intersections whose last exported forecast contained vehicles. Each such forecast must be
+   * cancelled later.
+   */
   readonly open: Set<string>;
   /** Rate limiter state: the current second, and the number of messages received in that second. */
   second: number;

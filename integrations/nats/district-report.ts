@@ -25,7 +25,7 @@ export interface ReportHeader {
 /** The state of a district as seen by an observer. */
 export interface ObservedDistrict {
   readonly state: State;
-  /** The nodes in the observer's membership view. */
+  /** The cluster members that the observer currently knows. */
   readonly view: readonly string[];
   readonly leader: string | null;
   readonly term: number;
@@ -101,8 +101,8 @@ export const buildDistrictMap = (
 
 /**
  * Converts a committed entry to an event if it is relevant to the control centre, such as an
- * operator order or a leader change. All gateways of a district assign the same event id, because
- * they follow the same log.
+ * operator override or a leader change. All gateways of a district assign the same event id,
+ * because they replicate the same log.
  */
 export const entryToEvent = (
   header: ReportHeader,

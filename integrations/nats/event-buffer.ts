@@ -14,8 +14,8 @@ import {
 /** Maximum number of buffered events: a few seconds of lamp status changes in a large district. */
 const BUFFERED_EVENTS_MAX = 20_000;
 /**
- * Maximum number of cached messages, one per node and type. Without keys, a sender can invent any
- * number of node names.
+ * Maximum number of cached messages, one per node and message type. Without authentication, a
+ * sender could use any number of bogus node names.
  */
 const CACHED_MESSAGES_MAX = 10_000;
 

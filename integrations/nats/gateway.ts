@@ -160,8 +160,8 @@ export class Gateway {
   }
 
   /**
-   * Starts publishing. First reports any monitoring gap since the last stored summary, unless
-   * another gateway is still running and publishes everything up to the start of this gateway.
+   * Starts publishing, after reporting any monitoring gap since the last stored summary. No gap is
+   * reported if another running gateway publishes all events up to this gateway's start time.
    */
   #startPublishing(start: Pick<Summary, 'commit' | 'atMs'>, before?: Summary): void {
     if (this.#isClosed) return;

@@ -52,7 +52,7 @@ export const summarySchema = Type.Object({
   flashing: ids,
   dark: ids,
   preempted: ids,
-  /** Number of active operator orders. */
+  /** Number of active operator overrides. */
   orders: count,
   alarms: Type.Array(districtAlarmSchema, { maxItems: SUMMARY_ALARMS_MAX }),
   alarmCount: count,
@@ -83,9 +83,12 @@ export const EVENT_KINDS = [
   'ended',
   /** The leader changed. */
   'led',
-  /** The district committed a plan, an operator order, a preemption call or a timing change. */
+  /** The district committed a plan, an operator override, a preemption call or a timing change. */
   'agreed',
-  /** No gateway was monitoring from `sinceMs` to `atMs`. Only the cabinets recorded that period. */
+  /**
+   * No gateway was monitoring the district from `sinceMs` to `atMs`. That period is recorded only
+   * in the cabinets' event logs.
+   */
   'unwatched',
 ] as const;
 
@@ -105,8 +108,8 @@ export type CityEvent = Static<typeof eventSchema>;
 
 /**
  * A chunk of an intersection's high-resolution event log: all events from `fromMs` (inclusive) to
- * `untilMs` (exclusive). A chunk starts where the previous chunk ended, or `lostMs` later if the
- * cabinet deleted the events in between before they were forwarded.
+ * `untilMs` (exclusive). A chunk normally starts where the previous chunk ended. If the cabinet
+ * deleted events before they were forwarded, `lostMs` is the length of the gap.
  */
 export const logChunkSchema = Type.Object({
   ...headerFields,

@@ -1,8 +1,7 @@
 /**
- * Authorises the orders that a district receives from the control centre.
- *
- * An attacker who controls an intermediate NATS server can record, delay and replay an order. The
- * gateway therefore issues a nonce for each order (`number` on the wire), and the operator signs
+ * Authorises the operator commands that a district receives from the control centre.
+ * An attacker who controls an intermediate NATS server can record, delay and replay a command. The
+ * gateway therefore issues a nonce for each command (`number` on the wire), and the operator signs
  * the nonce together with the command, the district name and a lifetime. A nonce is valid only
  * once. The lifetime starts when the nonce is issued and is measured on the gateway's monotonic
  * clock, so wall-clock time is irrelevant.
@@ -23,7 +22,7 @@ import { canonicalJson } from '../../protocol/digest.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { tokenSchema } from './queries.ts';
 
-/** Maximum lifetime of an order. */
+/** Maximum lifetime of a signed operator command. */
 export const LIFETIME_MS_MAX = 30_000;
 /** Maximum number of outstanding nonces. */
 const NONCES_MAX = 10_000;
@@ -43,7 +42,7 @@ export const signedOrderSchema = Type.Object({
   lifetimeMs: Type.Integer({ minimum: 1, maximum: LIFETIME_MS_MAX }),
   command: Type.Unsafe<RemoteCommand>(Type.Union([commandSchema, acknowledgementSchema])),
   proof: Type.Optional(Type.String({ maxLength: 100 })),
-  /** The grant that specifies the signing key's permissions, if it is a limited key. */
+  /** The grant that specifies the signing key's permissions, if the key has limited permissions. */
   grant: Type.Optional(Type.String({ maxLength: 10_000 })),
 });
 export type SignedOrder = Static<typeof signedOrderSchema>;
@@ -63,9 +62,9 @@ export const buildSignedText = ({
 /** The district's keys, as held by the gateway. */
 export interface GatewayKeys {
   readonly hasOperators: boolean;
-  /** True if nodes accept orders that this gateway signs. */
+  /** True if nodes accept operator commands that this gateway signs. */
   readonly isOperator: boolean;
-  /** The permissions of the gateway's own key, if it is a limited key. */
+  /** The permissions of the gateway's own key, if they are limited. */
   readonly limits?: OperatorLimits | undefined;
   /**
    * Verifies a signature and returns the signer's permissions. Returns undefined if no operator
@@ -81,7 +80,7 @@ export interface GatewayKeys {
 interface OrderAuthoriserOptions {
   readonly district: string;
   readonly keys: GatewayKeys | undefined;
-  /** True if unsigned orders are accepted when the district has no operator key. */
+  /** True if unsigned operator commands are accepted when the district has no operator key. */
   readonly acceptsUnsignedOrders: boolean;
   /** Generates an unpredictable random string. */
   readonly nonce: () => string;
@@ -102,8 +101,8 @@ export class OrderAuthoriser {
   }
 
   /**
-   * Returns the reason why this gateway rejects all signed or all unsigned orders, or undefined if
-   * it accepts them.
+   * Returns the reason why this gateway rejects all signed or all unsigned commands, or undefined
+   * if it accepts them.
    */
   findObjection(isSigned: boolean): string | undefined {
     const { keys, acceptsUnsignedOrders, district } = this.#options;
@@ -124,7 +123,9 @@ export class OrderAuthoriser {
     return `${district} accepts only signed orders: specify an operator key with --key-file`;
   }
 
-  /** Issues a nonce for one order. Returns undefined if too many nonces are outstanding. */
+  /**
+   * Issues a nonce for one operator command. Returns undefined if too many nonces are outstanding.
+   */
   issueNonce(nowMs: number): string | undefined {
     for (const [nonce, { atMs }] of this.#nonces) {
       if (nowMs - atMs <= LIFETIME_MS_MAX) break;
@@ -137,8 +138,8 @@ export class OrderAuthoriser {
   }
 
   /**
-   * Returns the reason for rejecting an order, or undefined if it is authorised. An order with a
-   * valid signature consumes its nonce.
+   * Returns the reason for rejecting an operator command, or undefined if it is authorised. A
+   * command with a valid signature consumes its nonce.
    */
   checkOrder(order: SignedOrder, { nowMs, state }: { nowMs: number; state: State }) {
     const { district, keys } = this.#options;
@@ -164,7 +165,8 @@ export class OrderAuthoriser {
     if (!isAllowedRemotely(command)) return `${command.kind} is not an operator command`;
     const violation = signer.limits && checkKeyLimits(signer.limits, command, state);
     if (violation !== undefined) return violation;
-    // Also check the gateway's own key: the nodes would reject a command that it does not permit.
+    // Also check the permissions of the gateway's own key, because the nodes would reject a command
+    // that exceeds them.
     const gatewayViolation = keys?.limits && checkKeyLimits(keys.limits, command, state);
     return (
       gatewayViolation &&
@@ -188,7 +190,7 @@ const checkKeyLimits = (
 ): string | undefined => {
   if (command.kind === 'alarm.acknowledge') return findAcknowledgeViolation(limits);
   if (command.kind !== 'preempt.clear') return findLimitViolation(limits, command);
-  // A key that may call a preemption at an intersection may also clear it.
+  // A key that may request a preemption at an intersection may also cancel it.
   const call = preemptions.find(({ id }) => id === command.id);
   return call && findLimitViolation(limits, { ...call, kind: 'preempt.call' });
 };

@@ -79,8 +79,8 @@ export const outboxMachine = setup({
       on: {
         'engine.kept': [
           { guard: 'isFirst', target: 'next' },
-          // The stored event was dropped from the queue during the write, so write the new first
-          // event.
+          // The event that was just stored was dropped from the queue during the write, so continue
+          // with the current head of the queue.
           { target: 'writing', reenter: true },
         ],
         'engine.failed': 'pausing',

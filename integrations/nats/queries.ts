@@ -32,7 +32,7 @@ export const querySchema = Type.Object({
    */
   gateway: Type.Optional(tokenSchema),
   about: Type.Enum([
-    /** Discovers a gateway and whether it accepts orders. */
+    /** Discovers a gateway, and reports whether it accepts operator commands. */
     'gateway',
     /** Fetches the district's replicated state and the current lamp statuses. */
     'state',
@@ -40,13 +40,13 @@ export const querySchema = Type.Object({
     'news',
     /** Fetches the status messages of the nodes. */
     'nodes',
-    /** Requests a nonce for one order. */
+    /** Requests a nonce for one operator command. */
     'number',
   ]),
   after: Type.Optional(count),
   /**
-   * For `gateway` queries: set if the client intends to send orders, and specifies whether it can
-   * sign them.
+   * Set in a `gateway` query if the client intends to send operator commands. Specifies whether the
+   * client can sign them.
    */
   orders: Type.Optional(Type.Enum(['signed', 'unsigned'])),
 });
@@ -99,7 +99,7 @@ export const responseChecks = {
   gateway: schemaCheck(
     Type.Object({
       gateway: tokenSchema,
-      /** The reason why the gateway would reject this client's orders. */
+      /** The reason why the gateway would reject this client's commands. */
       objection: Type.Optional(Type.String({ maxLength: 1000 })),
     }),
   ),

@@ -56,7 +56,8 @@ export const streamsOf = (district: string) => ({
 });
 
 /**
- * The control centre's streams, which source from the streams of all districts. No district name
- * can produce these names, so the centre and a district can share a server.
+ * The control centre's streams, which use the streams of all districts as JetStream sources. Their
+ * names cannot collide with a district's stream names, so the centre and a district can share a
+ * server.
  */
 export const centreStreams = { past: 'greenwave_centre', last: 'greenwave_centre_last' } as const;

@@ -18,7 +18,7 @@ import { type NodeStatus, parseNodeStatus } from '../../protocol/host-status.ts'
 
 /** Maximum time to wait for a response from a node or lamp driver. In milliseconds. */
 const RESPONSE_TIMEOUT_MS = 2_000;
-/** Maximum size of a status, enough for a node with 1,000 members in its view. In bytes. */
+/** Maximum size of a status response in bytes, enough for a node in a cluster of 1,000 members. */
 const STATUS_BYTES_MAX = 1_000_000;
 
 /** The result of querying a node or lamp driver that runs, or is expected to run, on this host. */

@@ -113,7 +113,7 @@ export const metricTable: Readonly<Record<string, Metric>> = {
       drivers.map(({ id, isUp }) => [{ district: district.name, intersection: id }, Number(isUp)]),
   },
   greenwave_lamps_flashing: lampMetric(
-    '1 if the lamps are flashing after a fault or because no node controls them. Excludes flashing ordered by an operator.',
+    '1 if the lamps are flashing after a fault or because no node controls them. Excludes flashing caused by an operator override.',
     ({ mode, ordered }) =>
       Number(mode === 'latched' || (mode === 'flashing' && ordered === undefined)),
   ),
@@ -133,13 +133,13 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   ),
   greenwave_order: nodeMetric(
     'gauge',
-    '1 for each active operator order at the intersection, such as `flash` or `sensor`.',
+    '1 for each active operator override at the intersection, such as `flash` or `sensor`.',
     ({ orders = [] }) => orders.map((order) => [orderLabels(order), 1]),
     ['order', 'of'],
   ),
   greenwave_order_end_timestamp_seconds: nodeMetric(
     'gauge',
-    'Expiry time of the operator order, in Unix time. Absent if the order does not expire.',
+    'Expiry time of the operator override, in Unix time. Absent if the override does not expire.',
     ({ orders = [] }) =>
       orders.flatMap((order): Sample[] =>
         order.untilMs === undefined ? [] : [[orderLabels(order), order.untilMs / 1000]],
@@ -148,7 +148,7 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   ),
   greenwave_mode_info: nodeMetric(
     'gauge',
-    '1 for the control mode of the stage that most recently turned green.',
+    '1 for the control mode that selected the most recent green stage.',
     ({ mode }) => (mode === undefined ? undefined : [[{ mode }, 1]]),
     ['mode'],
   ),
@@ -160,7 +160,7 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   ),
   greenwave_nodes_in_view: nodeMetric(
     'gauge',
-    "Number of nodes in the node's membership view, including the node itself.",
+    'Number of cluster members that the node currently knows, including itself.',
     ({ inView }) => inView,
   ),
   greenwave_nodes_expected: {

@@ -11,7 +11,10 @@ import {
 } from '../../runtime/http/local-http.ts';
 import { createMetricsHandler } from './endpoints.ts';
 
-/** Enough for a few Prometheus servers and health probes, each with a persistent connection. */
+/**
+ * Maximum number of connections: enough for a few Prometheus servers and health probes, each with a
+ * persistent connection.
+ */
 const CONNECTIONS_MAX = 32;
 
 export interface MetricsServerOptions {

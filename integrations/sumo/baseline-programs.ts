@@ -22,8 +22,8 @@ export interface BaselineTiming {
   /** Duration of every amber. Default: the value in the network. */
   readonly amberS?: number | undefined;
   /**
-   * Red clearance to insert between an amber and the next green if the network has none. It is
-   * subtracted from that green, because programs stay coordinated only if their cycle length is
+   * Red clearance to insert between an amber and the next green if the network has none. The time
+   * is subtracted from that green, because programs stay coordinated only if their cycle length is
    * unchanged.
    */
   readonly redClearanceS?: number;

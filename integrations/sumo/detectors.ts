@@ -1,8 +1,8 @@
 /**
  * Places the vehicle detectors of a scenario and generates the additional file that defines them.
- * Every scenario gets the same kinds of detectors, regardless of its own, because results are only
- * comparable if all control modes have the same input. Detectors in SUMO do not influence traffic.
- *
+ * Every scenario gets the same kinds of detectors, regardless of the detectors that it defines
+ * itself, because results are only comparable if all control modes have the same input. Detectors
+ * in SUMO do not influence traffic.
  * Rejected alternative: a context subscription to all vehicles around a junction. It uses
  * straight-line distance and so includes unrelated edges.
  */
@@ -119,8 +119,9 @@ export const computeLoopSites = (lanes: readonly ApproachLane[]): LoopSite[] => 
 };
 
 /**
- * Returns the largest setback at which all vehicles of a lane still pass its advance loop:
- * downstream of the insertion zone, and of any merge that is far enough from the stop line.
+ * Returns the largest setback at which all vehicles of a lane still pass its advance loop. The loop
+ * must be downstream of the zone where SUMO inserts vehicles, and of any merge that is far enough
+ * from the stop line.
  */
 const computeAdvanceSetbackM = ({ speedMps, stretches }: ApproachLane): number => {
   const startOf = ({ endM, lane }: ApproachSegment) => endM + lane.lengthM;

@@ -1,7 +1,6 @@
 /**
  * Detects pedestrians who are waiting at a signalised crossing, like a push button or a kerbside
- * detector. It is independent of the vehicle sensing level.
- *
+ * detector. It works regardless of which vehicle sensors are simulated.
  * In SUMO, persons wait on the walking area before a crossing, and their next edge is that
  * crossing. TraCI lists the persons on an edge, so the sensor subscribes only to persons who enter
  * such a walking area.

@@ -131,7 +131,9 @@ export class Results {
 
 const DISCARDED_OUTPUTS = new Set(['/dev/null', 'nul', 'stdout', 'stderr', '-']);
 
-/** Streams a SUMO output file in chunks that each end just before a child element of the root. */
+/**
+ * Streams a SUMO output file in chunks. Each chunk ends just before a child of the root element.
+ */
 async function* streamWholeElements(file: string): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of createReadStream(file, 'utf8')) {

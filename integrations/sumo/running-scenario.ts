@@ -41,7 +41,10 @@ export interface RunningScenarioOptions
   /** The intersections whose lamps are set and whose sensors are read. */
   readonly intersections: readonly Intersection[];
   readonly sensing: Sensing;
-  /** Whether each step includes a sighting of every vehicle, for statistics and diagrams. */
+  /**
+   * Whether each simulation step reports every vehicle's position relative to its next signal, for
+   * statistics and diagrams.
+   */
   readonly sights?: boolean;
   /**
    * Additional SUMO command-line arguments, such as `['--seed', '7', '--time-to-teleport', '300']`.
@@ -60,7 +63,10 @@ export interface ScenarioStep {
    * Each vehicle's position relative to its next signal. Empty unless the `sights` option is set.
    */
   readonly sightings: readonly VehicleObservation[];
-  /** The pedestrians waiting at signalised crossings, regardless of the vehicle sensing level. */
+  /**
+   * The pedestrians waiting at signalised crossings, regardless of which vehicle sensors are
+   * simulated.
+   */
   readonly people: readonly WaitingPedestrian[];
   readonly departed: readonly string[];
   readonly arrived: readonly string[];
@@ -81,7 +87,10 @@ export interface RunningScenario {
    * Sets an intersection's lamp states for the next step. Throws if the intersection is unknown.
    */
   show(intersection: string, lamps: Lamps): void;
-  /** Describes the lamp state mismatch at an intersection after the last step, if any. */
+  /**
+   * Describes any mismatch between the commanded lamp states and those that SUMO showed at an
+   * intersection in the last simulation step.
+   */
   fault(intersection: string): string | undefined;
   /** Runs one step, or all steps up to `timeS`. Rejects if SUMO has exited. */
   step(timeS?: number): Promise<ScenarioStep>;

@@ -1,8 +1,8 @@
 /**
- * Produces sensor readings from SUMO: subscribes to the variables that a sensing level needs, and
- * converts them after each step. Variables that real sensors of that level could not measure are
- * not requested. The `vehicles` level includes each vehicle's next turn, as connected vehicles
- * would report it.
+ * Produces sensor readings from SUMO: subscribes to the variables that the selected sensor type
+ * (sensing level) needs, and converts them after each step. Variables that real sensors of that
+ * type could not measure are not requested. The `vehicles` type includes each vehicle's next turn,
+ * as connected vehicles would report it.
  */
 
 import {
@@ -99,8 +99,8 @@ const createLoopSensors = (ids: readonly string[], lanes: readonly ApproachLane[
   const detectEdges = ({ id: loop }: LoopSite, nowS: number): DetectorEdge[] => {
     const onLoop = present.get(loop) ?? new Set<string>();
     const edges = (last.get(loop)?.vehicleData ?? []).flatMap(({ id, enteredS, leftS }) => {
-      // SUMO also lists a vehicle in the next step if it left the loop exactly at the end of a
-      // step.
+      // If a vehicle leaves a loop exactly at the end of a simulation step, SUMO lists it again in
+      // the next step.
       if (leftS !== undefined && leftS <= previousStepS && !onLoop.has(id)) return [];
       const entered = onLoop.has(id) ? [] : [{ loop, isOn: true, agoS: nowS - enteredS }];
       if (leftS === undefined) onLoop.add(id);

@@ -1,5 +1,5 @@
 /**
- * Finds each vehicle's next signal and the distance to it, without a range limit. These sightings
+ * Finds each vehicle's next signal and the distance to it, without a range limit. These positions
  * are used for the statistics and diagrams of a run; nodes never receive them.
  */
 import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
@@ -19,8 +19,8 @@ export interface SightingSensor {
    */
   next(): readonly Command<unknown>[];
   /**
-   * Returns the sightings after a step. `departed` lists the vehicles that departed in that step
-   * and are still in the network.
+   * Returns each vehicle's next signal and its distance after a simulation step. `departed` lists
+   * the vehicles that departed in that step and are still in the network.
    */
   observe(observations: Observations, departed: readonly string[]): VehicleObservation[];
 }
@@ -32,7 +32,7 @@ export const createSightingSensor = (
   sensing: Sensing,
   lights: () => readonly MatchedLight[],
 ): SightingSensor => {
-  // The `vehicles` sensing level already subscribes to each vehicle's next traffic lights.
+  // The `vehicles` sensor type already subscribes to each vehicle's next traffic lights.
   const isSubscribed = sensing === 'vehicles';
   let signalsByLink:
     | ReadonlyMap<string, Pick<VehicleObservation, 'intersection' | 'group'>>

@@ -35,9 +35,15 @@ export interface SumoProgram {
   readonly params?: Map<string, string>;
   /** True if the offset is the simulation's begin time (`offset="begin"`). */
   readonly isFromBegin?: true;
-  /** The WAUT that later switches to another program, and the time of that switch. */
+  /**
+   * The WAUT (SUMO's program switching schedule) that later switches to another program, and the
+   * time of that switch.
+   */
   readonly switched?: { readonly waut: string; readonly atS: number };
-  /** The switch times and target programs. Only set if this entry represents a WAUT. */
+  /**
+   * The switch times and target programs. Only set if this entry represents a WAUT (SUMO's program
+   * switching schedule).
+   */
   readonly switches?: { readonly atS: number; readonly to: string }[];
 }
 

@@ -235,7 +235,10 @@ const intern = <K, V>(cache: Map<K, V>, key: K, create: (key: K) => V): V => {
   return value;
 };
 
-/** The edge functions inside junctions, whose lane shapes are not stored. */
+/**
+ * The values of an edge's `function` attribute that denote edges inside junctions. Their lane
+ * shapes are not stored.
+ */
 const SHAPELESS_FUNCTIONS = new Set(['internal', 'walkingarea']);
 
 const parseShape = ({ attributes: { shape = '' }, fail }: Element): Point[] =>

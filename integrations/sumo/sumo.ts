@@ -129,8 +129,8 @@ class SumoProcess {
     const child = spawn(file, [...options.args, ...buildClientArguments(options, port)], {
       env: options.environment as NodeJS.ProcessEnv,
       stdio: ['ignore', 'ignore', 'pipe'],
-      // Ctrl-C in a terminal signals the whole process group. SUMO gets its own group so that it
-      // keeps running until this process closes it.
+      // Ctrl-C in a terminal signals the whole process group. SUMO gets its own process group so
+      // that it keeps running until this process closes it.
       detached: true,
     });
     this.#child = child;

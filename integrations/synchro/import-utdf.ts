@@ -138,8 +138,8 @@ const buildIntersection = (controller: Controller, lamps: ImportedController['la
         'which will be skipped under fixed-time control',
     );
   }
-  // Steps are relative to the first stage, which may not start at the beginning of the controller’s
-  // cycle.
+  // The imported stage sequence begins with the first stage, which may start later than the
+  // controller’s cycle, so shift the offset.
   const offsetS = wrapToCycle(program.offsetS + startS, controller.cycleS);
   return {
     description: {
@@ -154,8 +154,8 @@ const buildIntersection = (controller: Controller, lamps: ImportedController['la
 };
 
 /**
- * Lists the protected vehicle phases at whose start the timetable has no green for the signal
- * group.
+ * Lists the protected vehicle phases that are skipped: the timetable gives their signal group no
+ * green when the phase starts.
  */
 const findSkippedPhases = (
   { greens, cycleS }: Timetable,

@@ -1,6 +1,7 @@
 /**
  * Builds signal groups from a controller's movements. Movements of one approach that have the same
- * phases share a signal group. Compatibility between groups is derived from rings and barriers.
+ * phases share a signal group. Compatibility between signal groups is derived from rings and
+ * barriers.
  */
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { COMPASS, numberDuplicates } from '../../runtime/import/group-names.ts';
@@ -13,7 +14,7 @@ export interface PhasedGroup {
   readonly group: NumberedGroup;
   readonly protectedBy: readonly number[];
   readonly permittedBy: readonly number[];
-  /** The movements that the group controls. Empty for a pedestrian group. */
+  /** The movements that the signal group controls. Empty for a pedestrian signal group. */
   readonly movements: readonly Movement[];
 }
 
@@ -62,8 +63,8 @@ const groupMovements = ({ movements }: Controller): MovementSet[] => {
   return [...sets.values()].map((members) => {
     const own = [...new Set(members.flatMap(({ protectedBy }) => protectedBy))];
     const others = [...new Set(members.flatMap(({ permittedBy }) => permittedBy))];
-    // A group without a protected phase shows a circular green, on which turning traffic yields by
-    // law.
+    // A signal group without a protected phase shows a circular green, on which turning traffic
+    // yields by law.
     if (own.length === 0) return { movements: members, protectedBy: others, permittedBy: [] };
     const permittedBy = others.filter((phase) => !own.includes(phase));
     return { movements: members, protectedBy: own, permittedBy };
@@ -81,7 +82,8 @@ const buildVehicleGroup = (
   const minGreenS = longest((phase) => phase.minGreenS);
   const greenS = longest((phase) => phase.splitS - phase.amberS - phase.redClearanceS);
   const hasRecall = (recall: number) => own.some((phase) => phase.recall === recall);
-  // Coordinated phases have maximum recall only for coordination, so it becomes minimum recall.
+  // A coordinated phase has maximum recall only because of coordination, so it is imported with
+  // minimum recall.
   const recall =
     hasRecall(RECALL.maximum) && !isCoordinated
       ? 'maximum'
@@ -107,8 +109,8 @@ const buildVehicleGroup = (
 };
 
 /**
- * Builds a pedestrian signal group. Flashing don't walk becomes its amber time, and its green also
- * leaves time for the vehicle amber and red clearance.
+ * Builds a pedestrian signal group. The flashing don't walk interval becomes the amber time. The
+ * maximum green is the split minus that interval, the vehicle amber and the red clearance.
  */
 const buildPedestrianGroup = (id: string, phase: Phase): NumberedGroup => {
   const greenS = phase.splitS - phase.amberS - phase.redClearanceS - phase.flashingDontWalkS;
@@ -137,8 +139,8 @@ export const defaultExitOf = ({ heading, turn }: Movement): string =>
   COMPASS[(COMPASS.indexOf(HEADINGS[heading]) + EIGHTHS[turn]) % COMPASS.length] ?? '';
 
 /**
- * Names a vehicle group, such as `S-sr` for straight and right from the south. The node id is
- * prefixed if it differs from the controller id.
+ * Names a vehicle signal group, such as `S-sr` for straight and right from the south. The node id
+ * is prefixed if it differs from the controller id.
  */
 const vehicleGroupName = (movements: readonly Movement[], { id }: Controller): string => {
   const [first] = movements;
@@ -148,7 +150,9 @@ const vehicleGroupName = (movements: readonly Movement[], { id }: Controller): s
   return first.node === id ? name : `${first.node}.${name}`;
 };
 
-/** Names a pedestrian group after the parallel through movements that have the same phase. */
+/**
+ * Names a pedestrian signal group after the parallel through movements that have the same phase.
+ */
 const pedestrianGroupName = ({ number }: Phase, { movements }: Controller): string => {
   const parallel = movements
     .filter(({ turn, protectedBy }) => turn === 's' && protectedBy.includes(number))
@@ -164,8 +168,8 @@ export const areConcurrent = (a: Phase, b: Phase): boolean =>
   a.number === b.number || (a.ring !== b.ring && a.barrier === b.barrier);
 
 /**
- * Computes the pairs of conflicting groups, and the pairs that may be green together if the first
- * yields.
+ * Computes the pairs of conflicting signal groups, and the pairs that may be green together if the
+ * first yields.
  */
 export const computeConflicts = (lamps: readonly PhasedGroup[], phases: readonly Phase[]) => {
   const byNumber = new Map(phases.map((phase) => [phase.number, phase]));

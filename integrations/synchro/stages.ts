@@ -8,8 +8,8 @@ import { type Controller, type Phase, roundToMs, wrapToCycle } from './controlle
 import type { PhasedGroup } from './signal-groups.ts';
 
 /**
- * Concurrent phases that form a stage. `startS` is the latest start among the phases that begin in
- * it.
+ * Concurrent phases that form a stage. `startS` is the latest start time among the phases that
+ * begin in this stage.
  */
 interface Column {
   readonly stage: Stage;
@@ -132,8 +132,8 @@ const computeGreens = (
   const others = phases.filter(({ number }) => permittedBy.includes(number));
   const isWalk = group.kind === 'pedestrian';
   /**
-   * Builds the green for a span of a phase, using the longer of the group's and the phase's amber
-   * times.
+   * Builds a green interval within a phase. Its amber time is the longer of the signal group's and
+   * the phase's.
    */
   const green = (phase: Phase, [fromS, untilS]: Span): Green => {
     const amberS = Math.max(phase.amberS, isWalk ? 0 : group.amberS);
@@ -150,8 +150,8 @@ const computeGreens = (
     (isWalk ? phase.flashingDontWalkS : 0);
   const isShort = (phase: Phase) => greenS(phase) < group.minGreenS - 1e-6;
   /**
-   * True if an overlap stays green into its next phase, because one of the two phases is too short
-   * alone.
+   * True if an overlap stays green from this phase into the next, because one of the two phases is
+   * too short for a separate green.
    */
   const continuesIntoNext = (phase: Phase) =>
     own.some(
@@ -167,8 +167,8 @@ const computeGreens = (
     ? mergeGreens(separate, group.amberS, cycleS)
     : separate;
   const permittedGreens = others.flatMap((phase) =>
-    // A permitted green excludes the group's protected phases, including their amber and red
-    // clearance.
+    // A signal group's permitted green excludes the time of its protected phases, including their
+    // amber and red clearance.
     subtractSpans(
       [0, greenS(phase)],
       own.flatMap((one) => {
@@ -187,7 +187,7 @@ const computeGreens = (
 
 /**
  * Merges consecutive greens that leave no time for amber and red between them, as can happen when a
- * group has phases in both rings. `greens` must be sorted by start time.
+ * signal group has phases in both rings. `greens` must be sorted by start time.
  */
 const mergeGreens = (greens: readonly Green[], amberS: number, cycleS: number): Green[] => {
   const all = [...greens];

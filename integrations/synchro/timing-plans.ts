@@ -50,8 +50,8 @@ export const buildDistrictPlans = (
   const ids = makeIdsUnique(timingPlans.map(({ id }) => id));
   const plans: Plan[] = [];
   const warnings: Warning[] = [];
-  // Later plans are limited to the first plan's intersections. Otherwise a complete later plan
-  // would be active all day in place of an incomplete first plan.
+  // Each later plan is limited to the intersections of the first plan. Otherwise, a later plan that
+  // covers more intersections would be active all day instead of the first plan.
   let eligible = intersections;
   for (const [k, controllers] of timings.entries()) {
     const id = ids[k] ?? '';
@@ -188,8 +188,8 @@ const buildIntersectionPlan = (
 /**
  * Lengthens stages that are shorter than their minimum. Synchro allows splits that are too short
  * for their pedestrian times, and rings that change phase at different times, but a stage must be
- * long enough for all its signal groups. The other stages give up time in proportion to their
- * slack. The longest stage carries the green wave, so its start time is preserved.
+ * long enough for all its signal groups. The other stages are shortened in proportion to their
+ * slack. The longest stage determines the green wave, so its start time is preserved.
  */
 const enforceMinimumSplits = (
   part: IntersectionPlan,
@@ -248,8 +248,8 @@ const phasesByMovement = ({ movements }: Controller) =>
   );
 
 /**
- * True if both controllers have the same phases, and `other` has no longer amber or red clearance
- * time.
+ * True if both controllers have the same phases, and no amber or red clearance time is longer in
+ * `other`.
  */
 const coversClearances = ({ phases }: Controller, other: Controller): boolean =>
   phases.length === other.phases.length &&

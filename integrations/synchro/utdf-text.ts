@@ -4,7 +4,10 @@
  */
 import { streamText } from '../../runtime/files/text-stream.ts';
 
-/** For comparison, the UTDF file of a city with 1,000 signals has about ten million characters. */
+/**
+ * Maximum length of a UTDF file. The file of a city with 1,000 signals has about ten million
+ * characters.
+ */
 const CHARACTERS_MAX = 200_000_000;
 
 /**

@@ -42,8 +42,8 @@ export const handleFollowerHeartbeat = (
 ): Step => {
   if (term !== replica.term || leader !== replica.id) return { next: replica, emits: [] };
   const follower = followerOf(replica, from, store);
-  // Reuse the state object while the cluster is idle, because a new object would have to be
-  // compared with the old one.
+  // Reuse the unchanged state object while the cluster is idle, to avoid the cost of comparing a
+  // new object with the old one.
   const hasIndexChanged = index !== follower.beatIndex;
   const followers = hasIndexChanged && {
     ...replica.followers,

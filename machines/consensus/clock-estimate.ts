@@ -1,13 +1,13 @@
 /**
- * Clock estimates: the offset of a timescale from the node's local clock, and the error bound of
- * that offset. Pure helper functions for `timekeeper.ts` and for every machine that stores an
- * estimate.
+ * Clock estimates: the offset of a timescale (one leader's clock) from the node's local clock, and
+ * the error bound of that offset. Pure helper functions for `timekeeper.ts` and for every machine
+ * that stores an estimate.
  */
 import type { Timing } from '../../protocol/district/timing.ts';
 import { maxDriftMs } from '../replicated-state/right-of-way.ts';
 
 export interface Sample {
-  /** Time on the timescale minus time on the local clock. */
+  /** Clock offset: the leader's time minus the local time. */
   readonly offsetMs: number;
   readonly boundMs: number;
   /** Local time at which the sample was taken. */
@@ -15,15 +15,16 @@ export interface Sample {
 }
 
 export interface Estimate extends Sample {
-  /** The Raft term that identifies the timescale. */
+  /** The Raft term of the leader whose clock is estimated. */
   readonly term: number;
-  /** True if the timescale is this node's own clock, in which case there is no drift. */
+  /** True if the estimated clock is this node's own clock, in which case there is no drift. */
   readonly isOwn: boolean;
 }
 
 /**
- * Maximum number of clock estimates retained. Rights of way are granted one planning horizon ahead,
- * so a green can span many timescales if the leader changes every few seconds.
+ * Maximum number of clock estimates retained, one per leader term. Greens are granted in advance,
+ * so if the leader changes every few seconds, a single green can depend on the clocks of many
+ * leaders.
  */
 const ESTIMATES_MAX = 16;
 
@@ -38,8 +39,8 @@ export const boundAt = (
 ): number => boundMs + (isOwn ? 0 : maxDriftMs(atMs - takenMs, clockDriftPpmMax));
 
 /**
- * Adds an estimate, replacing any estimate of the same timescale. Drops the oldest beyond
- * `ESTIMATES_MAX`.
+ * Adds a clock estimate, replacing any estimate for the same leader term. Keeps only the newest
+ * `ESTIMATES_MAX` estimates.
  */
 export const withEstimate = (estimates: readonly Estimate[], added: Estimate): Estimate[] =>
   [...estimates.filter(({ term }) => term !== added.term), added].slice(-ESTIMATES_MAX);

@@ -20,9 +20,9 @@
  * - Switching at a fixed time, which depends on clocks.
  * - A single phase, after which nodes that have applied the change reject those that have not.
  *
- * Readiness is a log entry rather than a heartbeat field, because in a large view the leader does
- * not receive heartbeats from every node, and because readiness must survive a leader change. The
- * cost is one entry per member.
+ * Readiness is a log entry rather than a heartbeat field, because in a large cluster the leader
+ * does not receive heartbeats from every node, and because readiness must survive a leader change.
+ * The cost is one entry per member.
  *
  * The log determines the active configuration; the district file only provides the initial one. A
  * node that missed a change rejoins with a former configuration. Its peers recognise that
@@ -74,14 +74,17 @@ export interface Context {
    * `state`, because the log may be replayed from an earlier entry.
    */
   readonly latestContract: ContractState | null;
-  /** Store id of each peer in the view. */
+  /** Store id of each peer in the membership view. */
   readonly peers: Pairs<string>;
   /**
-   * Tickets of the last requested write (`ticket`) and the last completed write (`writtenTicket`).
+   * Request ids of the last requested write (`ticket`) and the last completed write
+   * (`writtenTicket`).
    */
   readonly ticket: number;
   readonly writtenTicket: number;
-  /** Local time since which this node has been leader with a configuration change pending. */
+  /**
+   * Local time at which this node, as leader, started waiting for the pending configuration change.
+   */
   readonly pendingSinceAt: number;
 }
 
@@ -133,8 +136,8 @@ const buildRequest = (command: Command) => ({
 });
 
 /**
- * Returns the `contract.switch` command once all members in the view are ready and absent members
- * have had `settleMs` to return.
+ * Returns the `contract.switch` command once all live members are ready and the grace period for
+ * unreachable members (`settleMs`) has elapsed.
  */
 const buildSwitchCommand = (context: Context, now: number): Command | undefined => {
   const { id, state, peers, timing, pendingSinceAt } = context;

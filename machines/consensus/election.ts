@@ -66,7 +66,9 @@ export interface Context extends LogEnd {
   /** The voter set before the last voter change, while that change may still be uncommitted. */
   readonly formerVoters: readonly Voter[];
   readonly leader: string | null;
-  /** The most recently lost leader, which is excluded from the candidate order. */
+  /**
+   * The leader that was lost most recently. It is skipped when the voters take turns to campaign.
+   */
   readonly lostLeader: string | null;
   /** Number of failed election rounds since a leader was last known. */
   readonly attempt: number;
@@ -76,8 +78,8 @@ export interface Context extends LogEnd {
   /** The vote request (RequestVote) for which a vote is currently being persisted. */
   readonly pendingVote: (LogEnd & { readonly from: string; readonly term: number }) | null;
   /**
-   * The last pre-vote request that was rejected because a leader was live. It is granted if that
-   * leader is lost.
+   * The last pre-vote request that was rejected because the leader was still alive. The pre-vote is
+   * granted later if this node loses contact with that leader.
    */
   readonly rejectedPreVote: (LogEnd & { readonly from: string; readonly term: number }) | null;
   /** Leader only: the latest heartbeat from each follower. */
@@ -637,8 +639,8 @@ export const electionMachine = setup({
           { guard: 'isQuorumCheck', target: 'follower.leaderless', actions: 'stepDown' },
         ],
         'replica.drained': { actions: 'transferLeadership' },
-        // Rights of way and the lease are timed by the leader's clock, so the leader must step down
-        // after a clock jump.
+        // Granted greens and the read lease are timed by the leader's clock, so the leader must
+        // step down after a clock jump.
         'clock.jumped': { target: 'follower.leaderless', actions: 'stepDown' },
       },
     },

@@ -30,7 +30,7 @@ export interface ElectorateInput {
 
 export interface PeerStatus {
   readonly store: string;
-  /** Local time at which the peer joined or left the view. */
+  /** Local time at which the peer joined or left the membership view. */
   readonly sinceAt: number;
   readonly status: 'here' | 'failed' | 'departed';
 }
@@ -40,11 +40,11 @@ export interface Context extends ElectorateInput {
   /** The latest voter set in the log, whether or not it is committed. */
   readonly voters: readonly Voter[];
   readonly peers: Pairs<PeerStatus>;
-  /** Sorted ids of the nodes that this node has seen removed from the district. */
+  /** Sorted ids of the nodes whose removal from the cluster this node has observed. */
   readonly dismissed: readonly string[];
   readonly ticket: number;
   /**
-   * Local time at which this node became leader. A peer that it has never seen counts as absent
+   * Local time at which this node became leader. A peer that has never been seen is treated as down
    * since that time.
    */
   readonly electedAt: number;
@@ -86,12 +86,13 @@ export const decideNextChange = (context: Context, now: number): Command | undef
     return { kind: 'voters.change', voters: [...voters, { node, store: storeId }] };
   }
   const deadVoters = voters.filter((voter) => !isLive(voter) && isStable(voter));
-  // An initial voter that crashed before enrolling has not left the district. It is treated like
-  // any other dead voter.
+  // An initial voter that crashed before registering as a member did not leave gracefully, so it is
+  // treated like any other dead voter.
   const hasLeft = ({ node }: Voter) =>
     !state.members.some((member) => member.node === node) &&
     (context.dismissed.includes(node) || valueAt(peers, node)?.status === 'departed');
-  // Remove voters that have left first, because a dead voter may have to be retained.
+  // Remove gracefully departed voters before dead ones, because a dead voter may have to stay in
+  // the voter set.
   const dead = deadVoters.find(hasLeft) ?? deadVoters[0];
   // A replacement learner is promoted before a dead voter is removed.
   const hasEnoughVoters =
@@ -99,8 +100,8 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   if (dead && (hasLeft(dead) || hasEnoughVoters) && liveVoters.length * 2 > voters.length - 1) {
     return { kind: 'voters.change', voters: voters.filter((voter) => voter !== dead) };
   }
-  // Initial voters can vote before they enrol, so shrink the voter set only when every voter is a
-  // live, enrolled member.
+  // Initial voters can vote before they register as members, so shrink the voter set only when
+  // every voter is a live, registered member.
   const areAllVotersEnrolled = eligible.filter(isVoter).length === voters.length;
   if (areAllVotersEnrolled && voters.length > target) {
     const last = voters.findLast(({ node }) => node !== id);

@@ -94,7 +94,7 @@ export interface Context extends LeaseInput {
   readonly waiting: readonly ReadRequest[];
 }
 
-/** A read request, identified by its owner and the owner's ticket. */
+/** A read request, identified by the requester (`owner`) and its request id (`ticket`). */
 interface ReadRequest {
   readonly owner: string;
   readonly ticket: number;
@@ -115,8 +115,9 @@ export const formerLeaseMs = ({ leaseMs, clockDriftPpmMax }: LeaseBound): number
   (leaseMs * (1e6 + clockDriftPpmMax)) / (1e6 - clockDriftPpmMax);
 
 /**
- * Updates the longest known lease from a committed entry or snapshot. A new cluster configuration
- * counts from its prepare phase, before any leader can hold a lease of the new length.
+ * Updates the longest known lease duration from a committed entry or snapshot. A new cluster
+ * configuration is included as soon as it is prepared, before any leader can hold a lease of the
+ * new duration.
  */
 const updateLongestLease = (current: LeaseBound, event: CommitEvent): LeaseBound => {
   if (event.type === 'replica.restored') {
@@ -142,7 +143,10 @@ const findBlockingReason = (
 const includesVoter = (voters: readonly Voter[], { node, store }: Voter): boolean =>
   voters.some((voter) => voter.node === node && voter.store === store);
 
-/** Orders grants by node and store, so that the context does not depend on their arrival order. */
+/**
+ * Sorts lease grants by node id and store id, so that the context does not depend on their arrival
+ * order.
+ */
 const compareVoters = (a: Voter, b: Voter) =>
   a.node < b.node || (a.node === b.node && a.store < b.store) ? -1 : 1;
 
@@ -180,8 +184,8 @@ export const leaseMachine = setup({
     hasValidLease: ({ context, event }) => context.untilMs !== null && event.at < context.untilMs,
     isQueueFull: ({ context }) => context.waiting.length >= READS_MAX,
     /**
-     * A voter grants a lease only in exactly its current term. In a later term it may already have
-     * voted for another leader.
+     * A voter grants a lease only if the request's term equals its current term. In a later term it
+     * may already have voted for another leader.
      */
     canGrant: ({ context, event }) => {
       assertEvent(event, 'lease.renew');
@@ -195,7 +199,10 @@ export const leaseMachine = setup({
         !includesVoter(context.granted, { node: event.from, store: event.store })
       );
     },
-    /** True if a majority has granted the round before the requested lease would expire. */
+    /**
+     * True if a majority of voters has granted the lease renewal before the requested lease would
+     * expire.
+     */
     hasTimelyMajority: ({ context, event }) => {
       const { voters, granted, sentAt, timing } = context;
       const count = voters.filter((voter) => includesVoter(granted, voter)).length;

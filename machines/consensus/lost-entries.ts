@@ -21,8 +21,9 @@ import { isFromOtherLeader } from './replica-follower.ts';
 import type { Replica, Step } from './replica-state.ts';
 
 /**
- * Follower only: if the leader's entries conflict with committed ones, adds a loss report and a
- * notification for the leader to `step`. Reports at most once per term.
+ * Follower only: if the leader's entries conflict with committed ones, adds two events to the
+ * transition result: a local data-loss report and a message to the leader. Reports at most once per
+ * term.
  */
 export const detectLostEntries = (
   replica: Replica,

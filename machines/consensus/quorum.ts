@@ -59,7 +59,8 @@ interface RankContext extends VoterContext {
  */
 export const candidateRank = ({ attempt, lostLeader, ...self }: RankContext): number => {
   const { voters, id } = self;
-  // A node that is listed with two stores, one of them lost, still gets only one rank.
+  // A node can be listed twice, with its lost store and with its new store, but gets only one
+  // position in the campaign order.
   const candidates = [...new Set(voters.map(({ node }) => node))]
     .filter((node) => node !== lostLeader)
     .sort();

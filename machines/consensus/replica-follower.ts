@@ -62,7 +62,7 @@ export const appendEntries = (
   if (skipped > event.entries.length) return unchanged(following);
   if (skipped === 0 && termAt(log, prevIndex) !== event.prevTerm) {
     // On a gap, request the entries after the end of the local log. On a term conflict, request all
-    // entries after the commit index in one step.
+    // entries after the commit index at once.
     const isGap = prevIndex > lastIndexOf(log);
     return requestMissing(following, isGap ? lastIndexOf(log) : commit, event.at);
   }

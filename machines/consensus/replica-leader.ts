@@ -89,16 +89,16 @@ const validateProposal = (replica: Replica, command: Command): ProposalResult =>
     return retryLater('too many commands are waiting to be committed');
   if (command.kind === 'term.open') return reject(['only a new leader can open a term']);
   if (isOnTimescale(command) && command.term !== term) {
-    // A grant may only be appended in the term that issued it, because the next leader relies on
-    // all earlier rights of way having been proposed before its own term. Grants from other leaders
-    // are therefore rejected.
+    // A right-of-way grant may only be appended in the term that issued it, because a new leader
+    // assumes that all earlier grants were proposed before its own term began. Grants issued by
+    // other leaders are therefore rejected.
     return reject([
       `the command uses the timescale of term ${command.term}, but the current term is ${term}`,
     ]);
   }
   if (command.kind === 'contract.prepare') {
-    // Check against the local timing, because the log does not contain the initial cluster
-    // configuration.
+    // Validate against this node's timing parameters, because the log does not contain the initial
+    // cluster configuration.
     const problems = validateActiveContract(replica.timing, command.from);
     if (problems.length > 0) return reject(problems);
   }

@@ -20,7 +20,7 @@ import {
   termAt,
 } from './log.ts';
 
-/** Number of entries committed since the last snapshot that triggers log compaction. */
+/** The log is compacted when this many entries have been committed since the last snapshot. */
 const COMPACTION_THRESHOLD = 256;
 /**
  * Number of entries retained before a snapshot, so that slightly lagging followers do not need the
@@ -71,12 +71,15 @@ export interface Replica {
   /** Highest index that has been passed to the network and to storage. */
   readonly sent: number;
   readonly ticket: number;
-  /** Writes in flight. When the write with `ticket` completes, the log is durable up to `index`. */
+  /**
+   * Disk writes in flight. When the write with request id `ticket` completes, the log is durable up
+   * to `index`.
+   */
   readonly writes: readonly { readonly ticket: number; readonly index: number }[];
   readonly followers: Readonly<Record<string, Follower>>;
   /**
-   * Requests forwarded to the leader. `sent` is the ticket used on the wire, and `ticket` is the
-   * owner's.
+   * Requests forwarded to the leader. `sent` is the request id used on the wire, and `ticket` is
+   * the original requester's request id.
    */
   readonly asked: readonly {
     readonly sent: number;
@@ -221,8 +224,8 @@ export const writeFrom = (replica: Replica, from: number): Step => {
     key: logKey(from + k),
     value,
   }));
-  // Earlier writes may contain replaced entries, so they now only prove durability up to `from -
-  // 1`.
+  // Writes already in flight may contain entries that have just been overwritten, so their
+  // completion only proves durability up to index `from - 1`.
   const clampedWrites = replica.writes.map((write) => ({
     ...write,
     index: Math.min(write.index, from - 1),

@@ -158,7 +158,7 @@ const buildResponse = (
     : [...emits, { type: 'replica.refused', peer: request.from, reason }];
 };
 
-/** Forwards a local request to the leader. The response is matched to the request by ticket. */
+/** Forwards a local request to the leader. The response is matched to the request by request id. */
 const forwardRequest = (
   replica: Replica,
   { owner, ticket, command }: Stamped<AppendRequest>,
@@ -186,8 +186,8 @@ export const replicaMachine = setup({
   delays: {
     retry: ({ context }) => context.timing.retryMs,
     /**
-     * Draining may take half of the membership machine's handover timeout. The other half is left
-     * for the election.
+     * Draining the log before a leadership transfer may take up to half of the handover timeout.
+     * The other half is reserved for the election.
      */
     drain: ({ context }) => context.timing.probeTimeoutMs / 2,
   },

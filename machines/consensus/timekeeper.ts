@@ -19,9 +19,9 @@
  * to earlier requests are then ignored, because they may have been queued on this host while its
  * clock was paused and would show a falsely short round trip.
  *
- * Presence: once a node has settled in the cluster, each of its requests echoes the time in the
- * leader's last response. This proves to the leader, on its own clock and regardless of message
- * delays, that the node was present at that time or later.
+ * Presence: once a node has completed its post-join safety wait, each of its requests echoes the
+ * time in the leader's last response. This proves to the leader, on its own clock and regardless of
+ * message delays, that the node was present at that time or later.
  *
  * Rejected alternatives for presence:
  * - Leases that nodes grant and renew. They need a persisted promise on each node and a second kind
@@ -50,13 +50,13 @@ export interface TimekeeperInput {
 export interface Context extends TimekeeperInput {
   readonly leader: string | null;
   readonly term: number;
-  /** Recent round-trip samples for the timescale of the current term. */
+  /** Recent round-trip samples of the current leader's clock. */
   readonly samples: readonly Sample[];
-  /** Estimates of the most recent timescales, oldest first. */
+  /** Clock estimates for the most recent leader terms, oldest first. */
   readonly estimates: readonly Estimate[];
   /**
-   * True once this node has settled in the cluster: no right of way from another cluster can still
-   * affect it.
+   * True once this node has been in the cluster long enough for all greens granted by any previous
+   * cluster to have expired.
    */
   readonly settled: boolean;
   /**
@@ -84,8 +84,8 @@ type TimeResponse = InboundMessageOf<'timekeeper.tell'>;
 
 const computeSample = ({ sentMs, groupMs, at }: TimeResponse): Sample => {
   const boundMs = (at - sentMs) / 2;
-  // Date the sample at the time of the request: the leader read its clock at an unknown later time,
-  // so drift must be counted from then.
+  // Timestamp the sample with the request's send time. The leader read its clock at an unknown time
+  // after that, so drift must be counted from the send time.
   return { offsetMs: groupMs - sentMs - boundMs, boundMs, takenMs: sentMs };
 };
 
@@ -174,8 +174,8 @@ export const timekeeperMachine = setup({
       };
     }),
     /**
-     * Starts a new timescale based on the local clock. It continues from the offset of the last
-     * known timescale.
+     * Starts a new timescale (this leader's cluster time) from the local clock. It reuses the last
+     * known offset, so that cluster time does not jump.
      */
     startTimescale: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.elected');
@@ -284,8 +284,8 @@ export const timekeeperMachine = setup({
       entry: 'startTimescale',
       on: {
         'timekeeper.ask': { actions: 'replyWithTime' },
-        // The leader's clock defines the timescale, which must not jump. After a clock jump, the
-        // leader stops serving time for the rest of its term.
+        // The leader's clock defines cluster time, which must not jump. After a clock jump, the
+        // leader stops answering time requests for the rest of its term.
         'clock.jumped': { target: 'unsynced', actions: 'discardEstimates' },
       },
     },

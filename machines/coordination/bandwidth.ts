@@ -44,8 +44,8 @@ export interface Band {
 /** Step size of the search for the time at which the inbound band passes the first intersection. */
 const SEARCH_STEP_S = 0.1;
 /**
- * Discount applied to a one-way band when it is compared with two bands of the same total width,
- * because traffic flows in both directions.
+ * Discount factor for a one-way green band. Traffic flows in both directions, so two bands are
+ * preferred to a single band of the same total width.
  */
 const ONE_WAY_DISCOUNT = 0.96;
 /** A green that is within this tolerance of the cycle length counts as permanently green. */
@@ -132,8 +132,8 @@ interface Widths {
 }
 
 /**
- * Divides the total bandwidth between the two directions. The lower-weighted band receives at least
- * its weighted share, if its greens allow it.
+ * Divides the total bandwidth between the two directions. The direction with the lower weight
+ * receives at least its proportional share, if its green times allow it.
  */
 const divideBand = (sum: number, limits: Widths, weights: Widths) => {
   const isOutFirst = weights.out >= weights.back;
@@ -147,8 +147,8 @@ const divideBand = (sum: number, limits: Widths, weights: Widths) => {
 };
 
 /**
- * Computes the offsets for the given bandwidths. Each offset lies between the ideal offsets of the
- * two bands, closer to that of the band with less slack in its green.
+ * Computes the offsets for the given bandwidths. Each offset lies between the ideal outbound and
+ * inbound offsets, closer to the direction that has less spare green time.
  */
 const computeOffsets = (
   stops: readonly BandStop[],

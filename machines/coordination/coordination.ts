@@ -52,7 +52,10 @@ export interface CoordinationInput {
 export interface Context extends CoordinationInput, PlanningState {
   /** The plans as configured in the district file, before a timetable overrides their hours. */
   readonly configuredPlans: readonly ConfiguredPlan[];
-  /** Number of reviews since the active plan was adopted, capped at `CORRIDOR_EXPIRY_REVIEWS`. */
+  /**
+   * Number of plan reviews (one per minute) since the active plan was adopted, capped at
+   * `CORRIDOR_EXPIRY_REVIEWS`.
+   */
   readonly reviews: number;
 }
 
@@ -72,9 +75,15 @@ export type Events =
 /** Interval at which the leader checks whether another plan would be better. */
 const REVIEW_INTERVAL_MS = 60_000;
 const MINUTES_PER_DAY = 1440;
-/** Minimum number of reviews before measured traffic may replace the active plan. */
+/**
+ * Minimum number of plan reviews (one per minute) before a plan computed from measured traffic may
+ * replace the active plan.
+ */
 const REVIEWS_BEFORE_CHANGE_MIN = 5;
-/** A corridor plan expires after this many reviews unless it is renewed. */
+/**
+ * A corridor plan that spans several districts expires after this many plan reviews (one per
+ * minute) unless it is renewed.
+ */
 const CORRIDOR_EXPIRY_REVIEWS = 30;
 
 /** Returns a request to adopt `plan`, or undefined if the plan is empty or already active. */
@@ -143,7 +152,10 @@ export const coordinationMachine = setup({
       assertEvent(event, 'replica.committed');
       return event.command.kind === 'plan.adopt';
     },
-    /** True if an operator has released the plan, which returns plan selection to the leader. */
+    /**
+     * True if an operator has released a manually selected plan, so that the leader resumes
+     * automatic plan selection.
+     */
     releasesPlan: ({ event }) => {
       assertEvent(event, 'replica.committed');
       return event.command.kind === 'plan.adopt' && isPlanReleased(event.command.plan);
@@ -176,7 +188,7 @@ export const coordinationMachine = setup({
       return readTimeOfDay(event);
     }),
     /**
-     * Records an intersection's flows. Ignores reports from nodes that do not serve that
+     * Records an intersection's traffic flows. Ignores reports from nodes that do not control that
      * intersection.
      */
     recordFlows: assign(({ context, event }) => {
@@ -200,8 +212,8 @@ export const coordinationMachine = setup({
       const absences = reviewAbsences(context.absences);
       const reviews = Math.min(CORRIDOR_EXPIRY_REVIEWS, context.reviews + 1);
       enqueue.assign({ absences, reviews });
-      // The time of day was read at the previous review, one minute ago. Advancing it avoids
-      // adopting a plan for less than a minute.
+      // The time of day was last read one minute ago, so add one minute. Otherwise the leader could
+      // adopt a plan that is valid for less than a minute.
       const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_PER_DAY;
       const planning = { ...context, absences, minute, count: context.count + 1 };
       const hasAbsenceExpired = absences.length < context.absences.length;
@@ -273,7 +285,8 @@ export const coordinationMachine = setup({
       },
     },
     /**
-     * Waits for the proposal to commit. The plan is not proposed again, however slow the disks are.
+     * Waits for the proposed plan to commit. The proposal is not retried, even if disk writes are
+     * slow.
      */
     proposed: {
       on: {

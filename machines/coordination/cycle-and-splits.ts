@@ -22,13 +22,13 @@ import {
 import { changeMs } from '../intersection-model/stage-sequence.ts';
 
 /**
- * Minimum cycle length. In shorter cycles, a single slow-starting vehicle costs more than the short
- * cycle saves.
+ * Minimum cycle length. In shorter cycles, the delay caused by one slow-starting vehicle outweighs
+ * the shorter red times.
  */
 export const CYCLE_MIN_S = 40;
 /** Maximum cycle length. Longer cycles add little capacity and increase delay for all traffic. */
 export const CYCLE_MAX_S = 120;
-/** The cycle length used to compare sets of stages. */
+/** Reference cycle length for comparing the capacity of alternative sets of stages. */
 const REFERENCE_CYCLE_S = 90;
 /**
  * Bounds of the binary search for the degree of saturation: from almost no traffic to four times

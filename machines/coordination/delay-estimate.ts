@@ -37,7 +37,7 @@ interface PlannedIntersection {
 }
 
 /**
- * Estimates the mean delay per vehicle and intersection, in seconds. Returns null if no flows are
+ * Estimates the mean delay per vehicle per intersection, in seconds. Returns null if no flows are
  * measured.
  */
 export const estimateDelayS = (

@@ -14,7 +14,10 @@ import { type BandStop, type GreenWindow, maximiseBandwidth } from './bandwidth.
 import type { Corridor } from './corridors.ts';
 import { computeGreenWindows, type StageWindow } from './green-windows.ts';
 
-/** An intersection with its planned splits, its stage windows and its measured flows. */
+/**
+ * An intersection with its planned splits, the start and green time of each stage, and its measured
+ * flows.
+ */
 export interface SplitIntersection {
   readonly intersection: Intersection;
   readonly splits: IntersectionPlan['splits'];

@@ -29,14 +29,20 @@ export interface TrafficReport {
 }
 
 export interface PlanningState {
-  /** The plans in this node's district file. A plan is used only if it fits the district. */
+  /**
+   * The plans in this node's district file. A plan is used only if it is valid for the district's
+   * current intersections.
+   */
   readonly filed: readonly ConfiguredPlan[];
   readonly state: State;
   readonly term: number;
   readonly count: number;
   /** Minutes since midnight, or null until the time of day is known. */
   readonly minute: number | null;
-  /** The day names that apply to today and yesterday. If undefined, only daily plans can be due. */
+  /**
+   * The day types (weekday or special day) of today and yesterday. If undefined, only plans that
+   * run every day can be selected by time of day.
+   */
   readonly days?: Days | undefined;
   /** The latest traffic report of each intersection. */
   readonly reports: Pairs<TrafficReport>;
@@ -84,22 +90,25 @@ const isOperatorPlan = (plan: Plan, state: State): boolean =>
   suffixOf(plan) === undefined && coversDistrict(plan, state);
 
 /**
- * Id suffix that marks a released plan. It cannot clash with a leader's suffix, because leaders
- * number their plans from 1.
+ * Id suffix for a plan that an operator has released to automatic selection. It cannot clash with a
+ * leader's suffix, because leaders number their plans from 1.
  */
 const RELEASED_SUFFIX = 't0.0';
 
 /**
- * Returns the same plan with an id that marks it as released, which allows the leader to replace
- * it. A dedicated command would be equivalent, but nodes running earlier versions would not
- * recognise it.
+ * Returns the same plan with an id that marks it as released to automatic selection, so that the
+ * leader may replace it. A dedicated command is not used, because nodes running earlier versions
+ * would not recognise it.
  */
 export const markPlanReleased = (plan: Plan): Plan => ({
   ...plan,
   id: appendSuffix(plan.id, RELEASED_SUFFIX),
 });
 
-/** True if an operator has released the plan and no leader has selected another since. */
+/**
+ * True if an operator has released the plan to automatic selection and no leader has selected
+ * another plan since.
+ */
 export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED_SUFFIX;
 
 /**
@@ -139,7 +148,8 @@ const fitPlanToDistrict = (
 };
 
 /**
- * Returns the first of the configured plans that fits the district, with this leader's id suffix.
+ * Returns the first configured plan that is valid for the district's current intersections, with
+ * this leader's suffix appended to its id.
  */
 const findFirstFittingPlan = (
   plans: readonly ConfiguredPlan[],
@@ -155,15 +165,15 @@ const findFirstFittingPlan = (
 const NO_DAYS: Days = { today: [], yesterday: [] };
 
 /**
- * Returns the precedence of a configured plan if its hours include the current time, otherwise
- * undefined.
+ * Returns the priority of a configured plan if it is scheduled for the current time of day,
+ * otherwise undefined.
  */
 const precedenceOf = ({ hours }: ConfiguredPlan, { minute, days = NO_DAYS }: PlanningState) =>
   hours && minute !== null ? computePrecedence(hours, minute, days) : undefined;
 
 /**
- * Returns the configured plan whose hours include the current time. If several do, the most
- * specific day takes precedence.
+ * Returns the configured plan that is scheduled for the current time of day. If several are, the
+ * plan with the most specific day type takes precedence.
  */
 const findDuePlan = (planning: PlanningState): Plan | undefined => {
   const due = planning.filed.flatMap((plan) => {
@@ -177,7 +187,7 @@ const findDuePlan = (planning: PlanningState): Plan | undefined => {
   );
 };
 
-/** True if a leader adopted the plan for its configured hours and those hours have ended. */
+/** True if a leader adopted the plan for a time-of-day period that has now ended. */
 const haveHoursEnded = (plan: Plan, planning: PlanningState): boolean => {
   const suffix = suffixOf(plan);
   if (planning.minute === null || suffix === undefined) return false;
@@ -199,7 +209,7 @@ export const isTimedChangeDue = (planning: PlanningState): boolean => {
   return haveHoursEnded(plan, planning) && !isSamePlan(plan, selectNextPlan(planning));
 };
 
-/** Returns the plan that a leader starts with when no plan with hours is due. */
+/** Returns the plan that a leader starts with when no time-of-day plan is scheduled. */
 const selectInitialPlan = (planning: PlanningState): Plan => {
   const { filed, state, term, count } = planning;
   const untimed = filed.filter(({ hours }) => !hours);
@@ -216,7 +226,7 @@ export const selectNextPlan = (planning: PlanningState): Plan => {
 
 /**
  * Selects the plan that should be active, preferring the current plan. While a member is
- * temporarily absent, only the time of day causes a change.
+ * temporarily offline, the plan changes only according to the time-of-day schedule.
  */
 export const selectDesiredPlan = (planning: PlanningState): Plan => {
   const { state, absences } = planning;
@@ -262,6 +272,6 @@ const collectMeasuredFlows = ({ reports, state }: PlanningState): MeasuredFlows 
   );
 };
 
-/** True if `node` serves the intersection and may therefore report its traffic. */
+/** True if `node` controls the intersection and may therefore report its traffic. */
 export const servesIntersection = (state: State, node: string, intersection: string): boolean =>
   intersectionsOf(state).some((one) => one.id === intersection && nodesOf(one).includes(node));

@@ -20,28 +20,32 @@ import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { applyEventToState, intersectionsOf } from '../replicated-state/apply-command.ts';
 
 /**
- * A member that has left. It may have rejoined since, but has not been restored to the plan yet.
+ * A member that has left the cluster. It may have rejoined since, but its intersection has not been
+ * restored to the plan yet.
  */
 export interface Absence {
   readonly member: Member;
   /**
-   * The part of the active plan for the member's intersection. Null while other nodes still serve
-   * that intersection.
+   * The active plan's timings for the departed member's intersection. Null while other nodes still
+   * control that intersection.
    */
   readonly planned: IntersectionPlan | null;
-  /** Number of plan reviews since the member left. */
+  /** Number of plan reviews (one per minute) since the member left the cluster. */
   readonly reviews: number;
 }
 
-/** Number of plan reviews after which an absent intersection counts as removed. */
+/**
+ * An offline intersection is treated as permanently removed after this many plan reviews (one per
+ * minute).
+ */
 const ABSENCE_REVIEWS_MAX = 10;
 
 const intersectionPlanOf = ({ plan }: State, intersection: string) =>
   plan?.intersections.find(({ id }) => id === intersection);
 
 /**
- * Updates the absences for an event on the node's bus. Adopting a plan with a new id clears all
- * absences.
+ * Updates the list of recently departed members for an event on the node's bus. Adopting a plan
+ * with a new id clears the list.
  */
 export const updateAbsences = (
   absences: readonly Absence[],
@@ -67,19 +71,22 @@ export const updateAbsences = (
   return [...others, { member, planned, reviews: 0 }].slice(-MEMBERS_MAX);
 };
 
-/** Counts one plan review for each absence, and drops the absences that have expired. */
+/**
+ * Increments the age of each departed member's record by one plan review (one minute), and removes
+ * the expired records.
+ */
 export const reviewAbsences = (absences: readonly Absence[]): readonly Absence[] =>
   absences
     .map((absence) => ({ ...absence, reviews: absence.reviews + 1 }))
     .filter(({ reviews }) => reviews < ABSENCE_REVIEWS_MAX);
 
-/** True if a member that is expected to return is still absent. */
+/** True if a member that left recently, and is expected to return, has not rejoined yet. */
 export const hasAbsentMember = (absences: readonly Absence[], { members }: State): boolean =>
   absences.some(({ member }) => !members.some(({ node }) => node === member.node));
 
 /**
- * Returns the active plan with the previous parts restored for intersections that have returned
- * unchanged. Returns undefined if the result still does not cover the district.
+ * Returns the active plan with the previous timings restored for intersections that have rejoined
+ * unchanged. Returns undefined if the result still does not cover all intersections.
  */
 export const restoreReturnedIntersections = (
   state: State,
@@ -99,8 +106,8 @@ export const restoreReturnedIntersections = (
 };
 
 /**
- * True if a member describes its intersection and links as it did before it left. Its store may
- * differ.
+ * True if a member has rejoined with the same intersection description and links as before it left.
+ * Its store id may differ.
  */
 const isUnchanged = (member: Member, { members }: State): boolean => {
   const current = members.find(({ node }) => node === member.node);

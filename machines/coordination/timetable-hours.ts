@@ -27,7 +27,8 @@ const expandTimetable = ({ week, tables }: Timetable): { plan: string; hours: Ho
   return week.flatMap((_, day) => {
     const days = [WEEKDAYS[(day + 1) % 7] as string];
     const switches = switchesOn(day);
-    // Always split the day at noon, because a period from midnight to midnight would be empty.
+    // Always split the day into two periods at noon, because a period from 00:00 to 00:00 would
+    // have zero length.
     const boundaries = [...new Set([0, NOON, ...switches.map(({ minute }) => minute)])];
     return boundaries
       .sort((a, b) => a - b)
@@ -46,8 +47,8 @@ const expandTimetable = ({ week, tables }: Timetable): { plan: string; hours: Ho
 };
 
 /**
- * Returns the plans of the district file with their hours on ordinary days replaced by the
- * timetable. Hours for special days are preserved.
+ * Returns the plans of the district file, with their time-of-day schedules for ordinary days
+ * replaced by the timetable. Schedules for special days are preserved.
  */
 export const applyTimetable = (
   filed: readonly ConfiguredPlan[],

@@ -12,7 +12,7 @@ export interface Flow {
   /** Flow in vehicles per hour. */
   readonly perHour: number;
   /**
-   * Fraction of total time during which the signal group is green and vehicles use the green (see
+   * Fraction of total time during which the signal group is green and vehicles are discharging (see
    * `vehicle-detection/green-utilisation.ts`).
    */
   readonly used: number;
@@ -29,8 +29,8 @@ export interface LaneGroup {
    */
   readonly ratio: number;
   /**
-   * Effective green per second of green, keyed by stage. Stages that do not serve the lane group
-   * have no entry.
+   * Ratio of effective green to displayed green, keyed by stage. Stages that do not serve the lane
+   * group have no entry.
    */
   readonly greenWeights: ReadonlyMap<string, number>;
 }
@@ -44,9 +44,9 @@ export const SATURATION_VPH = 1800;
 /** Saturation headway: the time between two vehicles in a discharging queue, in seconds. */
 export const HEADWAY_S = 3600 / SATURATION_VPH;
 /**
- * Start-up lost time of a queue minus the extension of effective green into amber, in seconds. The
- * HCM 2000 gives 2 s for both; only half of the extension is counted here. Values of 0.5, 1.5 and 2
- * increase the delay under adaptive control in SUMO.
+ * Start-up lost time minus the extension of effective green into amber, in seconds. The HCM 2000
+ * gives 2 s for each, but only half of the extension is counted here. In SUMO, net values of 0.5 s,
+ * 1.5 s and 2 s all increased delay under adaptive control.
  */
 export const START_UP_LOSS_S = 1;
 /**
@@ -67,8 +67,8 @@ export const computeLaneGroups = (
   capacitiesOf(intersection, stages).map(({ groups, saturationFlowVph, greenWeights }) => {
     const measured = groups.flatMap((group) => flows.get(group) ?? []);
     const perHour = measured.reduce((sum, flow) => sum + flow.perHour, 0);
-    // Use the larger of two ratios: the arrival flow reveals a growing queue, and the green
-    // utilisation reveals a lane with a low saturation flow.
+    // Use the larger of two flow ratios. The ratio from arrivals detects a growing queue, and the
+    // ratio from green utilisation detects a lane with a low saturation flow.
     const ratio = Math.max(perHour / saturationFlowVph, ...measured.map(({ used }) => used));
     return { groups, perHour, ratio, greenWeights };
   });
@@ -126,7 +126,7 @@ interface Bundle {
   readonly lanes: string[];
 }
 
-/** Clusters the signal groups that share lanes and are always green together. */
+/** Combines signal groups that share lanes and are always green together into lane groups. */
 const findBundles = ({ groups }: Intersection, stages: readonly Stage[]): Bundle[] => {
   const bundles: (Bundle & { readonly stageKey: string })[] = [];
   for (const group of groups) {
@@ -152,7 +152,10 @@ const lanesOf = ({ movements = [] }: Group): string[] => [
   ...new Set(movements.map(({ from }) => from)),
 ];
 
-/** Returns the effective green that `groups` receive per second of green in each of `stages`. */
+/**
+ * Returns the ratio of effective green to displayed green for the signal groups `groups` in each of
+ * `stages`.
+ */
 export const computeGreenWeights = (
   groups: readonly string[],
   stages: readonly Stage[],

@@ -53,8 +53,8 @@ export interface Change {
 }
 
 /**
- * Returns the signal groups that stay green through a stage change. Excludes groups that already
- * show amber and groups that lose their protection in the change.
+ * Returns the signal groups that stay green through a stage change. Excludes those that already
+ * show amber and those that change from protected to permissive green.
  */
 export const findContinuingGroups = (
   intersection: Pick<Intersection, 'yields'>,
@@ -114,24 +114,26 @@ export interface Green {
   /** Time at which the signal groups that do not stay green turn amber. */
   readonly untilMs: number;
   /**
-   * End of a transit priority extension. Sensor control does not end the green before this time.
+   * End of a transit priority extension. Actuated or adaptive control does not end the green before
+   * this time.
    */
   readonly extendedUntilMs?: number;
   /** Signal groups that already show amber and therefore cannot stay green into the next stage. */
   readonly ended?: readonly string[];
   /** Id of the plan that determined the end of this green. */
   readonly plan?: string;
-  /** Reason why sensor control terminated the previous green. */
+  /** Reason why actuated or adaptive control terminated the previous green. */
   readonly endedBy?: 'gapOut' | 'maxOut';
   /** Id of the call that this green serves. */
   readonly call?: string;
   /**
-   * For an ad hoc stage created for a call: the id of the stage whose position in the cycle it
-   * takes.
+   * For an ad hoc stage created for a call: the id of the regular stage that determines its
+   * position in the cycle.
    */
   readonly cyclePosition?: string;
   /**
-   * Index of the step in the intersection's own program, if that program is run exactly as timed.
+   * Index of the current interval in the intersection's fixed-time program, if that program runs
+   * with its exact timings.
    */
   readonly step?: number;
   /** True if cluster time was still unknown when the end of this green was decided. */
@@ -210,7 +212,7 @@ const buildTimeline = (
       ...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: current.untilMs + untilMs })),
     );
   } else if (current && first) {
-    // A protected green that becomes permissive must yield as soon as the stage ends.
+    // When a protected green becomes permissive, its traffic must yield as soon as the stage ends.
     const keepsState = isContinuing && (second === 'green' || first !== 'green');
     steps.push({ lamp: first, untilMs: keepsState ? next.fromMs : current.untilMs });
     if (!isContinuing) steps.push({ lamp: 'amber', untilMs: current.untilMs + amberS * 1000 });

@@ -6,10 +6,10 @@
  *   time, and neither a direct probe nor indirect probes were acknowledged. A peer also fails
  *   immediately if its host refuses the connection.
  *
- * In a small view, heartbeats are all-to-all and each node assesses every peer independently. In a
- * large view (more than `ALL_TO_ALL_MAX` nodes), a node sends heartbeats at the same rate but
- * round-robin to a few monitors, so that its traffic does not grow with the district. Voters also
- * send heartbeats to the leader for its quorum check, and the leader multicasts its own.
+ * In a small cluster, heartbeats are all-to-all and each node assesses every peer independently. In
+ * a large cluster (more than `ALL_TO_ALL_MAX` live nodes), a node sends heartbeats at the same rate
+ * but round-robin to a few monitors, so that its traffic does not grow with the district. Voters
+ * also send heartbeats to the leader for its quorum check, and the leader multicasts its own.
  *
  * A monitor that declares a peer failed multicasts a dead notice (`detector.obituary`). The other
  * nodes then also mark the peer as failed, unless they have recently received a message from it. A
@@ -17,7 +17,7 @@
  * monitor that receives no messages from any peer sends no dead notice, because it is probably
  * partitioned itself.
  *
- * The T_hb bound holds in large views as well as in small ones: each monitor received its last
+ * The T_hb bound holds in large clusters as well as in small ones: each monitor received its last
  * heartbeat at a different time, and the first to time out notifies the others. While views differ,
  * a monitor may wait for heartbeats that are being sent to other monitors. Its probe is then
  * acknowledged, and the peer does not fail.
@@ -94,7 +94,7 @@ export interface DetectorInput {
 
 export interface Context extends DetectorInput, MonitoringState {
   readonly voters: readonly Voter[];
-  /** Index of the monitor that receives the next heartbeat. */
+  /** Round-robin index of the monitoring peer that receives this node's next heartbeat. */
   readonly nextMonitorIndex: number;
   readonly term: number;
   readonly index: number;
@@ -242,8 +242,8 @@ export const detectorMachine = setup({
       return findMonitoredPeer(context, event)?.record.status === 'suspected';
     },
     /**
-     * True if this node is the leader of a large view, where it must multicast a final heartbeat so
-     * that all nodes learn that it has stepped down.
+     * True if this node leads a large cluster. Such a leader must multicast a final heartbeat when
+     * it steps down, so that all nodes are notified.
      */
     mustAnnounceStepDown: ({ context }) => context.leader === context.id && !isSmall(context.ring),
   },
@@ -307,7 +307,7 @@ export const detectorMachine = setup({
       enqueue.assign({ leader, term, peers });
       for (const output of outputs) enqueue.emit(output);
     }),
-    /** Probes a peer that is missing from the leader's view. */
+    /** Probes a peer that is missing from the leader's membership view. */
     probeUnconfirmedPeer: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.doubted');
       const { peer, at: now } = event;
@@ -378,8 +378,8 @@ export const detectorMachine = setup({
       for (const output of buildFailureEvents(context, peer, reason)) enqueue.emit(output);
     }),
     /**
-     * Handles a dead notice from a peer's monitor: marks the peer as failed, unless this node has
-     * recently received a message from it.
+     * Handles a failure notification from a node that monitors the peer: marks the peer as failed,
+     * unless this node has recently received a message from that peer.
      */
     handleDeadNotice: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.obituary');

@@ -34,7 +34,7 @@ export const compareBallots = (a: Ballot | null, b: Ballot | null): number => {
 export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
   compareBallots(a, b) === 0;
 
-/** Returns the size of a majority of `nodes` nodes. */
+/** Returns the majority quorum size for the given number of nodes. */
 export const quorumOf = (nodes: number): number => Math.floor(nodes / 2) + 1;
 
 /**

@@ -87,7 +87,7 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
   readonly round: number;
   /**
    * Number of discovery windows since this node last took part in a ballot. The node may propose
-   * when this number reaches its rank.
+   * when this number reaches its position in the proposer order.
    */
   readonly windowsWaited: number;
   /** The highest round number of any ballot received. */
@@ -110,7 +110,7 @@ export type Events =
   | FactOf<'membership.sighted' | 'membership.settled' | 'storage.written'>
   | FactOf<'contract.changed'>;
 
-/** Number of missed announcements after which a node is considered absent. */
+/** Number of missed announcements after which a discovered node is considered offline. */
 const MISSED_ANNOUNCEMENTS_MAX = 2;
 /** Number of retries of a ballot before the proposer returns to discovery. */
 const RETRIES_MAX = 3;
@@ -126,7 +126,9 @@ const listCandidates = (context: Context): Voter[] => {
   return withNode(others, selfAsVoter(context));
 };
 
-/** Returns the cluster size as known to this node, which is N in the safety argument. */
+/**
+ * Returns the cluster size as known to this node. The Paxos quorum is a majority of this number.
+ */
 const clusterSizeOf = (context: Context) =>
   Math.max(context.expect, listCandidates(context).length);
 
@@ -162,15 +164,18 @@ export const genesisMachine = setup({
   guards: {
     hasStoredCluster: ({ context }) => context.stored !== null,
     isObserver: ({ context }) => context.isObserver,
-    /** True if it is this node's turn to propose and a majority of the nodes is present. */
+    /**
+     * True if it is this node's turn to propose and a majority of the nodes has been discovered.
+     */
     isOwnTurn: ({ context }) => {
       const nodes = listCandidates(context);
       const rank = nodes.findIndex(({ node }) => node === context.id);
       return rank <= context.windowsWaited && nodes.length >= quorumOf(clusterSizeOf(context));
     },
     /**
-     * Fast path: true if all expected nodes are present and able to respond, and this node has the
-     * lowest id. It applies only to the first ballot; later proposers wait for their turn.
+     * Fast path: true if all expected nodes have been discovered and are ready to respond, and this
+     * node has the lowest id. It applies only to the first ballot; later proposers wait for their
+     * turn.
      */
     canProposeImmediately: ({ context }) => {
       const { id, expect, groupless, promised } = context;
@@ -234,7 +239,8 @@ export const genesisMachine = setup({
       return { groupless: withPair(groupless, peer, { store, round, isSettled }) };
     }),
     /**
-     * Removes absent nodes from the proposer order, so that other nodes do not wait for their turn.
+     * Removes offline nodes from the proposer order, so that the remaining nodes do not wait for
+     * them.
      */
     removeAbsentNodes: assign(({ context: { groupless, round, windowsWaited, timing } }) => {
       const isPresent = (last: number) =>

@@ -27,10 +27,10 @@
  *
  * **Traffic.** Traffic must not grow quadratically with the size of the district. The announcement
  * interval of established members therefore grows with the view, so that together they send only a
- * few announcements per period. In a small view all members respond to a new node; in a large view
- * only the leader does. A joining node normally repeats its announcement to tolerate packet loss,
- * but skips the repeat when many nodes start at once. A peer that misses the announcement discovers
- * the sender once it has become a member.
+ * few announcements per period. In a small cluster all members respond to a new node; in a large
+ * cluster only the leader does. A joining node normally repeats its announcement to tolerate packet
+ * loss, but skips the repeat when many nodes start at once. A peer that misses the announcement
+ * discovers the sender once it has become a member.
  *
  * **Anti-entropy.** Missed messages are repaired by comparing views. The leader's heartbeat carries
  * a checksum of its view. If a node's view differs for some time, the node sends the leader the
@@ -82,7 +82,10 @@ import {
 } from './compatible-contracts.ts';
 import { ALL_TO_ALL_MAX, computePartChecksums, entryOf, jitterOf, partOf } from './monitor-ring.ts';
 
-/** Total number of announcements that all established members send per `announceMs`. */
+/**
+ * Total number of announcements that all existing members together send in each `announceMs`
+ * interval.
+ */
 const ANNOUNCEMENTS_PER_PERIOD = 4;
 /**
  * A node that receives this many announcements between two of its own assumes that many nodes are
@@ -137,11 +140,11 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
   readonly view: Pairs<Peer>;
   /** Number of announcements received since this node last sent one. */
   readonly announcementsReceived: number;
-  /** Checksum of the node ids and incarnations in the view. */
+  /** Checksum of the node ids and incarnations in the membership view. */
   readonly checksum: number;
   /**
-   * Time at which the view began to differ from the leader's, or at which the difference was last
-   * requested. Null if the views match.
+   * Time at which the local membership view began to differ from the leader's, or at which this
+   * node last requested the differences. Null if the views match.
    */
   readonly mismatchSinceAt: number | null;
   /** Incarnation of each rejected peer. */
@@ -149,8 +152,8 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
   /** Incarnation and leave time of each peer that left gracefully. */
   readonly departed: Readonly<Record<string, DepartedPeer>>;
   /**
-   * The highest incarnation of this node reported by a peer, the lamp driver or the log. -1 if none
-   * supersedes the current incarnation.
+   * The highest incarnation number of this node reported by a peer, the lamp driver or the log. The
+   * value is -1 if no reported number supersedes the current incarnation.
    */
   readonly reportedIncarnation: number;
   /**
@@ -230,8 +233,8 @@ const isSelf = (context: Context, from: string) => from === context.id;
 const sizeOf = ({ view }: Pick<Context, 'view'>) => view.length + 1;
 const isSmall = (context: Pick<Context, 'view'>) => sizeOf(context) <= ALL_TO_ALL_MAX;
 /**
- * True if the message comes from another running node with this node's id. That node may have a
- * clone of this node's store.
+ * True if the message comes from another running node with this node's id. That node may be running
+ * on a copy of this node's store.
  */
 const isDuplicate = (
   context: Context,
@@ -241,8 +244,8 @@ const isDuplicate = (
   isOwnDistrict(context, district) &&
   (store !== context.store || incarnation !== context.incarnation);
 /**
- * Returns how long this node has continuously had both a leader and peers. A leader alone is not
- * enough, because a sole voter remains its own leader during a partition.
+ * Returns how long this node has continuously had both a leader and reachable peers. Both are
+ * required, because a sole voter remains its own leader during a partition.
  */
 const computePresenceMs = (context: Context, now: number) => {
   const { leaderSinceAt, peersSinceAt, view } = context;
@@ -269,8 +272,8 @@ export const membershipMachine = setup({
     listen: ({ context }) => context.timing.joinAnnounceMs * 2,
     announce: ({ context }) =>
       context.timing.announceMs * Math.max(1, sizeOf(context) / ANNOUNCEMENTS_PER_PERIOD),
-    // The response delay grows with the number of active nodes, so that one response serves all
-    // requests received in the meantime.
+    // The response delay grows with the number of active nodes, so that a single response covers
+    // all requests received during the delay.
     answer: ({ context }) =>
       (context.timing.joinAnnounceMs / 5) *
       Math.max(1, Math.max(sizeOf(context), context.announcementsReceived) / ALL_TO_ALL_MAX),
@@ -285,9 +288,9 @@ export const membershipMachine = setup({
       return isDuplicate(context, event);
     },
     /**
-     * True if another member has this node's id and a higher incarnation, which means that one of
-     * the two missed the other's arrival. If the incarnations are equal, the node with the greater
-     * store id sends the challenge.
+     * True if another member has this node's id and a higher incarnation, which means that the
+     * duplicate id went undetected when one of them joined. If the incarnations are equal, the node
+     * with the greater store id sends the duplicate-id challenge.
      */
     isNewerDuplicate: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
@@ -299,8 +302,8 @@ export const membershipMachine = setup({
       );
     },
     /**
-     * True if the challenger was already a member while this node was paused, partitioned or not
-     * yet started.
+     * True if the sender of a duplicate-id challenge was already a member while this node was
+     * paused, partitioned or not yet started.
      */
     isChallengerEstablished: ({ context, event }) => {
       assertEvent(event, 'membership.challenge');
@@ -336,8 +339,9 @@ export const membershipMachine = setup({
       );
     },
     /**
-     * True if the heartbeat comes from a node that is not in the view. In a large view this applies
-     * only to the leader, because anti-entropy finds the other missing nodes.
+     * True if the heartbeat comes from a node that is not in the membership view. In a large
+     * cluster, only the leader's heartbeats are checked, because anti-entropy finds the other
+     * missing nodes.
      */
     isUnknownPeer: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
@@ -347,8 +351,8 @@ export const membershipMachine = setup({
       );
     },
     /**
-     * True if the leader's view checksum differs from the local one, or if an earlier mismatch has
-     * not been cleared yet.
+     * True if the checksum of the leader's membership view differs from the local one, or if an
+     * earlier mismatch has not been cleared yet.
      */
     shouldCompareViews: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
@@ -363,7 +367,7 @@ export const membershipMachine = setup({
       assertEvent(event, 'detector.obituary');
       return isSelf(context, event.peer) && event.peerIncarnation === context.incarnation;
     },
-    /** True if this node is missing from the leader's view. */
+    /** True if this node is missing from the leader's membership view. */
     isMissingFromLeaderView: ({ context, event }) => {
       assertEvent(event, 'membership.view');
       return (
@@ -379,8 +383,8 @@ export const membershipMachine = setup({
       return contractDigest({ ...contract, timing: event.timing }) !== digests.contract;
     },
     /**
-     * True if the challenge response comes from a node with this node's id. Responses meant for a
-     * previous user of this address may still arrive.
+     * True if the response to a duplicate-id challenge comes from a node with this node's id.
+     * Responses addressed to a process that previously used this address may still arrive.
      */
     isFromOwnId: ({ context, event }) => {
       assertEvent(event, 'membership.present');
@@ -414,8 +418,8 @@ export const membershipMachine = setup({
     sendLeave: emit(({ context }) => buildLeaveMessage(context, 'goodbye')),
     sendLeaveAsRejected: emit(({ context }) => buildLeaveMessage(context, 'refused')),
     /**
-     * Handles an announcement: rejects an incompatible peer, or reports the peer and updates the
-     * view.
+     * Handles a peer's announcement. Rejects the peer if it is incompatible. Otherwise notifies the
+     * other machines and updates the membership view.
      */
     handleAnnouncement: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.announce');
@@ -440,8 +444,8 @@ export const membershipMachine = setup({
       const isLate = viewIncarnation > incarnation;
       if (hasDeparted || isLate) {
         enqueue.assign({ announcementsReceived });
-        // The message may not be delayed: the sender may have lost its incarnation counter, so send
-        // it the known incarnation.
+        // A lower incarnation may also mean that the sender lost its incarnation counter, so reply
+        // with the highest known incarnation.
         const known = Math.max(departedIncarnation, viewIncarnation);
         if (known <= incarnation || !(isSmall(context) || context.leader === context.id)) return;
         enqueue.emit(
@@ -466,7 +470,8 @@ export const membershipMachine = setup({
         host,
         port,
       });
-      // Observers are not cluster members, so they are not added to the view or monitored.
+      // Observers are not cluster members, so they are neither added to the membership view nor
+      // monitored.
       const isPeer = context.group !== '' && group === context.group && phase === 'member';
       if (!isPeer) {
         enqueue.assign({ announcementsReceived });
@@ -482,8 +487,8 @@ export const membershipMachine = setup({
       for (const output of outputs) enqueue.emit(output);
     }),
     /**
-     * Compares the checksum in the leader's heartbeat with the local view, and requests the
-     * differences if the mismatch persists.
+     * Compares the checksum in the leader's heartbeat with the local membership view, and requests
+     * the differences if the mismatch persists.
      */
     compareView: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.beat');
@@ -505,7 +510,10 @@ export const membershipMachine = setup({
       };
       enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
-    /** Leader only: sends the parts of the view whose checksums differ from the requester's. */
+    /**
+     * Leader only: sends the hash buckets of the membership view whose checksums differ from the
+     * requester's.
+     */
     sendViewParts: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.compare');
       if (context.leader !== context.id) return;
@@ -518,8 +526,8 @@ export const membershipMachine = setup({
       }
     }),
     /**
-     * Merges one part of the leader's view: adds unknown nodes, and has the failure detector probe
-     * the nodes that the leader lacks.
+     * Merges one hash bucket of the leader's membership view. Adds unknown nodes, and asks the
+     * failure detector to probe the nodes that the leader does not list.
      */
     mergeView: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.view');
@@ -696,8 +704,8 @@ export const membershipMachine = setup({
     'election.lost': {
       actions: assign({ leader: null, leaderSinceAt: null }),
     },
-    // A clock jump means that the host was suspended, which interrupts this node's continuous
-    // presence in the cluster.
+    // A clock jump means that the host was suspended, so this node has not been continuously
+    // connected to the cluster.
     'clock.jumped': {
       actions: assign({
         leaderSinceAt: ({ context: { leader }, event }) => (leader === null ? null : event.at),
@@ -803,7 +811,7 @@ export const membershipMachine = setup({
               { guard: 'isMissingFromLeaderView', target: 'answering', actions: 'mergeView' },
               { actions: 'mergeView' },
             ],
-            // The new leader of a large view announces itself, because nodes that joined while
+            // In a large cluster, a new leader announces itself, because nodes that joined while
             // there was no leader received no response.
             'election.elected': [
               { guard: 'isElectedInLargeView', target: 'answering', actions: 'recordLeader' },
@@ -901,7 +909,10 @@ const extractIncarnationReport = (
   return { number: event.known, from: event.from, source: event.from };
 };
 
-/** Returns the peer that this event removes from the view, and the reason. */
+/**
+ * Returns the peer that this event removes from the membership view, and the reason for the
+ * removal.
+ */
 const departureOf = (
   context: Context,
   event: InboundMessageOf<'membership.goodbye'> | FactOf<'detector.failed'>,
@@ -951,8 +962,8 @@ interface ViewUpdate {
 }
 
 /**
- * Returns the updated view and the events to emit after a peer has joined, restarted or changed its
- * address.
+ * Returns the updated membership view and the events to emit after a peer has joined, restarted or
+ * changed its address.
  */
 const addToView = ({ view, checksum }: ViewState, peer: string, entry: Peer): ViewUpdate => {
   const { incarnation, store, host, port } = entry;
@@ -977,20 +988,21 @@ const addToView = ({ view, checksum }: ViewState, peer: string, entry: Peer): Vi
   };
 };
 
-/** Returns the checksum of the view without `peer`. */
+/** Returns the checksum of the membership view without `peer`. */
 const checksumWithout = ({ view, checksum }: ViewState, peer: string): number => {
   const existing = valueAt(view, peer);
   return existing ? (checksum - entryOf(peer, existing.incarnation).checksum) >>> 0 : checksum;
 };
 
 /**
- * Returns the checksum that the leader would send if both views matched. Each node's own checksum
- * excludes that node, so the leader is subtracted and this node is added.
+ * Returns the checksum that the leader would send if its membership view matched the local one.
+ * Each node's checksum excludes the node itself, so the leader's entry is removed and this node's
+ * entry is added.
  */
 const expectedChecksum = (context: Context, leader: string): number =>
   (checksumWithout(context, leader) + entryOf(context.id, context.incarnation).checksum) >>> 0;
 
-/** Returns all nodes in the view, including this node. */
+/** Returns all nodes in the membership view, including this node. */
 const membersOf = ({ id: node, incarnation, store, address, view }: Context) => {
   const { host = '', port = 0 } = address ?? {};
   const others = view.map(([name, peer]) => ({ node: name, ...peer }));
@@ -1001,8 +1013,9 @@ const ringEntriesOf = (context: Context) =>
   membersOf(context).map(({ node, incarnation }) => entryOf(node, incarnation));
 
 /**
- * Returns how long a view mismatch is tolerated before the node queries the leader, since updates
- * may still be in flight. The delay has a per-node jitter, so that nodes do not all query at once.
+ * Returns how long a membership view mismatch is tolerated before the node queries the leader,
+ * since updates may still be in flight. The delay has per-node jitter, so that nodes do not all
+ * query at once.
  */
 const mismatchToleranceMs = (context: Context): number => {
   const { retryMs, announceMs } = context.timing;

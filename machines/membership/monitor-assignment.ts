@@ -65,8 +65,8 @@ const computeAssignments = ({
 };
 
 /**
- * Updates the set of monitored peers after a change of view or leader. Peers that remain monitored
- * keep their records.
+ * Updates the set of monitored peers after a membership or leader change. Peers that remain
+ * monitored keep their heartbeat history.
  */
 export const reassignMonitoredPeers = (
   context: MonitoringState,
@@ -135,8 +135,8 @@ export const isConnected = (
   );
 
 /**
- * Builds the events for a failed peer: a local `detector.failed` and, in a large view, a multicast
- * dead notice.
+ * Builds the events for a failed peer: a local `detector.failed` and, in a large cluster, a
+ * multicast failure notification.
  */
 export const buildFailureEvents = (
   context: MonitoringState,
@@ -146,8 +146,8 @@ export const buildFailureEvents = (
   const outputs: Emitted[] = [{ type: 'detector.failed', peer, reason }];
   const { id, ring } = context;
   const entry = findEntry(ring, peer);
-  // Only the peer's ring monitors send the dead notice. Otherwise every node that monitors the peer
-  // for another reason would send one at the same time.
+  // Only the peer's assigned monitors on the hash ring multicast its failure. Otherwise every node
+  // that monitors the peer for another reason would send the same notification at the same time.
   if (!entry || isSmall(ring) || !monitorsOf(ring, peer).includes(id)) return outputs;
   const { incarnation: peerIncarnation } = entry;
   const message = { type: 'detector.obituary' as const, peer, peerIncarnation, reason };

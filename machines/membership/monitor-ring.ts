@@ -1,7 +1,7 @@
 /**
- * Assigns monitors in a large view, and computes the checksums used to compare views. Pure helper
- * functions for `detector.ts` and `membership.ts`. All nodes with the same view compute the same
- * assignment, so no coordination is needed.
+ * Assigns monitors in a large cluster, and computes the checksums used to compare membership views.
+ * Pure helper functions for `detector.ts` and `membership.ts`. All nodes with the same view compute
+ * the same assignment, so no coordination is needed.
  *
  * The nodes form a ring ordered by the hash of their ids, and each node is monitored by its next
  * few successors, as in Chord (Stoica et al., SIGCOMM 2001; consistent hashing). The ring is
@@ -19,22 +19,22 @@
 
 import { VIEW_PARTS } from '../../protocol/cluster/event.ts';
 
-/** Maximum view size, including this node, at which heartbeats are sent all-to-all. */
+/** Maximum number of live nodes, including this node, for which heartbeats are sent all-to-all. */
 export const ALL_TO_ALL_MAX = 16;
-/** Number of monitors per node in a view larger than `ALL_TO_ALL_MAX`. */
+/** Number of peers that monitor each node when there are more than `ALL_TO_ALL_MAX` live nodes. */
 export const MONITORS = 4;
 
-/** One incarnation of a node in the view. */
+/** One incarnation of a node in the membership view. */
 export interface RingEntry {
   readonly id: string;
   readonly incarnation: number;
   /** The node's position on the ring: the hash of its id. */
   readonly position: number;
-  /** The node's contribution to the view checksum: the hash of its id and incarnation. */
+  /** The node's contribution to the membership checksum: the hash of its id and incarnation. */
   readonly checksum: number;
 }
 
-/** All nodes in the view, including this node, sorted by ring position. */
+/** All nodes in the membership view, including this node, sorted by position on the hash ring. */
 export type Ring = readonly RingEntry[];
 
 /** Computes a 32-bit hash: FNV-1a followed by the MurmurHash3 finaliser. */
@@ -89,7 +89,9 @@ const indexOf = (ring: Ring, id: string): number => {
   return ring[index]?.id === id ? index : -1;
 };
 
-/** Returns the ring entry of `id`, or undefined if the node is not in the view. */
+/**
+ * Returns the hash ring entry of node `id`, or undefined if the node is not in the membership view.
+ */
 export const findEntry = (ring: Ring, id: string): RingEntry | undefined => ring[indexOf(ring, id)];
 
 /**
@@ -132,7 +134,7 @@ const monitorCache = new WeakMap<
   { readonly id: string; readonly names: readonly string[] }
 >();
 
-/** Returns the nodes that monitor `id` in a large view. */
+/** Returns the nodes that monitor node `id` in a large cluster. */
 export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
   const cached = monitorCache.get(ring);
   if (cached?.id === id) return cached.names;
@@ -141,7 +143,7 @@ export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
   return names;
 };
 
-/** Returns the nodes that `id` monitors in a large view. */
+/** Returns the nodes that node `id` monitors in a large cluster. */
 export const monitoredBy = (ring: Ring, id: string): string[] =>
   neighboursAt(ring, id, PREDECESSOR_DISTANCES);
 
@@ -156,12 +158,12 @@ export const computeChecksum = (entries: Iterable<Pick<RingEntry, 'checksum'>>):
 };
 
 /**
- * Returns the index of the view part (hash bucket) that contains `id`. Views are compared part by
- * part.
+ * Returns the index of the hash bucket that contains node `id`. Membership views are compared
+ * bucket by bucket.
  */
 export const partOf = (id: string): number => Math.floor((positionOf(id) / 2 ** 32) * VIEW_PARTS);
 
-/** Computes the checksum of each part of a view. */
+/** Computes the checksum of each hash bucket of a membership view. */
 export const computePartChecksums = (entries: Iterable<RingEntry>): number[] => {
   const checksums = new Array<number>(VIEW_PARTS).fill(0);
   for (const { id, checksum } of entries) {

@@ -25,8 +25,9 @@ export interface MonitoredPeer {
   readonly status: 'trusted' | 'suspected';
   readonly probe: 'none' | 'direct' | 'indirect';
   /**
-   * `duty` if this node is assigned to monitor the peer. `doubt` if the peer is missing from the
-   * leader's view and is monitored only until it responds once.
+   * The reason for monitoring: `duty` if this node is assigned to monitor the peer, or `doubt` if
+   * the peer is missing from the leader's membership view and is monitored only until its first
+   * response.
    */
   readonly purpose: 'duty' | 'doubt';
 }

@@ -1,18 +1,18 @@
 /**
- * Tracks the operator orders that are active at this node's intersection and publishes them to the
- * machines that execute them.
+ * Tracks the operator overrides (`order`) that are active at this node's intersection and publishes
+ * them to the machines that execute them.
  *
- * *Expiry.* Orders expire by this host's wall clock, so they expire on time even while the node is
- * partitioned. The clock is polled every minute, because it may be corrected. If a power cut has
- * set the clock back, the order lasts longer. This is the safe direction, because crews may be
- * working in the intersection. Expired orders are then removed from the replicated state.
+ * *Expiry.* Overrides expire by this host's wall clock, so they expire on time even while the node
+ * is partitioned. The clock is polled every minute, because it may be corrected. If a power cut has
+ * set the clock back, the override lasts longer. That is the safer outcome, because crews may be
+ * working in the intersection. Expired overrides are removed from the replicated state.
  *
- * *Forced inputs.* An order that forces a sensor or push button must expire within the limit in the
- * district file. The node treats an order with a later expiry as invalid, regardless of its author,
- * because a forgotten forced input would mislead signal control indefinitely.
+ * *Forced inputs.* An override that forces a sensor or push button must expire within the limit in
+ * the district file. The node treats an override with a later expiry as invalid, regardless of its
+ * author, because a forgotten forced input would feed false data to signal control indefinitely.
  *
- * *Restart.* Orders from the stored log stay active until the committed log has caught up with the
- * end of the stored log. Otherwise an older snapshot could briefly interrupt ordered flashing.
+ * *Restart.* Overrides from the stored log stay active until the commit index has reached the end
+ * of the stored log. Otherwise an older snapshot could briefly interrupt a flashing override.
  */
 import { assertEvent, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
@@ -21,7 +21,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isForcingOrder } from '../replicated-state/orders.ts';
 import type { StoredOrders } from './stored-orders.ts';
 
-/** Interval at which the wall clock is polled while any order has an expiry time. */
+/** Interval at which the wall clock is polled while any operator override has an expiry time. */
 const CLOCK_POLL_INTERVAL_MS = 60_000;
 const POLL_TIMER_ID = 'orders:look';
 
@@ -31,7 +31,7 @@ const CLOCK_SKEW_MS = 600_000;
 export interface OrdersInput {
   readonly intersection: Intersection | null;
   /**
-   * Maximum duration of a forced input. An order that requests a longer duration never becomes
+   * Maximum duration of a forced input. An override that requests a longer duration never becomes
    * active.
    */
   readonly forcedMsMax?: number;
@@ -39,13 +39,14 @@ export interface OrdersInput {
 }
 
 export interface Context extends OrdersInput {
-  /** All orders for the intersection, according to the log entries known so far. */
+  /** All operator overrides for the intersection, according to the log entries known so far. */
   readonly orders: readonly Order[];
   /**
-   * True once the committed log has caught up with the log that the node stored before it started.
+   * True once the commit index has reached the end of the log that the node loaded from disk at
+   * start-up.
    */
   readonly isCaughtUp: boolean;
-  /** The active orders that were last published in `orders.changed`. */
+  /** The active operator overrides that were last published in `orders.changed`. */
   readonly activeOrders: readonly Order[];
 }
 
@@ -59,11 +60,11 @@ const areOrdersEqual = (a: readonly Order[], b: readonly Order[]): boolean =>
 const hasExpiry = ({ untilMs }: Order): boolean => untilMs !== undefined;
 
 /**
- * State machine that tracks the operator orders (overrides) for one intersection.
+ * State machine that tracks the operator overrides for one intersection.
  *
- * It follows the replicated log and emits `orders.changed` whenever the set of active orders
- * changes. When an order expires, it requests an `order.end` log entry. Its input is the
- * intersection, the orders found in the stored log, and the maximum duration of a forced input.
+ * It follows the replicated log and emits `orders.changed` whenever the set of active overrides
+ * changes. When an override expires, it requests an `order.end` log entry. Its input is the
+ * intersection, the overrides found in the stored log, and the maximum duration of a forced input.
  */
 export const ordersMachine = setup({
   types: {} as { input: OrdersInput; context: Context; events: Events; emitted: Emitted },
@@ -73,7 +74,7 @@ export const ordersMachine = setup({
       assertEvent(event, 'clock.due');
       return event.id === POLL_TIMER_ID;
     },
-    /** Skips log entries that do not affect orders, which is most of them. */
+    /** Skips the log entries that do not affect operator overrides. Most entries do not. */
     affectsOrders: ({ context, event }) => {
       assertEvent(event, 'replica.committed');
       if (!context.isCaughtUp) return true;
@@ -95,8 +96,8 @@ export const ordersMachine = setup({
       });
     }),
     /**
-     * Publishes the active orders and removes expired ones. Reads the wall clock only if an order
-     * has an expiry time.
+     * Publishes the active overrides and removes expired ones. Reads the wall clock only if an
+     * override has an expiry time.
      */
     publishOrders: enqueueActions(({ context, event, enqueue }) => {
       const { orders, activeOrders, intersection } = context;
@@ -146,8 +147,8 @@ export const ordersMachine = setup({
     starting: {
       always: { guard: 'hasNoIntersection', target: 'idle' },
       on: {
-        // The node sends no lamp commands before this event, so orders need not be published
-        // earlier.
+        // The node sends no lamp commands before `membership.settled`, so overrides need not be
+        // published earlier.
         'membership.settled': { target: 'following', actions: 'publishOrders' },
         'replica.committed': { guard: 'affectsOrders', actions: 'updateFromLog' },
         'replica.restored': { actions: 'updateFromLog' },

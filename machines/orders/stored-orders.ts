@@ -1,9 +1,10 @@
 /**
- * Recovers from the stored log the operator orders that were active before a restart. Crews may be
- * working in the intersection, and a partitioned node cannot learn which entries are committed.
+ * Recovers the operator overrides that were active before a restart from the stored log. The node
+ * cannot wait for the cluster: crews may be working in the intersection, and a partitioned node
+ * cannot learn which entries are committed.
  *
- * The last stored entries may never have been committed. An order in those entries stays active
- * until the committed log has caught up with them.
+ * The last stored entries may never have been committed. An override in those entries stays active
+ * until the commit index has reached them.
  */
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -128,8 +128,8 @@ const applyValidCommand = (state: State, command: Command): State => {
     case 'district.dismiss': {
       const members = state.members.filter(({ node }) => node !== command.node);
       const served = new Set(intersectionsOf({ ...state, members }).map(({ id }) => id));
-      // Operator orders are retained, because the node may only be restarting while people work in
-      // the intersection.
+      // Operator overrides are retained, because the node may only be restarting while crews work
+      // in the intersection.
       const { plan, preemptions = [], entered, ...others } = state;
       const remainingEntered = entered && removeRegistration(state, command.node);
       const rest = { ...others, ...(remainingEntered && { entered: remainingEntered }) };

@@ -1,7 +1,7 @@
 /**
  * Validates and applies the flash intervals (`right.rest`) of shared intersections. Pure helper
- * functions for `apply-command.ts`. During a flash interval, an operator has ordered yellow flash
- * or dark lamps. No signal group has a steady signal, so the road signs apply.
+ * functions for `apply-command.ts`. During a flash interval, an operator override requests flashing
+ * amber or dark lamps. No signal group has a steady signal, so the road signs apply.
  *
  * A flash interval is a right of way for all signal groups together (`right-of-way.ts`). It
  * conflicts with every green, including greens of the same signal group. The rules that separate
@@ -13,8 +13,8 @@
  * flashing: motorists who see flashing amber from one cabinet must not meet traffic that follows
  * steady signals from another.
  *
- * Rejected alternative: a mode that each node enters when it receives the order. A partitioned node
- * would continue to show its greens.
+ * Rejected alternative: a mode that each node enters when it receives the override. A partitioned
+ * node would continue to show its greens.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
@@ -74,7 +74,7 @@ export const applyOrderReady = (
 };
 
 /**
- * Returns the flash interval on the newest timescale that has not ended yet and can therefore be
+ * Returns the flash interval of the latest leader term if it has not ended yet and can therefore be
  * extended.
  */
 export const findOpenFlashInterval = (
@@ -159,7 +159,8 @@ export const applyFlashInterval = (
       released: false,
     }),
   );
-  // The stages go on where they were.
+  // Keep the last granted stage, so that the stage sequence resumes from it after the flash
+  // interval.
   const last = right?.last ?? { stage: id, fromMs, greenUntilMs: fromMs, plannedMs: fromMs, term };
   return withRight(state, { intersection: id, last, intervals: [...retained, ...added] });
 };

@@ -1,6 +1,6 @@
 /**
- * Validates and applies operator orders (`protocol/cluster/orders.ts`). Pure helper functions for
- * `apply-command.ts`.
+ * Validates and applies operator overrides (`protocol/cluster/orders.ts`). Pure helper functions
+ * for `apply-command.ts`.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import {
@@ -17,15 +17,15 @@ type EndOrderCommand = Extract<Command, { kind: 'order.end' }>;
 const LAMP_ORDERS: readonly OrderKind[] = ['flash', 'dark', 'stage'];
 const FORCING_ORDERS: readonly OrderKind[] = ['sensor', 'input', 'output'];
 
-/** True if the operator order controls all lamps of the intersection. */
+/** True if the operator override controls all lamps of the intersection. */
 export const isLampOrder = ({ order }: Pick<Order, 'order'>): boolean =>
   LAMP_ORDERS.includes(order);
 
-/** True if the operator order forces the value of a sensor, an input or an output. */
+/** True if the operator override forces the value of a sensor, an input or an output. */
 export const isForcingOrder = ({ order }: Pick<Order, 'order'>): boolean =>
   FORCING_ORDERS.includes(order);
 
-/** True if a new operator order replaces an active one. */
+/** True if a new operator override replaces an active one. */
 const replaces = (next: Order, former: Order): boolean => {
   if (next.intersection !== former.intersection) return false;
   if (isLampOrder(next)) return isLampOrder(former);
@@ -39,8 +39,8 @@ const isEndedBy = ({ intersection, order, of, untilMs }: EndOrderCommand, active
   (untilMs === undefined || active.untilMs === untilMs);
 
 /**
- * Sets the operator orders. An empty list is omitted, so that the state equals a state that never
- * had orders.
+ * Sets the operator overrides. An empty list is omitted, so that the state equals a state that
+ * never had overrides.
  */
 export const withOrders = (state: State, active: readonly Order[]): State => {
   const { orders: _, ...rest } = state;
@@ -50,7 +50,8 @@ export const withOrders = (state: State, active: readonly Order[]): State => {
 export const applyOrder = (state: State, { kind: _, ...order }: GiveOrderCommand): State => {
   const { orders = [] } = state;
   const former = orders.find((one) => replaces(order, one));
-  // Nodes that have already left normal signal operation do not need to confirm that again.
+  // Nodes that have already confirmed leaving normal signal operation need not confirm again for
+  // the new override.
   const ready = orderedLamps([order]) && former?.ready && { ready: former.ready };
   return withOrders(state, [...orders.filter((one) => one !== former), { ...order, ...ready }]);
 };
@@ -66,7 +67,7 @@ export const validateOrderEnd = ({ orders = [] }: State, command: EndOrderComman
     ? []
     : [`no active ${command.order ?? 'operator'} order at ${command.intersection}`];
 
-/** Returns the reasons why an operator order is invalid for an existing intersection. */
+/** Returns the reasons why an operator override is invalid for an existing intersection. */
 export const validateOrder = (
   { orders = [] }: State,
   { intersection, order, of, on, value, untilMs }: GiveOrderCommand,

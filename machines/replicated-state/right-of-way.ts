@@ -66,7 +66,10 @@ type ReleaseCommand = Extract<Command, { kind: 'right.release' }>;
 export const maxDriftMs = (ms: number, driftPpm: number): number =>
   (Math.abs(ms) * 2 * driftPpm) / 1e6;
 
-/** Returns the most recently opened timescale, which is the one on which rights are granted. */
+/**
+ * Returns the newest timescale (the latest leader's clock). New rights of way are granted only on
+ * this timescale.
+ */
 export const newestTimescaleOf = ({ timescales = [] }: State): Timescale | undefined =>
   timescales.at(-1);
 
@@ -81,8 +84,8 @@ export const rightOf = ({ rights = [] }: State, id: string): RightOfWay | undefi
   rights.find(({ intersection }) => intersection === id);
 
 /**
- * Returns the earliest time on the newest timescale at which a conflicting right may start after
- * `interval`, allowing for clock bounds and drift.
+ * Returns the earliest time, on the latest leader's clock, at which a conflicting right of way may
+ * start after `interval`. Allows for clock error and drift.
  */
 export const computeClearTimeMs = (
   state: State,
@@ -108,23 +111,23 @@ export const computeClearTimeMs = (
 const maxElapsedMs = (ms: number, driftPpm: number): number => ms + maxDriftMs(ms, 1.5 * driftPpm);
 
 /**
- * Returns how long a node must wait after joining a cluster, by its own clock, before it counts as
- * present. By then, every right that relied on its presence in a previous cluster has ended and is
- * unlit.
+ * Returns how long a node must wait after joining a cluster, by its own clock, before it counts
+ * towards the majority required for a grant. By then, every right of way that relied on the node's
+ * membership of a previous cluster has ended.
  */
 export const computeSettlingTimeMs = (
   timing: Pick<Timing, 'rightHorizonMs' | 'clockBoundMsMax' | 'clockDriftPpmMax'>,
 ): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax);
 
-/** True if a right has zero length, because it was released before it started. */
+/** True if a right of way has zero length, because it was released before it started. */
 export const isEmptyInterval = ({
   fromMs,
   untilMs,
 }: Pick<Interval, 'fromMs' | 'untilMs'>): boolean => untilMs <= fromMs;
 
 /**
- * Returns a predicate that checks whether two rights may overlap. They may overlap if their signal
- * groups do not conflict, taking into account whether each green is protected or permissive.
+ * Returns a predicate that checks whether two rights of way may overlap. They may overlap if their
+ * signal groups do not conflict, taking into account whether each green is protected or permissive.
  */
 export const createOverlapCheck = (
   intersection: Pick<Intersection, 'groups' | 'conflicts' | 'yields'>,
@@ -148,8 +151,8 @@ export const validateTimescaleOpening = (state: State, opening: OpenTimescaleCom
   const newest = newestTimescaleOf(state);
   const problems: string[] = [];
   const { timing } = state.contract ?? {};
-  // A leader that has not applied a configuration change yet is rejected, and proposes again once
-  // it has applied the change.
+  // Reject the command if the leader has not applied the latest configuration change yet. The
+  // leader retries after applying the change.
   const matchesActiveConfig =
     !timing ||
     (opening.horizonMs === timing.rightHorizonMs &&
@@ -289,8 +292,8 @@ const validateGrant = (
     if (extended.node !== holderOf(intersection, group)) {
       problems.push(`${group}: the right of way is held by ${extended.node}`);
     }
-    // An expired right must not be extended, because it could then overlap other rights that have
-    // since been granted and pruned.
+    // An expired right of way must not be extended, because it could then overlap later rights of
+    // way that have already been pruned from the state.
     if (extended.untilMs < nowMs)
       problems.push(`${group}: cannot extend a right of way that has ended`);
     if (untilMs < extended.untilMs)
@@ -377,9 +380,9 @@ const clampToInterval = ({ fromMs, untilMs }: Interval, atMs: number): number =>
   Math.max(fromMs, Math.min(untilMs, atMs));
 
 /**
- * Returns the registrations without a dismissed node. The registration is retained if the node
- * holds rights. Otherwise, an earlier incarnation could register again and release a right that the
- * newer incarnation is using.
+ * Returns the node registrations after a node is removed from the cluster. The removed node stays
+ * registered if it holds rights of way. Otherwise an earlier incarnation could register again and
+ * release a right of way that the newer incarnation is using.
  */
 export const removeRegistration = (
   { entered, rights }: State,

@@ -104,8 +104,8 @@ export const applyCommandToInputs = (
       };
     case 'right.grant': {
       if (command.intersection !== context.intersection?.id) return {};
-      // This node may be unable to observe other nodes' lamps, so a call for their signal group
-      // counts as served once it is granted.
+      // This node may be unable to observe other nodes' lamps, so a pedestrian call for another
+      // node's signal group counts as served once its green is granted.
       const granted = command.grants.map(({ group }) => group);
       const isServed = (group: string) => granted.includes(group) && !isOwnGroup(context, group);
       return { calls: calls.filter((group) => !isServed(group)) };

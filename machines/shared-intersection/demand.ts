@@ -81,8 +81,8 @@ export const demandMachine = setup({
      */
     doubt: ({ context }) => context.timing.heartbeatTimeoutMs,
     /**
-     * Time after which the lamps count as available again, because a node without a grant cannot
-     * demonstrate that its lamps work.
+     * Time after which unavailable lamps are assumed to be available again. An unavailable node
+     * receives no greens, so it could not otherwise show that its lamps work.
      */
     probation: ({ context }) => context.timing.rightHorizonMs,
   },
@@ -120,8 +120,8 @@ export const demandMachine = setup({
       return applyCommandToInputs(context, event);
     }),
     /**
-     * Stops trying to clear ended preempt inputs once the log rejects the request because no such
-     * preemption exists.
+     * Stops retrying the cancellation of a preemption once the leader responds that the preemption
+     * no longer exists.
      */
     dropEndedInputs: assign(({ event }) => {
       assertEvent(event, 'replica.answered');
@@ -178,7 +178,7 @@ export const demandMachine = setup({
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
   },
   states: {
-    /** The intersection is not shared, or this node serves no intersection. */
+    /** The intersection is not shared, or this node controls no intersection. */
     alone: { always: { guard: 'isShared', target: 'shared' } },
     shared: {
       type: 'parallel',

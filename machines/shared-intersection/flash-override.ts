@@ -3,8 +3,9 @@
  * active. Pure helper functions for `holder.ts`.
  *
  * The lamps flash red until all nodes have left normal signal operation, and whenever no flash
- * interval (`right.rest`) is granted. During a flash interval, they show the ordered mode. That
- * mode ends early enough for traffic to clear the intersection before the interval ends.
+ * interval (`right.rest`) is granted. During a flash interval, they show the mode that the operator
+ * requested. That mode ends early enough for traffic to clear the intersection before the interval
+ * ends.
  */
 import type { Flash } from '../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';

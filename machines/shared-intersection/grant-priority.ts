@@ -57,7 +57,7 @@ export const findUnservedCalls = (
   return calls.filter((group) => !hasUpcomingGreen(group));
 };
 
-/** Returns the required separation between conflicting rights: twice the clock bound. */
+/** Returns the required gap between conflicting rights of way: twice the maximum clock error. */
 const separationMs = ({ state }: GrantInput['view']): number =>
   2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);
 
@@ -100,8 +100,8 @@ export const adjustLastStageForPriority = (
     );
     return { ...last, plannedMs: untilMs, call: transit.id };
   }
-  // Shorten from the plan's full length, not from the current end, because this code runs
-  // repeatedly for the same green.
+  // Compute the reduction from the planned green time, not from the current end time, because this
+  // code runs repeatedly for the same green.
   const fullMs = greenEndMs(controller, stage, fromMs);
   const untilMs = adjustEndForPriority(controller, { stage, fromMs, untilMs: fullMs }, transit);
   return { ...last, plannedMs: Math.max(greenUntilMs, Math.min(plannedMs, untilMs)) };

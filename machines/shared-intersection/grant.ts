@@ -1,7 +1,7 @@
 /**
- * Building blocks for a grant at a shared intersection: which signal groups can use the grant, when
- * it is clear of all conflicting rights, and how far it may extend. Pure helper functions for
- * `next-grant.ts`, which decides what to grant.
+ * Building blocks for granting rights of way at a shared intersection: which signal groups can use
+ * a grant, when all conflicting rights of way have ended, and how far ahead a grant may extend.
+ * Pure helper functions for `next-grant.ts`, which decides what to grant.
  */
 
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
@@ -40,11 +40,11 @@ const GREEN_GAP_MS = 100;
 export interface ScheduleView {
   readonly state: State;
   readonly timing: Timing;
-  /** The current time on the newest timescale. */
+  /** The current time on the latest leader's clock. */
   readonly nowMs: number;
   /**
-   * For each node, the last time on the newest timescale at which it is known to have been in this
-   * cluster.
+   * For each node, the last time (on the latest leader's clock) at which it is known to have been
+   * in this cluster.
    */
   readonly present: Readonly<Record<string, number>>;
   /**
@@ -55,8 +55,8 @@ export interface ScheduleView {
 }
 
 /**
- * Returns how far ahead rights must always be granted, so that the lamps keep running while a
- * failed leader is replaced.
+ * Returns how far in advance rights of way must be granted, so that the signals keep running while
+ * a failed leader is replaced.
  */
 export const minLookaheadMs = (intersection: Intersection, timing: Timing): number =>
   timing.heartbeatTimeoutMs + 2 * timing.electionTimeoutMs + clearanceMs(intersection);
@@ -96,8 +96,8 @@ export const greenKindOf = (stage: Stage, { id }: Group) => ({
 });
 
 /**
- * Returns the signal group's right on the newest timescale if it can be extended. A right whose
- * green has ended cannot be extended.
+ * Returns the signal group's right of way from the latest leader term, if it can be extended. It
+ * cannot be extended once its green has ended.
  */
 export const findExtendableInterval = (
   { right, timescale, view: { nowMs } }: GrantInput,
@@ -115,7 +115,10 @@ export const findExtendableInterval = (
   return isStillGreen && own.untilMs >= (right?.last.greenUntilMs ?? 0) ? own : undefined;
 };
 
-/** Returns the right under which a signal group is currently green, if that green can continue. */
+/**
+ * Returns the right of way under which a signal group is currently green, if that green can
+ * continue.
+ */
 const findLitInterval = (
   { right, timescale, view: { nowMs } }: GrantInput,
   green: GreenKind,
@@ -132,7 +135,10 @@ const findLitInterval = (
       own.untilMs - tailMs(group) > nowMs + MIN_LEAD_TIME_MS,
   );
 
-/** Returns the earliest time at which a signal group is clear of all conflicting rights. */
+/**
+ * Returns the earliest time at which all rights of way that conflict with a signal group have
+ * ended.
+ */
 export const computeConflictClearMs = (input: GrantInput, green: GreenKind): number => {
   const { view, intersection, right } = input;
   const mayOverlap = createOverlapCheck(intersection);
@@ -147,7 +153,7 @@ export const computeConflictClearMs = (input: GrantInput, green: GreenKind): num
 
 /**
  * Returns the earliest time at which a signal group can start a new green. A gap is required,
- * because adjacent rights are merged into one green.
+ * because adjacent rights of way are merged into one green.
  */
 export const computeNextGreenStartMs = (
   { view, right, timescale }: GrantInput,
@@ -156,7 +162,7 @@ export const computeNextGreenStartMs = (
   const own = (right?.intervals ?? []).filter(
     (one) => one.group === group && !isEmptyInterval(one),
   );
-  // Times on different timescales cannot be compared directly.
+  // Timestamps from different leaders' clocks cannot be compared directly.
   const isOnNewestTimescale = ({ term }: Interval) => term === timescale.term;
   const greenEndMs = (one: Interval) =>
     isOnNewestTimescale(one) ? one.untilMs + GREEN_GAP_MS : computeClearTimeMs(view.state, one);
@@ -177,8 +183,8 @@ export const findProtectedStage = (
   (groups.some(({ id }) => id === group) ? { id: group, green: [group] } : undefined);
 
 /**
- * Returns the time until which the green of `groups` can be granted now. The result is limited by
- * the grant increment, the planned end and the horizon.
+ * Returns the time until which green can currently be granted to `groups`. The result is limited by
+ * the grant increment, the planned end of the stage and the maximum lookahead.
  */
 export const computeGreenEndMs = (
   { view: { nowMs, timing }, intersection, limitMs }: GrantInput,
@@ -192,8 +198,9 @@ export const computeGreenEndMs = (
 };
 
 /**
- * Returns a start time that no existing right of these signal groups uses. A right is identified by
- * its start time, so a new right must not reuse the start time of a released one.
+ * Returns a start time that differs from those of all existing rights of way of these signal
+ * groups. A right of way is identified by its start time, so a new one must not reuse the start
+ * time of a released one.
  */
 export const chooseUniqueStartMs = (
   { right, timescale }: GrantInput,

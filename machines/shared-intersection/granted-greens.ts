@@ -24,16 +24,19 @@ import { buildGroupTimeline, type LitSpan } from './lamp-timeline.ts';
 /** A lamp sequence is resent if any of its times has shifted by more than this tolerance. */
 export const RESEND_TOLERANCE_MS = 20;
 /**
- * Rights separated by at most this gap are merged, because they are one green on different
- * timescales.
+ * Rights of way separated by at most this gap are merged, because they are parts of one green
+ * granted by different leaders.
  */
 const MERGE_GAP_MS = 50;
-/** Step size for truncating a right to the part in which the clock error is within the bound. */
+/**
+ * Search resolution for truncating a right of way to the period in which the clock error is within
+ * its limit.
+ */
 const TRUNCATION_STEP_MS = 1_000;
 
 type Timelines = ShowLampsRequest['timelines'];
 
-/** A right that this node has released locally. The release may not be committed yet. */
+/** A right of way that this node has released locally. The release may not be committed yet. */
 export interface Release {
   readonly group: string;
   readonly term: number;
@@ -60,10 +63,10 @@ export const ownGroupsOf = ({
   intersection.groups.filter((group) => intersection.nodes?.[group.id] === id);
 
 /**
- * Returns the releases that this node makes for a preemption. It releases greens that have not
- * started, because the stage order is interrupted, and the part of a conflicting green beyond its
- * minimum. Rights granted for the preemption itself are retained. The leader cannot revoke the
- * rights instead, because its message to the holder could be lost.
+ * Returns the rights of way that this node releases for a preemption: greens that have not started,
+ * because the stage sequence is interrupted, and any conflicting green time beyond the minimum
+ * green. Rights granted for the preemption itself are retained. The leader cannot revoke rights
+ * itself, because its message to the holder could be lost.
  */
 export const computePreemptionReleases = (
   view: HolderView,
@@ -93,7 +96,10 @@ export const computePreemptionReleases = (
 const matchesInterval = ({ group, term, fromMs }: Release, interval: Interval): boolean =>
   group === interval.group && term === interval.term && fromMs === interval.fromMs;
 
-/** Returns the local releases that are not committed to the log yet. */
+/**
+ * Returns the rights of way that this node has released locally but whose release is not committed
+ * yet.
+ */
 export const filterUncommittedReleases = (
   pendingReleases: readonly Release[],
   state: State,
@@ -112,9 +118,9 @@ const effectiveEndMs = ({ pendingReleases }: HolderView, interval: Interval): nu
     .reduce((until, release) => Math.min(until, release.untilMs), interval.untilMs);
 
 /**
- * Returns a timescale's estimated offset from the node's clock, and a function for the error bound
- * at a given time. For a timescale that ended before this incarnation started, uses the relation
- * that a later leader recorded.
+ * Returns the estimated offset of a timescale (one leader's clock) from the node's clock, and a
+ * function for the error bound at a given time. If that leader's term ended before this node
+ * restarted, uses the clock relation that a later leader recorded in the log.
  */
 const estimateTimescale = ({ estimates, state, timing }: HolderView, term: number) => {
   const direct = estimates.find((estimate) => estimate.term === term);
@@ -137,8 +143,8 @@ const estimateTimescale = ({ estimates, state, timing }: HolderView, term: numbe
 };
 
 /**
- * Returns a predicate that checks whether, at a time on the node's clock, the total timing error is
- * within the timescale's clock bound.
+ * Returns a predicate that checks whether the total timing error at a given local time is within
+ * the limit set for the leader's term.
  */
 const createBoundCheck = (
   { state, lampBoundMs }: HolderView,
@@ -150,8 +156,8 @@ const createBoundCheck = (
 };
 
 /**
- * Converts a right to the node's clock, truncated to the part in which the clock error is within
- * the bound. Returns null if no such part exists.
+ * Converts a right of way to the node's clock, truncated to the period in which the clock error is
+ * within its limit. Returns null if there is no such period.
  */
 export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | null => {
   const clock = estimateTimescale(view, interval.term);
@@ -161,8 +167,8 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
   const fromMs = interval.fromMs - clock.offsetMs;
   const { permissive } = interval;
   if (isWithinBound(untilMs)) return { permissive, fromMs, untilMs };
-  // Truncate the right instead of discarding it, so that an extension cannot make its earlier part
-  // unusable.
+  // Truncate the right of way instead of discarding it, so that extending it cannot invalidate its
+  // earlier part.
   let usableUntilMs = untilMs;
   while (usableUntilMs > fromMs && !isWithinBound(usableUntilMs))
     usableUntilMs -= TRUNCATION_STEP_MS;
@@ -170,9 +176,9 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
 };
 
 /**
- * Returns the local releases, each with the time at which lamps that follow `timelines` are
- * actually clear. A green that started late is still held for its minimum time, so it ends later
- * than intended. A release is omitted if the clock error at that time exceeds the bound.
+ * Returns the locally released rights of way, each with the time at which its clearance actually
+ * ends according to `timelines`. A green that started late still runs for its minimum green, so it
+ * ends later than intended. A release is omitted if the clock error at that time exceeds the limit.
  */
 export const computeActualReleases = (view: HolderView, timelines: Timelines): Release[] =>
   view.pendingReleases.flatMap((release): Release[] => {
@@ -186,7 +192,10 @@ export const computeActualReleases = (view: HolderView, timelines: Timelines): R
     return [{ ...release, untilMs: Math.max(release.untilMs, clearMs + clock.offsetMs) }];
   });
 
-/** Returns the time at which the last lit period that starts before `beforeMs` changes to red. */
+/**
+ * Returns the time at which the signal group turns red after its last green that starts before
+ * `beforeMs`.
+ */
 const findLitEndMs = (steps: Timelines[string], beforeMs: number): number | undefined => {
   let fromMs = Number.NEGATIVE_INFINITY;
   let litMs: number | undefined;
@@ -197,7 +206,7 @@ const findLitEndMs = (steps: Timelines[string], beforeMs: number): number | unde
   return litMs;
 };
 
-/** Sorts spans by start time and merges adjacent spans. */
+/** Sorts intervals by start time and merges adjacent ones. */
 const mergeSpans = (spans: readonly LitSpan[]): LitSpan[] => {
   const result: LitSpan[] = [];
   for (const span of [...spans].sort((a, b) => a.fromMs - b.fromMs)) {
@@ -210,8 +219,8 @@ const mergeSpans = (spans: readonly LitSpan[]): LitSpan[] => {
 };
 
 /**
- * The sequence that the lamps currently follow, and the latest time at which any sequence sent so
- * far lights a lamp.
+ * The lamp sequence that is currently running, and the latest time at which any sequence sent so
+ * far shows a signal other than red.
  */
 export interface PreviousLamps {
   readonly accepted: Timelines | null;
@@ -219,8 +228,8 @@ export interface PreviousLamps {
 }
 
 /**
- * Builds the lamp sequence for all signal groups of this node. Returns null if all rights have
- * ended and no previously sent green needs to be cancelled.
+ * Builds the lamp sequence for all signal groups of this node. Returns null if all rights of way
+ * have ended and no previously sent green needs to be cancelled.
  */
 export const buildGrantedSequence = (
   view: HolderView,

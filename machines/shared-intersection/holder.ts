@@ -4,8 +4,8 @@
  *
  * - *Settling*: an earlier incarnation of the node may have counted as present in another cluster,
  *   whose rights may still be lit. For one horizon after joining a cluster, the node therefore
- *   lights no signal group and does not count as present. It then persists that it has settled, and
- *   skips the wait after a restart in the same cluster.
+ *   lights no signal group and does not count as present. It then persists that the wait is over,
+ *   and skips the wait after a restart in the same cluster.
  * - *Registering* (`entering`): after a restart, the node may have lost track of its releases, so
  *   it registers through the log. Once it has applied its own registration, it has applied every
  *   earlier entry, and delayed messages from earlier incarnations have no effect. If the node has
@@ -58,12 +58,15 @@ export interface HolderInput {
   readonly incarnation: number;
   readonly timing: Timing;
   /**
-   * The timing in the district file. Earlier incarnations may have been present in another cluster
-   * with this timing.
+   * Timing parameters from the district file. Earlier incarnations of this node may have used them
+   * in another cluster.
    */
   readonly filed: Timing;
   readonly intersection: Intersection | null;
-  /** The cluster in which the node has settled according to its store, or null. */
+  /**
+   * The cluster for which this node has completed its post-join safety wait, as recorded in its
+   * store, or null.
+   */
   readonly settled: string | null;
 }
 
@@ -74,8 +77,8 @@ export interface Context extends HolderInput {
   readonly lampBoundMs: number;
   readonly pendingReleases: readonly Release[];
   /**
-   * The ticket of the last lamp sequence sent. Releases are proposed once the lamp driver has
-   * accepted that sequence.
+   * Request id of the last lamp sequence sent. The node proposes releasing rights of way only after
+   * the lamp driver has accepted that sequence.
    */
   readonly ticket: number;
   readonly preemptionsReceivedAt: ReceivedTimes;
@@ -87,7 +90,7 @@ export interface Context extends HolderInput {
    * The flash command sent instead of a lamp sequence while a flashing or dark override is active.
    */
   readonly flash: Flash | null;
-  /** The latest time at which any sequence sent so far lights a lamp. */
+  /** The latest time at which any lamp sequence sent so far shows a signal other than red. */
   readonly litUntilMs: number;
 }
 
@@ -115,9 +118,9 @@ const holderViewOf = ({ intersection, ...context }: Context): HolderView | null 
 
 /**
  * Drives a node's lamps at a shared intersection according to its committed rights of way. After
- * the node has settled and registered, emits `lamps.show` with green inside those rights and red
- * otherwise. Releases conflicting greens for a preemption. Does nothing unless the node's
- * intersection is shared.
+ * the node has completed its post-join safety wait and registered, emits `lamps.show` with green
+ * inside those rights and red otherwise. Releases conflicting greens for a preemption. Does nothing
+ * unless the node's intersection is shared.
  *
  * @example
  * ```ts
@@ -247,8 +250,8 @@ export const holderMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: RETRY_TIMER, atMs });
     }),
     /**
-     * Proposes the pending releases. The lamp driver has accepted a sequence without these greens,
-     * so their time can be granted to other nodes.
+     * Proposes the pending releases of rights of way. The lamp driver has accepted a sequence
+     * without these greens, so the time can be granted to other nodes.
      */
     requestReleases: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.accepted');
@@ -273,8 +276,8 @@ export const holderMachine = setup({
         : {};
     }),
     /**
-     * Assumes that the lamp driver follows the last sequence sent, and forces the next sequence to
-     * be sent.
+     * Assumes that the lamp driver is running the last sequence sent, and forces a resend on the
+     * next update.
      */
     assumeSentAccepted: assign(({ context: { sentTimelines, acceptedTimelines } }) => ({
       sentTimelines: null,
@@ -399,7 +402,9 @@ export const holderMachine = setup({
             },
           },
         },
-        /** Sends a new sequence to the lamp driver whenever the usable rights change. */
+        /**
+         * Sends a new sequence to the lamp driver whenever the node's usable rights of way change.
+         */
         lamps: {
           initial: 'silent',
           on: { 'node.stopping': { target: '.left', actions: 'leaveLampDriver' } },

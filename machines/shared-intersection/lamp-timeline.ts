@@ -16,7 +16,7 @@ type Step = ShowLampsRequest['timelines'][string][number];
  */
 const START_TOLERANCE_MS = 500;
 
-/** An interval in which a signal group may be lit, on the node's clock. */
+/** An interval in which a signal group has right of way, on the node's clock. */
 export interface LitSpan {
   readonly permissive: boolean;
   readonly fromMs: number;
@@ -24,8 +24,8 @@ export interface LitSpan {
 }
 
 /**
- * The intervals in which a signal group may be lit, and the steps that the lamp driver last
- * accepted for it.
+ * The intervals in which a signal group has right of way, and the signal timeline that the lamp
+ * driver last accepted for it.
  */
 interface TimelineInput {
   readonly group: Group;
@@ -35,7 +35,7 @@ interface TimelineInput {
 }
 
 interface Continuation {
-  /** The steps that finish the current green or amber. */
+  /** The signal changes that complete the current green or amber. */
   readonly ending: readonly Step[];
   readonly spans: readonly LitSpan[];
   /** The earliest time at which a new green may start. */
@@ -43,10 +43,10 @@ interface Continuation {
 }
 
 /**
- * Determines how a signal group continues from its previous steps. A green that a right no longer
- * covers ends with its minimum time and its amber, because the lamp driver would reject an
+ * Determines how a signal group continues from its previous timeline. A green that has lost its
+ * right of way still completes its minimum green and amber, because the lamp driver would reject an
  * immediate red and continue the old sequence. A green that has started is not restarted when a
- * clock estimate shifts.
+ * clock estimate changes.
  */
 const continueFrom = ({ group, spans, previousSteps = [], nowMs }: TimelineInput): Continuation => {
   const index = previousSteps.findIndex(({ untilMs }) => untilMs > nowMs);
@@ -70,8 +70,8 @@ const continueFrom = ({ group, spans, previousSteps = [], nowMs }: TimelineInput
 };
 
 /**
- * Returns the steps that end a green as early as possible. The green is either active or already
- * announced by red-amber.
+ * Returns the signal changes that end a green as early as possible. The green is either active or
+ * in its preceding red-amber interval.
  */
 const buildEarliestEnding = (
   { minGreenS, amberS }: Group,
@@ -93,7 +93,7 @@ const buildEarliestEnding = (
   ];
 };
 
-/** Builds a signal group's lamp steps from now on, without the final red. */
+/** Builds a signal group's timeline from the current time onwards, without the final red. */
 export const buildGroupTimeline = (input: TimelineInput): Step[] =>
   buildSteps(input.group, continueFrom(input));
 

@@ -57,7 +57,7 @@ import {
   type TransitCall,
 } from './grant-priority.ts';
 
-/** A green can be extended only until this long before its end. */
+/** Deadline for extending a green, in milliseconds before the green ends. */
 const EXTENSION_DEADLINE_MS = 500;
 /**
  * Lookahead for a preemption's green. It is short, so that the green ends soon after the preemption
@@ -69,7 +69,7 @@ const PREEMPTION_HOLD_MS = 10_000;
 export interface PreemptionRequest {
   readonly id: string;
   readonly group: string;
-  /** The stage to serve, if an operator ordered a specific stage. */
+  /** The stage to serve, if an operator override requests a specific stage. */
   readonly stage?: string;
   /** True if the time allowed for nodes to release conflicting greens has elapsed. */
   readonly isReleaseOverdue: boolean;
@@ -119,8 +119,8 @@ export const computeNextGrant = (
 };
 
 /**
- * Returns the latest time at which a right may end: one horizon after a majority of the
- * intersection's nodes was last known to be in this cluster.
+ * Returns the latest time at which a right of way may end: the maximum lookahead (`horizonMs`)
+ * after a majority of the intersection's nodes was last known to be in this cluster.
  */
 const computeLatestEndMs = (
   { state, present }: ScheduleView,
@@ -139,7 +139,7 @@ const computeLatestEndMs = (
 };
 
 /**
- * True if the last granted stage has not ended and at least one of its rights has not been
+ * True if the last granted stage has not ended and at least one of its rights of way has not been
  * released.
  */
 const isStageRunning = (
@@ -151,9 +151,9 @@ const isStageRunning = (
   intervals.some(({ released, untilMs }) => !released && untilMs >= last.greenUntilMs);
 
 /**
- * Returns the grant for a preemption, or `unserved` if no node can serve it. Returns null while
- * releases are outstanding or enough is already granted. Unresponsive nodes keep their rights, and
- * the grant starts after those rights end.
+ * Returns the grant for a preemption, or `unserved` if no node can serve it. Returns null if other
+ * nodes have yet to release conflicting greens, or if enough green is already granted. Unresponsive
+ * nodes keep their rights of way, and the grant starts after those end.
  */
 const grantPreemption = (
   input: GrantInput,
@@ -213,7 +213,8 @@ const findContinuingGroups = (input: GrantInput, last: RightOfWay['last']): Cont
         !interval.byOrder &&
         interval.untilMs >= last.greenUntilMs,
     );
-    // On a newer timescale, the extension is a separate right that overlaps the old right.
+    // After a leader change, the extension is a separate right of way that overlaps the one granted
+    // by the previous leader.
     const fromMs = Math.max(last.fromMs, computeConflictClearMs(input, light));
     return isLit && fromMs < last.greenUntilMs ? [{ group, light, fromMs }] : [];
   });
@@ -270,8 +271,8 @@ const isAwaitingRelease = (
 
 /**
  * Grants a stage when no stage is running. The stage starts after the lamp drivers' start-up red,
- * because part of its green would otherwise not be shown. If that start is beyond the horizon, the
- * stage starts immediately instead of not being granted.
+ * because part of its green would otherwise not be shown. If that start time is too far ahead to be
+ * granted, the stage starts immediately instead.
  */
 const grantFirstStage = (input: GrantInput, demand: StageDemand): GrantCommand | undefined => {
   const { nowMs } = input.view;
@@ -282,8 +283,8 @@ const grantFirstStage = (input: GrantInput, demand: StageDemand): GrantCommand |
 };
 
 /**
- * Returns the time until the lamp drivers can show a green. A driver flashes when no right holds it
- * at steady red, and must then show the start-up red before it runs a new sequence.
+ * Returns the time until the lamp drivers can show a green. A driver falls back to flashing when no
+ * right of way is scheduled, and must then show the start-up red before it runs a new sequence.
  */
 const computeStartUpMs = ({ view, intersection, timescale, right }: GrantInput): number => {
   const ends = (right?.intervals ?? [])
@@ -294,8 +295,8 @@ const computeStartUpMs = ({ view, intersection, timescale, right }: GrantInput):
 };
 
 /**
- * Builds the controller state that is used to choose a stage. All times are on the newest
- * timescale.
+ * Builds the controller state that is used to choose a stage. All times are on the latest leader's
+ * clock.
  */
 const buildControllerState = (
   { view, intersection }: GrantInput,
@@ -309,8 +310,8 @@ const buildControllerState = (
     calls: [],
     walks,
   };
-  // If every stage is served on call and there are no calls, run all stages in turn instead of
-  // resting in all red.
+  // If all stages are demand-dependent and there are no calls, cycle through all stages instead of
+  // staying in all-red.
   const hasServableStage = intersection.stages.some((stage) => withoutUncalled(controller, stage));
   return hasServableStage
     ? controller

@@ -1,7 +1,7 @@
 /**
  * Finds the preemptions at one shared intersection, and the nodes that hold conflicting greens.
  * Pure helper functions for `holder.ts` and `schedule.ts`. Calls are timed and prioritised as at
- * any other intersection (`standing-calls.ts`).
+ * any other intersection (`active-calls.ts`).
  *
  * All nodes receive a preemption through the log and release their conflicting greens. The
  * `schedule` machine then grants the preemption. An unresponsive node keeps its rights, and the
@@ -57,9 +57,9 @@ export const listPreemptionCalls = (
 };
 
 /**
- * Returns the nodes that hold an unreleased conflicting green at `nowMs` on the newest timescale,
- * sorted by id. The leader waits only a limited time for their releases, and then waits for their
- * rights to expire.
+ * Returns the nodes that hold an unreleased conflicting green at `nowMs` (on the latest leader's
+ * clock), sorted by id. The leader waits a limited time for these nodes to release their greens,
+ * and then waits for the greens to expire.
  */
 export const findBlockingNodes = (
   state: State,

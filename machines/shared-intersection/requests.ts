@@ -30,7 +30,10 @@ export interface TransitVehicle extends TransitCall {
   readonly untilMs: number;
 }
 
-/** A node's latest report of its cabinet, and the time of that report. */
+/**
+ * A node's latest report of its pedestrian calls and lamp availability, and the time of that
+ * report.
+ */
 interface CabinetReport {
   readonly intersection: string;
   readonly calls: readonly string[];
@@ -136,8 +139,8 @@ export const findPreemptionRequest = (
 };
 
 /**
- * Returns an operator's stage order as a preemption request. The order is not urgent, so it waits
- * for granted greens to expire instead of requiring nodes to release them.
+ * Converts an operator's stage override into a preemption request. The override is not urgent, so
+ * it waits for granted greens to expire instead of requiring nodes to release them.
  */
 export const findStageOrderRequest = (
   { orders = [] }: State,

@@ -54,12 +54,17 @@ export interface ScheduleInput {
   readonly timing: Timing;
 }
 
-/** The timescale that this node defines while it is the leader. */
+/**
+ * The timescale (reference clock for rights of way) that this node provides while it is the leader.
+ */
 export interface LeaderTimescale {
   readonly term: number;
   readonly offsetMs: number;
   readonly startedAtMs: number;
-  /** Bounds on the difference between this timescale and earlier timescales, most recent first. */
+  /**
+   * Bounds on the difference between this leader's clock and the clocks of earlier leaders, most
+   * recent first.
+   */
   readonly related: readonly { readonly term: number; readonly boundMs: number }[];
 }
 
@@ -67,18 +72,21 @@ export interface Context extends ScheduleInput {
   readonly state: State;
   readonly timescale: LeaderTimescale | null;
   /**
-   * For each node, the last time on this term's timescale at which it is known to have been
-   * present.
+   * For each node, the last time on this leader's clock at which the node is known to have been in
+   * this cluster.
    */
   readonly present: Readonly<Record<string, number>>;
   /** The peers in the membership view, sorted by id. */
   readonly peers: readonly string[];
-  /** True if this node has settled in this cluster. */
+  /**
+   * True once this node has been in the cluster long enough for all greens granted by any previous
+   * cluster to have expired.
+   */
   readonly hasSettled: boolean;
   readonly preemptionsReceivedAt: ReceivedTimes;
   /** The approaching transit vehicles that have requested priority. */
   readonly transits: readonly TransitVehicle[];
-  /** The latest cabinet report from each node. */
+  /** The latest report of pedestrian calls and lamp availability from each node. */
   readonly cabinets: CabinetReports;
   readonly ticket: number;
   /**
@@ -101,8 +109,8 @@ export type Events =
 
 const PROPOSAL_TIMER = 'schedule:look';
 /**
- * The key in `pendingProposals` for the proposal that opens a timescale. It cannot clash with an
- * intersection id, because ids contain no spaces.
+ * The key in `pendingProposals` for the proposal that records this leader's clock in the log. It
+ * cannot clash with an intersection id, because ids contain no spaces.
  */
 const OPEN_TIMESCALE_KEY = 'the timescale';
 
@@ -167,7 +175,7 @@ const isPending = (
 /**
  * Schedules the shared intersections while this node is the leader. Opens the timescale of the
  * leader's term, and proposes rights of way ahead of time with `replica.request` events. Takes the
- * plan, preemptions, transit calls, pedestrian calls and operator orders into account.
+ * plan, preemptions, transit calls, pedestrian calls and operator overrides into account.
  *
  * @example
  * ```ts

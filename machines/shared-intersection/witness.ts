@@ -30,8 +30,8 @@ import {
 } from '../signal-control/status-subscribers.ts';
 
 /**
- * Maximum numbers of stages and timescales to retain: enough for the current and upcoming stages,
- * plus a margin.
+ * Maximum numbers of granted stages and leader clock offsets to retain: enough for the current and
+ * upcoming stages, plus a margin.
  */
 const TRACKED_STAGES_MAX = 8;
 const TIMESCALES_MAX = 4;
@@ -46,7 +46,7 @@ export interface WitnessInput {
 /** A granted stage, with the signal groups of this node that it includes. */
 interface GrantedStage {
   readonly term: number;
-  /** The stage's start time on the timescale of `term`. */
+  /** The stage's start time on the clock of the leader of `term`. */
   readonly fromMs: number;
   readonly groups: readonly string[];
   readonly status: Pick<StatusMessage, 'stage' | 'plan' | 'call'>;
@@ -56,7 +56,7 @@ interface GrantedStage {
 export interface Context extends WitnessInput {
   readonly subscribers: readonly Subscriber[];
   readonly stages: readonly GrantedStage[];
-  /** The offset of each timescale from the node's clock, with the newest last. */
+  /** The offset of each recent leader's clock from the node's clock, newest last. */
   readonly offsets: readonly { readonly term: number; readonly offsetMs: number }[];
   /** The lamp state that the lamp driver last reported. */
   readonly shown: Lamps | null;
@@ -96,8 +96,8 @@ const applyGrant = (
 };
 
 /**
- * Returns a stage's start time on the node's clock, or undefined if this node has no offset for its
- * timescale.
+ * Returns a stage's start time on the node's clock, or undefined if the clock offset of the
+ * granting leader is unknown.
  */
 const localStartOf = ({ offsets }: Context, { term, fromMs }: GrantedStage): number | undefined => {
   const entry = offsets.find((offset) => offset.term === term);
@@ -228,8 +228,8 @@ export const witnessMachine = setup({
       sendReports({ moment: 'lit', ...lit, ...status });
     }),
     /**
-     * Reports a lit stage once. Also sets a timer for the next stage, because the lamps may stay
-     * green across the stage change without any lamp event.
+     * Reports each stage once, when its lamps turn green. Also sets a timer for the next stage,
+     * because the lamps may stay green across the stage change without any lamp event.
      */
     reportLitStage: enqueueActions(({ context, event, enqueue }) => {
       const { at } = event;
@@ -249,7 +249,7 @@ export const witnessMachine = setup({
   context: ({ input }) => ({ ...input, subscribers: [], stages: [], offsets: [], shown: null }),
   initial: 'absent',
   states: {
-    /** The intersection is not shared, or this node serves no intersection. */
+    /** The intersection is not shared, or this node controls no intersection. */
     absent: { always: { guard: 'isShared', target: 'present' } },
     present: {
       initial: 'unwatched',

@@ -53,8 +53,8 @@ const hasExtendingVehicle = ({
 };
 
 /**
- * Classifies the termination of the current green as gap out or max out. Returns undefined if
- * sensor control forces the green off.
+ * Classifies the termination of the current green as gap-out or max-out. Returns undefined for a
+ * force-off.
  */
 export const classifyTermination = (
   view: TrafficView,

@@ -1,6 +1,6 @@
 /**
  * Plans the next minute of a single intersection: whether the current green ends now, and which
- * stage follows. The planner reruns at every sensor step, so only the first decision of each plan
+ * stage follows. The planner reruns at every sensor update, so only the first decision of each plan
  * is executed (a rolling horizon, as in SURTRAC: Xie et al. 2012).
  *
  * The planner compares candidate plans, on the order of a hundred. Each candidate either holds the
@@ -40,9 +40,9 @@ const STAGES_MAX = 12;
  */
 const MIN_STAGE_S = 3;
 /**
- * Penalty, in vehicles, for each second until the last stage of a plan ends. It accounts for
- * undetected vehicles that will arrive while the intersection is busy. The current green continues
- * unless a stage change saves more than this penalty.
+ * Cost added for each second until the last stage of a plan ends, expressed as a number of waiting
+ * vehicles. It accounts for undetected vehicles that will arrive in the meantime. The current green
+ * continues unless a stage change saves more than this cost.
  */
 const BUSY_COST = 1;
 /** Minimum cost improvement for a plan to replace the best plan so far. */
@@ -122,8 +122,8 @@ const findBestPlan = (
 };
 
 /**
- * Uses the vehicles forecast by neighbours only while there is no detected traffic that they could
- * delay. Treating forecast vehicles like detected ones increased delay.
+ * Uses the arrivals forecast by neighbouring intersections only if serving them cannot delay any
+ * detected vehicle. Treating forecast vehicles like detected ones increased delay.
  */
 const applyForecasts = (view: TrafficView): TrafficView => {
   const { expected, walks } = view;
@@ -145,8 +145,8 @@ const indexStages = ({
 };
 
 /**
- * Returns the stage that serves the most overdue signal group, preferring a protected green to a
- * permissive one.
+ * Returns the stage that serves the signal group furthest beyond its maximum wait, preferring a
+ * protected green to a permissive one.
  */
 const findOverdueStage = (
   { stages }: StageTable,

@@ -17,11 +17,13 @@ const SAMPLE_INTERVAL_MS = 10_000;
  */
 const TOLERANCE = { margin: 5, factor: 2 };
 /**
- * Excess of wrong over correct predictions that triggers the fallback. Equals five minutes of
- * predictions.
+ * The controller falls back to its fixed-time program when wrong predictions outnumber correct ones
+ * by this amount, which corresponds to five minutes of predictions.
  */
 const MISPREDICTIONS_MAX = 30;
-/** Duration of the fallback in milliseconds. */
+/**
+ * Time for which the fixed-time program runs before adaptive control is retried, in milliseconds.
+ */
 const FALLBACK_MS = 600_000;
 
 export interface ForecastCheck {
@@ -45,7 +47,7 @@ export const initialForecastCheck: ForecastCheck = {
 export const isInFallback = ({ fallbackUntilMs }: ForecastCheck, at: number): boolean =>
   fallbackUntilMs !== null && at < fallbackUntilMs;
 
-/** Returns the state of the forecast check after one more step of adaptive control. */
+/** Updates the prediction accuracy statistics after one iteration of adaptive control. */
 export const checkForecast = (
   check: ForecastCheck,
   view: TrafficView,

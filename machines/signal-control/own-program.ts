@@ -35,13 +35,13 @@ import {
 type Change = NonNullable<Green['change']>;
 
 /**
- * Minimum duration of a step. A shorter steady interval becomes part of the surrounding stage
- * change.
+ * Minimum duration of a program step (an interval with constant signal states). A shorter interval
+ * becomes part of the surrounding stage change.
  */
 const MIN_STEP_MS = 3000;
 /**
- * Maximum duration of a step. A longer green is split, because a lamp sequence may only extend a
- * limited time ahead.
+ * Maximum duration of a program step (an interval with constant signal states). A longer green is
+ * split, because a lamp sequence may only extend a limited time ahead.
  */
 const MAX_STEP_MS = 120_000;
 
@@ -51,7 +51,10 @@ const MAX_STEP_MS = 120_000;
  */
 const programCache = new WeakMap<Intersection, OwnProgram | null>();
 
-/** Returns the program that the intersection can run exactly as timed, or null if it has none. */
+/**
+ * Returns the intersection's fixed-time program if it can run with its exact timings, or null
+ * otherwise.
+ */
 export const ownProgramOf = (intersection: Intersection): OwnProgram | null => {
   const cached = programCache.get(intersection);
   if (cached !== undefined) return cached;
@@ -203,8 +206,8 @@ const splitLongInterval = (span: Interval): Interval[] => {
 };
 
 /**
- * Returns the configured stage with the same signal states, or an ad hoc stage named after the
- * program step.
+ * Returns the configured stage with the same signal states as a program interval, or an ad hoc
+ * stage named after that interval.
  */
 const resolveStage = (
   { stages }: Intersection,
@@ -308,13 +311,13 @@ const computeMinGreenDeficitMs = (
   );
 };
 
-/** Returns the index of the program step that matches a green. */
+/** Returns the index of the fixed-time program interval that matches a green. */
 const findStepIndex = ({ steps }: OwnProgram, { stage, step = -1 }: Green): number => {
   const indices = steps.map((_, k) => (Math.max(step, 0) + k) % steps.length);
   return indices.find((k) => isSameStage((steps[k] as Step).stage, stage)) ?? step;
 };
 
-/** The state needed to continue a program. */
+/** The controller state needed to choose the next green of a fixed-time program. */
 export interface ProgramRun {
   readonly intersection: Intersection;
   readonly program: OwnProgram;
@@ -325,9 +328,9 @@ export interface ProgramRun {
 }
 
 /**
- * Returns the next green of the program. A node that is starting up, or has just learned cluster
- * time, jumps to the program's current position in the cycle. Otherwise the steps run in order, so
- * that no signal group is skipped.
+ * Returns the next green of the fixed-time program. A node that is starting up, or has just
+ * synchronised its clock, jumps to the program's current position in the cycle. Otherwise the
+ * program's intervals run in order, so that no signal group is skipped.
  */
 export const nextProgramGreen = (run: ProgramRun): Green => {
   const { program, offsetMs, current } = run;
@@ -358,8 +361,8 @@ export const nextProgramGreen = (run: ProgramRun): Green => {
 };
 
 /**
- * Extends the current green to satisfy its minimum greens if the program is about to jump because
- * cluster time has become known. Otherwise returns the green unchanged.
+ * Extends the current green to its minimum green if the node has just synchronised its clock and is
+ * about to jump to another position in the cycle. Otherwise returns the green unchanged.
  */
 export const extendBeforeJump = (current: Green, offsetMs: number | null): Green => {
   const { minGreenDeficitMs = 0, ...rest } = current;
@@ -367,12 +370,13 @@ export const extendBeforeJump = (current: Green, offsetMs: number | null): Green
   return isJump ? { ...rest, untilMs: current.untilMs + minGreenDeficitMs } : current;
 };
 
-/** Returns the start time of a step after a standard stage change. */
+/** Returns the start time of a program interval that follows a standard stage change. */
 const stepStartMs = ({ intersection, current, fromMs }: ProgramRun, { stage }: Step): number =>
   current ? current.untilMs + changeMs(intersection, current.stage, stage) : fromMs;
 
 /**
- * Returns the step with the earliest scheduled end that still leaves time for its minimum green.
+ * Returns the program interval with the earliest scheduled end that still leaves time for its
+ * minimum green.
  */
 const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green => {
   const { intersection, program } = run;
@@ -389,13 +393,13 @@ const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green
 };
 
 /**
- * Amount by which a step may fall short of its minimum duration and still count as synchronised. It
- * allows for clock drift.
+ * Tolerance for clock drift: a program interval may be this much shorter than its minimum duration
+ * and still count as synchronised.
  */
 const DRIFT_MS = 10;
 /**
- * Amount by which the first step of a cycle may be shortened, so that a program without slack can
- * also synchronise.
+ * Amount by which the first interval of a cycle may be shortened, so that even a program with no
+ * spare green time can synchronise with cluster time.
  */
 const FIRST_STEP_SLACK_MS = 30;
 
@@ -403,13 +407,13 @@ interface StepStart {
   readonly index: number;
   readonly fromMs: number;
   /**
-   * True if all greens of the step start with it, so that the step must last their full minimum
-   * green.
+   * True if all green signal groups of the program interval turn green at its start, so that the
+   * interval must last their full minimum green.
    */
   readonly startsAllGreens: boolean;
 }
 
-/** Returns the minimum, planned and maximum duration of a step. */
+/** Returns the minimum, planned and maximum duration of a program interval. */
 export const stepBounds = (
   intersection: Intersection,
   { steps }: OwnProgram,
@@ -424,7 +428,10 @@ export const stepBounds = (
   return greenBounds(intersection, stage, { min, planned: Math.max(plannedMs, min) });
 };
 
-/** Returns the total time by which the steps of one cycle can be shortened and lengthened. */
+/**
+ * Returns the total time by which the program intervals of one cycle can be shortened and
+ * lengthened.
+ */
 export const programSlack = (intersection: Intersection, program: OwnProgram) =>
   sumSlack(
     program.steps.map((_, index) =>
@@ -433,8 +440,8 @@ export const programSlack = (intersection: Intersection, program: OwnProgram) =>
   );
 
 /**
- * Returns the duration that ends a step at its scheduled time, or as close to that time as its
- * bounds allow.
+ * Returns the duration that ends a program interval at its scheduled time, or as close to that time
+ * as its minimum and maximum durations allow.
  */
 const stepLengthMs = (
   { intersection, program, offsetMs }: ProgramRun,

@@ -28,12 +28,12 @@
  * *Deciding once.* The calls to serve are selected when a timer fires and are stored in the context
  * (`preemption`, `priority`). Guards read that decision, and actions turn it into a sequence.
  *
- * *Operator orders.* While an operator has ordered flashing or dark lamps, this machine sends no
- * sequences. The lamp driver ends all greens and maintains the ordered state for a few minutes per
- * command, so the order survives a node restart. An ordered stage is held like a preemption stage,
- * but has lower priority than all preemptions.
+ * *Operator overrides.* While a flashing or dark override is active, this machine sends no
+ * sequences. The lamp driver ends all greens and maintains the requested state for a few minutes
+ * per command, so the override survives a node restart. A stage requested by an operator is held
+ * like a preemption stage, but has lower priority than all preemptions.
  *
- * *Sensors.* At every sensor step, this machine calls `sensor-control.ts` to decide whether the
+ * *Sensors.* At every sensor update, this machine calls `sensor-control.ts` to decide whether the
  * green ends. A planner in a separate machine would plan from a stale stage instead of the current
  * one.
  */
@@ -99,11 +99,14 @@ import {
   withSubscriber,
 } from './status-subscribers.ts';
 
-/** Length of each extension of a held green, in multiples of `sequenceLeadMs`. */
+/**
+ * Length of each extension of a green that is held for a preemption, in multiples of
+ * `sequenceLeadMs`.
+ */
 const HOLD_LEADS = 3;
 /**
- * Validity of one flash command: the lamp driver continues ordered flashing for this long if the
- * node crashes.
+ * Validity period of one flash command. If the node crashes, the lamp driver continues a flashing
+ * override for this long.
  */
 const FLASH_VALIDITY_MS = 240_000;
 /** Interval at which the flash command is renewed. */
@@ -127,14 +130,14 @@ export interface Context extends PhasesInput {
   readonly next: Green | null;
   /** The signal states last reported by the lamp driver. */
   readonly shown: Lamps | null;
-  /** The active operator orders for this intersection. */
+  /** The active operator overrides for this intersection. */
   readonly orders: readonly Order[];
   readonly calls: readonly Call[];
   /**
    * The preemption being served. `priority` is the transit call for which the current green has yet
-   * to be extended or shortened. Both are selected from `calls` only when the call timer fires.
-   * That timer fires immediately, but after all queued events: a node that is catching up on the
-   * log receives old calls together with their cancellations, and must not end a green for them.
+   * to be extended or shortened. Both are selected from `calls` by a zero-delay timer, which fires
+   * after all queued events. A node that is catching up on the log receives old calls together with
+   * their cancellations, and must not end a green for those calls.
    */
   readonly preemption: Call | null;
   readonly priority: Call | null;
@@ -155,7 +158,7 @@ export type Events =
   | FactOf<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'clock.due'>
   | FactOf<'timekeeper.synced' | 'node.stopping' | 'contract.changed'>;
 
-/** True if the lamp driver reports that all signal groups of the stage are lit. */
+/** True if the lamp driver reports that all signal groups of the stage have turned green. */
 const isConfirmedLit = ({ shown }: Context, { stage }: Green): boolean =>
   greenGroupsOf(stage).every((group) => isLit(shown?.[group] ?? 'red'));
 
@@ -223,7 +226,7 @@ const controlMode = (context: Context, at: number): string => {
 
 /**
  * Builds the status messages for all subscribers. Returns none for a shared intersection, whose
- * witnesses report its status.
+ * status is reported by `witness.ts`.
  */
 const buildStatusMessages = (
   context: Context,
@@ -255,9 +258,9 @@ const greenFields = ({ stage, plan, call }: Green) => ({
  * State machine that controls the signals of one intersection.
  *
  * It runs the stages under fixed-time, coordinated, actuated or adaptive control, and serves
- * preemptions, transit priority and operator orders. It emits timed lamp sequences as `lamps.show`
- * and reports the start of each green as `phases.changed`. Its input is the node id, the timing,
- * the intersection and an optional initial plan.
+ * preemptions, transit priority and operator overrides. It emits timed lamp sequences as
+ * `lamps.show` and reports the start of each green as `phases.changed`. Its input is the node id,
+ * the timing parameters, the intersection and an optional initial plan.
  */
 export const phasesMachine = setup({
   types: {} as { input: PhasesInput; context: Context; events: Events; emitted: Emitted },
@@ -304,7 +307,10 @@ export const phasesMachine = setup({
       return !isServedBy(next.stage, preemption) && isReplaceable(context, event.at);
     },
     hasPriority: ({ context }) => context.priority !== null,
-    /** True if sensor control applies. Preemption and transit priority take precedence over it. */
+    /**
+     * True if actuated or adaptive control applies. Preemption and transit priority take precedence
+     * over both.
+     */
     isSensorControlled: ({ context, event }) => {
       assertEvent(event, 'arrivals.expected');
       const state = controllerStateOf({ ...context, expected: event }, event.at);
@@ -459,9 +465,9 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: current.untilMs });
     }),
     /**
-     * Extends the green for a preemption, by at least its minimum green if it is not lit yet.
-     * Checks that the call is still active, because after a stall this timer may fire before the
-     * call's expiry timer.
+     * Extends the green for a preemption, by at least the minimum green if the green has not
+     * started yet. Checks that the call is still active, because after a process stall this timer
+     * may fire before the call's expiry timer.
      */
     holdGreen: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, timing, preemption: call } = context;
@@ -483,8 +489,8 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
     /**
-     * Checks the predictions of the adaptive planner. Skipped if the intersection has no program of
-     * its own to fall back on.
+     * Checks the predictions of the adaptive planner. Skipped if the intersection has no fixed-time
+     * program to fall back on.
      */
     checkForecast: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, current, expected, walks } = context;
@@ -500,7 +506,7 @@ export const phasesMachine = setup({
       const forS = (fallbackUntilMs - event.at) / 1000;
       enqueue.emit({ type: 'phases.doubted', forS });
     }),
-    /** Extends the green or sends the next stage, as decided by sensor control. */
+    /** Extends the green or sends the next stage, as decided by actuated or adaptive control. */
     adaptGreen: enqueueActions(({ context, event, enqueue }) => {
       const { timing } = context;
       const state = controllerStateOf(context, event.at);
@@ -523,8 +529,8 @@ export const phasesMachine = setup({
       assertEvent(event, 'arrivals.expected');
       const { intersection, current, next } = context;
       if (!intersection || !current || !next) return;
-      // A program that runs exactly as timed keeps the clearance times that its engineers
-      // specified.
+      // A fixed-time program that runs with its exact timings uses its configured clearance times
+      // without extension.
       if (next.step !== undefined && next.call === undefined) return;
       const delayedGreen = delayForClearance(context, event, event.at);
       if (!delayedGreen) return;
@@ -677,8 +683,9 @@ export const phasesMachine = setup({
           { guard: 'isShared', target: 'awaitingRightOfWay' },
           { target: 'startUp' },
         ],
-        // The lamp driver rejected the node, for example because of a description mismatch. There
-        // is no driver connection to restart with.
+        // The lamp driver rejected this node, for example because their intersection descriptions
+        // differ. Ignore the event, because the controller cannot restart without a driver
+        // connection.
         'lamps.refused': {},
         'orders.changed': { actions: ['storeOrders', 'updateCalls'] },
       },
@@ -709,7 +716,7 @@ export const phasesMachine = setup({
         },
       },
     },
-    /** An operator has ordered flashing or dark lamps. */
+    /** An operator override for flashing or dark lamps is active. */
     ordered: {
       entry: 'flashLamps',
       on: {
@@ -750,7 +757,7 @@ export const phasesMachine = setup({
             ],
           },
         },
-        /** Actuated or adaptive control: each sensor step either extends or ends the green. */
+        /** Actuated or adaptive control: each sensor update either extends or ends the green. */
         sensing: {
           entry: ['checkForecast', 'adaptGreen'],
           always: [
@@ -774,7 +781,9 @@ export const phasesMachine = setup({
             'clock.due': { guard: 'isDecisionTimer', target: 'decided' },
           },
         },
-        /** Sensor control has chosen the next stage and sent it to the lamp driver. */
+        /**
+         * Actuated or adaptive control has chosen the next stage and sent it to the lamp driver.
+         */
         switching: {
           always: [
             { guard: 'canStillHold', target: 'held' },

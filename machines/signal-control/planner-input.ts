@@ -16,7 +16,7 @@ export interface TrafficView {
   /** The current stage, which has completed its minimum green. */
   readonly stage: Stage;
   readonly expected: TrafficEstimate;
-  /** On-call signal groups with a pedestrian call. */
+  /** Demand-dependent signal groups that have a pedestrian call. */
   readonly walks: readonly string[];
 }
 /**
@@ -26,7 +26,7 @@ export interface TrafficView {
  */
 const WAIT_WEIGHT_PER_S = 0.05;
 
-/** Service levels of a signal group in a stage: not served, permissive green, protected green. */
+/** The types of green that a stage can give a signal group: none, permissive or protected. */
 export const NOT_SERVED = 0;
 export const PERMISSIVE = 1;
 export const PROTECTED = 2;
@@ -39,7 +39,7 @@ export interface StageTable {
   readonly stages: readonly Stage[];
   readonly groups: ReadonlyMap<string, number>;
   /**
-   * Service level, indexed by stage and signal group: `NOT_SERVED`, `PERMISSIVE` or `PROTECTED`.
+   * Type of green, indexed by stage and signal group: `NOT_SERVED`, `PERMISSIVE` or `PROTECTED`.
    */
   readonly serves: readonly Uint8Array[];
   readonly changeS: readonly (readonly number[])[];
@@ -130,8 +130,8 @@ const findNonDominatedStages = (
 };
 
 /**
- * Returns the service levels of each stage, excluding signal groups whose vehicles do not move at
- * green (`stuck`) or at permissive green (`barred`).
+ * Returns the type of green that each stage gives each signal group, excluding signal groups whose
+ * vehicles are blocked during any green (`stuck`) or during permissive green (`barred`).
  */
 const excludeBlockedGroups = (
   { serves, groups }: StageTable,
@@ -153,8 +153,8 @@ const excludeBlockedGroups = (
 };
 
 /**
- * Returns the service levels of each stage, with one column per signal group followed by one column
- * per set of alternative groups.
+ * Returns the type of green that each stage provides, with one column per signal group followed by
+ * one column per set of alternative signal groups.
  */
 const buildServiceLevels = (
   table: StageTable,
@@ -182,8 +182,8 @@ class Queues {
   readonly group: Int32Array;
   readonly headwayS: Float64Array;
   /**
-   * Sets of alternative signal groups, any one of which serves a vehicle. Their columns follow the
-   * columns of the single groups.
+   * Sets of alternative signal groups: a green for any member of a set serves the vehicle. In the
+   * stage table, their columns follow those of the individual signal groups.
    */
   readonly sets: number[][] = [];
 

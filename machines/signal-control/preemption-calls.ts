@@ -18,16 +18,19 @@ import {
   type TimedCall,
 } from '../intersection-model/active-calls.ts';
 
-/** Maximum number of district and transit calls. Beyond this limit, the oldest call is dropped. */
+/**
+ * Maximum number of stored preemption and transit calls from the replicated log. Beyond this limit,
+ * the oldest call is dropped.
+ */
 const CALLS_MAX = 64;
 
 export interface Call extends TimedCall {
   /**
-   * Source of the call. `manual` is a stage ordered by an operator, which has lower priority than
-   * any preemption.
+   * Source of the call. `manual` is an operator's stage override, which has lower priority than any
+   * preemption.
    */
   readonly kind: 'local' | 'district' | 'transit' | 'manual';
-  /** Id of the ordered stage, for a `manual` call. */
+  /** For a `manual` call: the id of the stage that the operator requested. */
   readonly stage?: string;
   /** Start time of the green that has already been adjusted for this transit call, or null. */
   readonly adjustedGreenStartMs: number | null;
@@ -124,8 +127,8 @@ const applyCommand = (
 };
 
 /**
- * Replaces the call for the previously ordered stage with a call for the new one. `orders.ts`
- * handles the expiry of the order.
+ * Replaces the call for the previous stage override with a call for the new one. `orders.ts`
+ * handles the expiry of the override.
  */
 const applyOrders = (
   calls: readonly Call[],
@@ -160,9 +163,9 @@ const createDistrictCall = (preemption: Preemption, at: number): Call => {
 };
 
 /**
- * Replaces the district calls with the preemptions in a snapshot. Known calls keep their times. The
- * snapshot may restore a call that has already expired on this node, and the node then clears that
- * call again.
+ * Replaces the calls from the replicated log with the preemptions in a snapshot. Known calls keep
+ * their times. The snapshot may restore a call that has already expired on this node, and the node
+ * then clears that call again.
  */
 const applySnapshot = (
   calls: readonly Call[],
@@ -180,8 +183,8 @@ const applySnapshot = (
 };
 
 /**
- * Sorts calls into service order and keeps at most `CALLS_MAX`, not counting cabinet inputs and an
- * ordered stage.
+ * Sorts calls into service order and keeps at most `CALLS_MAX`, not counting cabinet inputs or an
+ * operator's stage override.
  */
 const sortAndLimit = (calls: readonly Call[]): Call[] => {
   const ofKind = (kind: Call['kind']) => calls.filter((call) => call.kind === kind);

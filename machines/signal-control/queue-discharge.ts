@@ -14,7 +14,7 @@ const AMBER_USED_S = 1;
 const GAP_S = 3;
 /** Additional wait assumed for a vehicle that is still queued at the end of a plan, in seconds. */
 const RESIDUAL_WAIT_S = 30;
-/** Maximum time for which a rollout lets one stage discharge its queues, in seconds. */
+/** Maximum time for which a simulated stage may discharge its queues, in seconds. */
 const MAX_DISCHARGE_S = 40;
 
 /** The state of one queue discharge simulation. */

@@ -3,7 +3,7 @@
  * stage follows, and whether the next green must wait for the intersection to clear. Pure helper
  * functions for `phases.ts`.
  *
- * Each step uses the best control mode that the intersection's configuration allows and the
+ * Each decision uses the best control mode that the intersection's configuration allows and the
  * available data supports, in this order: adaptive (needs sensors), coordinated (needs a plan and
  * cluster time), actuated (needs sensors), fixed-time. Rejected alternative: a mode that an
  * operator sets in the log, which would stay in effect after the sensors it depends on have failed.
@@ -33,11 +33,12 @@ import { COMMAND_LEAD_MS, redAmberMs, withoutUncalled } from './stage-choice.ts'
 const EXTENSION_LEADS = 5;
 /** A green is extended once its remaining time drops to this multiple of `sequenceLeadMs`. */
 const EXTEND_WITHIN_LEADS = 3;
-/** Timer delay that is tolerated without shortening a minimum green. */
+/** A timer may fire this late without causing a minimum green violation. */
 export const TIMER_SLACK_MS = 20;
 /**
- * Maximum time for which a green waits for a vehicle inside the intersection. The alternative, a
- * red clearance sized for the slowest vehicle, would lose time at every stage change.
+ * Maximum time by which the next green is delayed while a vehicle is still inside the intersection.
+ * The alternative, a red clearance sized for the slowest vehicle, would lose time at every stage
+ * change.
  */
 const MAX_CLEARANCE_WAIT_MS = 6000;
 /**
@@ -54,8 +55,8 @@ const DELAY_NOTICE_MS = 100;
 const highestControlOf = ({ control = 'adaptive' }: Intersection): Control => control;
 
 /**
- * Returns the sensor control mode to use now, or null if sensor control is unavailable or
- * coordination takes precedence.
+ * Returns the sensor-based control mode to use now (actuated or adaptive), or null if neither is
+ * available or coordination takes precedence.
  */
 export const sensorControlMode = (state: ControllerState): 'adaptive' | 'actuated' | null => {
   const { expected, intersection, offsetMs, program } = state;
@@ -67,8 +68,8 @@ export const sensorControlMode = (state: ControllerState): 'adaptive' | 'actuate
 };
 
 /**
- * The decision of sensor control about the current green. The lamp driver must receive it before
- * `beforeMs`.
+ * A decision by actuated or adaptive control to extend or end the current green. The lamp driver
+ * must receive it before `beforeMs`.
  */
 export interface SensorDecision {
   readonly current: Green;
@@ -131,9 +132,9 @@ const chooseStage = (
 };
 
 /**
- * Delays the next green to the next sensor step because a vehicle is still inside the intersection.
- * Returns null if no delay is needed, if it is too late to delay the green, or if the maximum delay
- * has been reached.
+ * Delays the next green until the next sensor update because a vehicle is still inside the
+ * intersection. Returns null if no delay is needed, if it is too late to delay the green, or if the
+ * maximum delay has been reached.
  */
 export const delayForClearance = (
   {

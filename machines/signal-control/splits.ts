@@ -26,17 +26,20 @@ export const TIMER_MARGIN_MS = 200;
 /** An interval of the cycle in which no signal changes. */
 export interface Step {
   readonly stage: Stage;
-  /** Start and end of the step, relative to the start of the cycle. */
+  /** Start and end of the program interval, relative to the start of the cycle. */
   readonly fromMs: number;
   readonly untilMs: number;
-  /** Time from the end of the previous step to the start of this step. */
+  /** Time from the end of the previous program interval to the start of this one. */
   readonly changeMs: number;
   /**
-   * Signal timelines between the previous step and this step, or undefined for a standard stage
-   * change.
+   * Signal timelines between the previous program interval and this one, or undefined for a
+   * standard stage change.
    */
   readonly change?: NonNullable<Green['change']>;
-  /** Time for which the step's greens must continue after it to reach their minimum green. */
+  /**
+   * Time for which the greens of this program interval must continue after its end to satisfy their
+   * minimum green.
+   */
   readonly minGreenDeficitMs: number;
 }
 
@@ -56,11 +59,11 @@ export interface ControllerState {
   /** The current green, or the most recent one during a stage change. */
   readonly current: Green | null;
   readonly calls: readonly Call[];
-  /** On-call signal groups with a pedestrian call. */
+  /** Demand-dependent signal groups that have a pedestrian call. */
   readonly walks: readonly string[];
   /** The latest traffic estimate, or null without sensors. */
   readonly expected?: TrafficEstimate | null;
-  /** The intersection's own program, if it is run exactly as timed instead of a plan. */
+  /** The intersection's fixed-time program, if it runs with its exact timings instead of a plan. */
   readonly program?: OwnProgram | null;
 }
 
@@ -69,8 +72,8 @@ export interface Split {
   /** The split from the plan, including the stage change, or null without a plan. */
   readonly splitMs: number | null;
   /**
-   * Green time from the intersection's own program. Set only if there is such a program and no
-   * plan.
+   * Green time from the intersection's fixed-time program. Set only if there is such a program and
+   * no plan.
    */
   readonly greenMs?: number;
 }
@@ -156,9 +159,10 @@ export const sumSlack = (bounds: readonly GreenBounds[]) => {
 };
 
 /**
- * Returns the green duration that restores synchronisation (`waitMs` above the minimum), or the
- * nearest bound. Running early is equivalent to running late by the rest of the cycle, so greens
- * are lengthened or shortened, whichever synchronises in fewer cycles.
+ * Returns the green duration that restores coordination (the minimum plus `waitMs`). If that
+ * exceeds the maximum, returns the minimum or the maximum, whichever corrects the offset in fewer
+ * cycles. Either can work, because running early is equivalent to running late by the rest of the
+ * cycle.
  */
 export const synchronisedLengthMs = (
   { min, planned, max }: GreenBounds,

@@ -77,7 +77,10 @@ export const decideNext = (
   };
 };
 
-/** True if the stage is the ordered stage or gives the called signal group a protected green. */
+/**
+ * True if the stage is the one that an operator requested, or gives the called signal group a
+ * protected green.
+ */
 export const isServedBy = ({ id, green }: Stage, call: CallTarget): boolean =>
   call.stage === undefined ? green.includes(call.group) : id === call.stage;
 type CallTarget = Pick<Call, 'group' | 'stage'>;
@@ -193,7 +196,7 @@ export const redAmberMs = ({ groups }: Intersection, stage: Stage): number => {
 /**
  * Extends or shortens the current green for a transit call. An early green for another signal group
  * removes at most half of the time above the minimum green. A green extension is limited to the
- * slack of one cycle, so that the other groups recover their time within the next cycle.
+ * spare green time of one cycle, so that the other signal groups recover within the next cycle.
  */
 export const applyPriority = (
   state: ControllerState,
@@ -281,8 +284,8 @@ const findNextSplitIndex = (
 };
 
 /**
- * Removes the on-call signal groups that have no call from a stage. Returns null if no group
- * remains.
+ * Returns the stage without the demand-dependent signal groups that have no call. Returns null if
+ * no signal group remains.
  */
 export const withoutUncalled = (
   { intersection, walks }: ControllerState,

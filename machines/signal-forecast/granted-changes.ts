@@ -28,8 +28,8 @@ export const forecastGrantedChanges = (
   const clock = estimates.find(({ term }) => term === right?.last.term);
   if (!right || !clock || !shown) return new Map();
   const { greenUntilMs, plannedMs, call } = right.last;
-  // During a preemption, other nodes release their grants, so the preemption green can start at any
-  // time.
+  // During a preemption, other nodes release their rights of way, so the preemption green can start
+  // at any time.
   const isPreempted = state.preemptions?.some((call) => call.intersection === intersection?.id);
   const last = {
     endMs: greenUntilMs - clock.offsetMs,

@@ -27,19 +27,20 @@ export const computeLatestStarts = (
   const changeMs = Math.max(...table.changeS.flat()) * 1000 + GREEN_DELAY_MS_MAX + stepMs;
   const overdue = computeOverdueTimes(input, at);
   const turnMs = Math.max(...table.minGreenS) * 1000 + changeMs;
-  // Overdue signal groups are served in the order in which they become overdue, and another stage
-  // may have just started.
+  // Signal groups are served in the order in which they exceed their maximum wait. The bound also
+  // allows for another stage that may have just started.
   const latest = new Map(overdue.map(({ group, fromMs }, k) => [group, fromMs + (k + 2) * turnMs]));
   if (sensorControlMode(input) !== 'actuated') return latest;
   const firstMs = overdue[0]?.fromMs ?? Number.POSITIVE_INFINITY;
   for (const [group, atMs] of computeMaxOutStarts(input, at, changeMs)) {
-    // The bound from the stage order is valid only until the first signal group becomes overdue.
+    // The bound derived from the stage sequence is valid only until the first signal group exceeds
+    // its maximum wait.
     if (atMs < firstMs) latest.set(group, Math.min(atMs, latest.get(group) ?? atMs));
   }
   return latest;
 };
 
-/** Returns the time at which each waiting signal group becomes overdue, earliest first. */
+/** Returns the time at which each waiting signal group exceeds its maximum wait, earliest first. */
 const computeOverdueTimes = ({ intersection, waits = [] }: ForecastInput, at: number) =>
   waits
     .flatMap(({ group, waitAtRedS, redS, stuckS }) => {

@@ -18,22 +18,25 @@ const CLOCK_UNCERTAINTY_MS = 50;
 /** Assumed duration of a preemption without an end time: one day, in milliseconds. */
 const OPEN_ENDED_CALL_MS = 86_400_000;
 /**
- * Typical and maximum time by which a preemption green outlasts its call, in multiples of
- * `sequenceLeadMs`.
+ * Typical and maximum time for which a preemption green continues after its call ends, in multiples
+ * of `sequenceLeadMs`.
  */
 const HELD_LEADS = { likely: 2, max: 3 };
 /**
- * Probability, in percent, that the likely time of a change is correct during a preemption. The
- * value is an assumption, because callers may cancel a call early.
+ * Confidence, in percent, in the most likely time of a signal change during a preemption. The value
+ * is an assumption, because callers may cancel a call early.
  */
 const PREEMPTED_CONFIDENCE = 50;
 /**
- * Probability, in percent, that the likely time of a change is correct when vehicles inside the
- * intersection can delay greens. In SUMO it was 82 in the congested cologne1 scenario, 97 in
- * ingolstadt7 and 100 in cologne8.
+ * Confidence, in percent, in the most likely time of a signal change when vehicles inside the
+ * intersection can delay greens. The accuracy measured in SUMO was 82 % in the congested cologne1
+ * scenario, 97 % in ingolstadt7 and 100 % in cologne8.
  */
 const DELAYED_CONFIDENCE = 90;
-/** A forecast range up to this length is treated as an exact time. In milliseconds. */
+/**
+ * A forecast whose earliest and latest times differ by at most this many milliseconds is treated as
+ * exact.
+ */
 const EXACT_RANGE_MS = 2000;
 
 export const forecastPlannedChanges = (
@@ -65,7 +68,8 @@ export const forecastPlannedChanges = (
     ({ untilMs }: Call) =>
       (untilMs ?? at + OPEN_ENDED_CALL_MS) + leads * timing.sequenceLeadMs;
   const isPreempted = activePreemption(calls, at) !== undefined;
-  // A program that runs exactly as timed never delays a green for vehicles inside the intersection.
+  // A fixed-time program that runs with its exact timings never delays a green for vehicles inside
+  // the intersection.
   const delayMs = expected && !program ? GREEN_DELAY_MS_MAX : 0;
   const likely = simulate({});
   const rollouts = [

@@ -1,7 +1,7 @@
 /**
- * Rolls out the upcoming greens of an intersection that follows a plan or a program. The rollout
- * calls the controller's own decision functions, so it matches the actual decisions unless a new
- * event occurs.
+ * Simulates the upcoming greens of an intersection that follows a plan or a fixed-time program. The
+ * simulation (rollout) calls the controller's own decision functions, so it matches the actual
+ * decisions unless a new event occurs.
  */
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
@@ -12,7 +12,7 @@ import { applyPriority, decideNext, isServedBy } from '../signal-control/stage-c
 import type { ForecastInput } from './forecast-types.ts';
 import type { Transition } from './green-intervals.ts';
 
-/** Assumptions that a rollout makes about unknown future values. */
+/** Assumptions about unknown future values, used when simulating the upcoming greens. */
 export interface Assumptions {
   /** The current time. */
   readonly atMs: number;
@@ -47,8 +47,8 @@ const findServedCall = (
   { current, next, calls }: ForecastInput,
   { atMs }: Assumptions,
 ): Call | undefined => {
-  // If a next green exists, no preemption holds the current one: the preemption would have replaced
-  // the next green while that was possible.
+  // If the next green is already scheduled, the current green is not being held for a preemption. A
+  // preemption would have replaced the next green while that was still possible.
   if (!current || next) return undefined;
   const call = activePreemption(calls, Math.max(atMs, current.fromMs));
   return call && isServedBy(current.stage, call) ? call : undefined;

@@ -63,7 +63,7 @@ export const forecastSensorChanges = (
     ),
     at,
   );
-  // Sensor control is suspended during a preemption.
+  // Actuated and adaptive control are suspended during a preemption.
   const isPreempted = activePreemption(input.calls, at) !== undefined;
   const rollout = isPreempted ? [] : rollOutSensorControl(input, at, endMs);
   const likely = nextGreens(computeGreenIntervals(intersection, rollout), at);

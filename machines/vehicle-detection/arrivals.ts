@@ -1,19 +1,19 @@
 /**
- * Estimates the traffic at one intersection from its sensors. Each step of readings
+ * Estimates the traffic at one intersection from its sensors. Each sensor update
  * (`sensors.read`) produces one `arrivals.expected` event, with each vehicle's earliest arrival at
  * the stop line, its waiting time, and the vehicles that do not move at green. The stage controller
  * (`signal-control/phases.ts`) runs its planner as soon as it receives that event, so the planner
  * always uses the current stage. A planner in a separate machine that sent requests could plan from
  * a stale stage.
  *
- * If no sensor reports for a few steps, the estimate is discarded and `arrivals.lost` switches the
- * controller to operation without sensors. A single failed sensor is reported and ignored, and its
- * signal groups are put on recall. An operator can override a sensor (`forced-sensors.ts`).
+ * If no sensor reports for a few seconds, the estimate is discarded and `arrivals.lost` switches
+ * the controller to operation without sensors. A single failed sensor is reported and ignored, and
+ * its signal groups are put on recall. An operator can override a sensor (`forced-sensors.ts`).
  *
  * Every two seconds, the node broadcasts one datagram that lists the vehicles departing towards
- * each neighbour and the streets that are full. It uses the same messages from its neighbours to
+ * each neighbour and the links with spillback. It uses the same messages from its neighbours to
  * add vehicles that are beyond the range of its own sensors, and to discount greens that lead into
- * full streets.
+ * links with spillback.
  *
  * Once a minute, the node reports its flows to the leader, which uses them to compute plans. The
  * leader does not need readings every second, because plans respond to traffic over hours.
@@ -94,7 +94,7 @@ export interface Context extends ArrivalsInput {
   readonly forced: readonly ForcedSensor[];
   /** Platoons approaching from neighbouring intersections. */
   readonly platoons: readonly Platoon[];
-  /** Outbound streets that neighbours have reported as full. */
+  /** Outbound links on which neighbouring intersections have reported spillback. */
   readonly fullStreets: readonly FullStreet[];
   /** Time at which the last forecast was sent, or null if that forecast was empty. */
   readonly forecastSentMs: number | null;

@@ -1,9 +1,9 @@
 /**
- * Applies operator orders that force a sensor to occupied or empty, overriding its readings. Pure
- * helper functions for `arrivals.ts`.
+ * Applies operator overrides that force a sensor to occupied or empty. Pure helper functions for
+ * `arrivals.ts`.
  *
- * An order identifies a sensor by the name used in alarms and the journal. It can also name a lane
- * or an approach, which selects all sensors there.
+ * An override identifies a sensor by the name used in alarms and the journal. It can also name a
+ * lane or an approach, which selects all sensors there.
  *
  * The readings of a forced sensor are ignored. A sensor that is forced empty places no calls. A
  * sensor that is forced occupied puts its signal groups on recall (`recall.ts`), so they are called
@@ -47,9 +47,9 @@ const groupsFrom = ({ groups }: Groups, from: string): string[] =>
     .map(({ id }) => id);
 
 /**
- * Returns the sensors that an order selects. The district file and the sensors may use different
- * names for a lane. If no name matches, returns the sensors that serve only that lane's signal
- * groups.
+ * Returns the sensors that an operator override applies to. The district file and the sensors may
+ * use different names for a lane. If no name matches, returns the sensors that serve only that
+ * lane's signal groups.
  */
 const findSelectedSensors = (
   intersection: Groups,
@@ -64,7 +64,7 @@ const findSelectedSensors = (
   );
 };
 
-/** Returns a function that selects the sensors overridden by an operator order. */
+/** Returns a function that selects the sensors affected by an operator override. */
 export const selectForcedSensors =
   (intersection: Groups, forced: readonly ForcedSensor[]) =>
   (sensors: readonly SensorState[]): ReadonlySet<SensorState> =>
@@ -72,8 +72,8 @@ export const selectForcedSensors =
 
 /**
  * Returns the signal groups called by sensors that are forced occupied, excluding crossings (see
- * `withForcedPedestrians`). A sensor that has never reported is resolved through its lane in the
- * district file.
+ * `withForcedPedestrians`). For a sensor that has never reported, the signal groups are looked up
+ * from its lane in the district file.
  */
 export const findForcedCalls = (
   intersection: Groups,

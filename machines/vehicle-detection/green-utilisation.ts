@@ -25,17 +25,20 @@ export interface LaneUtilisation {
 }
 
 export interface GreenUtilisation {
-  /** Number of steps that the averages cover, at most `STEPS_MAX`. */
+  /** Number of sensor updates that the averages cover, at most `STEPS_MAX`. */
   readonly steps: number;
   readonly uses: readonly LaneUtilisation[];
 }
 
-/** Averaging window in steps. It equals the minimum time for which a plan stays in effect. */
+/**
+ * Averaging window, in sensor updates (one per second). It equals the minimum time for which a plan
+ * stays in effect.
+ */
 const STEPS_MAX = 300;
 /**
- * A vehicle that has not stopped uses the green if it can reach the stop line within this many
- * seconds. A vehicle that has stopped always uses the green: it belongs to the queue being served,
- * and on a fast street its headway can exceed this time.
+ * A moving vehicle counts towards green utilisation if it can reach the stop line within this many
+ * seconds. A vehicle that has stopped earlier always counts, because it belongs to the discharging
+ * queue and its headway on a fast street can exceed this time.
  */
 const AT_LINE_S = 2;
 
@@ -48,7 +51,7 @@ export const initialGreenUtilisation = ({
   ),
 });
 
-/** Returns the green utilisation after one more step. */
+/** Returns the green utilisation after one more sensor update. */
 export const updateGreenUtilisation = (
   intersection: Intersection,
   previous: GreenUtilisation,
@@ -73,7 +76,10 @@ export const updateGreenUtilisation = (
 export const greenUtilisationOf = ({ uses }: GreenUtilisation, group: string): number =>
   Math.max(0, ...uses.filter((use) => use.group === group).map(({ used }) => used));
 
-/** Returns the effective green per second for each signal group that is currently green. */
+/**
+ * Returns the ratio of effective green to displayed green for each signal group that is currently
+ * green.
+ */
 const currentGreenWeights = (
   { groups, stages }: Intersection,
   lamps: Lamps,

@@ -25,7 +25,7 @@ import {
 } from './lane-track.ts';
 import { trackByLoops } from './loop-counts.ts';
 
-/** Returns the tracks of all lanes after one step. */
+/** Returns the tracking state of all lanes after one sensor update. */
 export const trackLanes = (
   before: readonly LaneTrack[],
   { readings, stepS }: SensorFrame,
@@ -82,12 +82,13 @@ const trackByAreas = (steps: readonly LaneStep[], areas: readonly LaneReading[])
 const LATE_S = 2;
 
 /**
- * In a detection zone at least this long, a departure rarely coincides with an arrival in the same
- * step. In metres.
+ * Minimum length of a detection zone, in metres, for which a departure and an arrival rarely fall
+ * in the same sensor update.
  */
 const LONG_ZONE_M = 30;
 /**
- * Maximum number of steps for which a vehicle between two detection zones is counted in neither.
+ * Maximum number of sensor updates for which a vehicle between two detection zones may go
+ * uncounted.
  */
 const UNSEEN_STEPS = 2;
 
@@ -116,8 +117,8 @@ const trackAreaLane = (
     previous.redS >= stepS
       ? 0
       : Math.max(observedDepartures, hasUnseenDeparture(step, advanced, laneReadings) ? 1 : 0);
-  // Any other missing vehicle has changed lanes or is between two detection zones, so the first
-  // vehicle is kept.
+  // A drop in the count beyond the departures means that a vehicle changed lanes or is between two
+  // detection zones, so the vehicle at the front is kept.
   const cars = advanced.slice(departures, departures + count);
   const added = count - cars.length;
   const farM = laneReadings.at(-1)?.farM ?? 0;
@@ -142,9 +143,9 @@ const countsOf = (laneReadings: readonly LaneReading[]): AreaCounts => ({
 });
 
 /**
- * Detects a departure that the counts miss because another vehicle arrived in the same step. The
- * evidence is that the first vehicle should have departed by now and more vehicles are moving than
- * are expected to be approaching.
+ * Detects a departure that the counts miss because another vehicle arrived in the same sensor
+ * update. A departure is assumed if the first vehicle should have left by now and more vehicles are
+ * moving than expected.
  */
 const hasUnseenDeparture = (
   { previous, stepS }: LaneStep,

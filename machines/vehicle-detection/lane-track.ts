@@ -1,7 +1,7 @@
 /**
  * The state of one lane whose sensors count vehicles without identifying them. A vehicle that is
- * counted in is assumed to travel at free-flow speed until it departs or is detected as stopped.
- * Pure helper functions for `lane-counts.ts`.
+ * detected entering the lane is assumed to travel at free-flow speed until it departs or is
+ * detected as stopped. Pure helper functions for `lane-counts.ts`.
  *
  * Counting sensors do not report turning movements, so each vehicle is assigned one according to
  * the turning proportions of earlier departures. If the first vehicle stays stopped for a while
@@ -43,11 +43,11 @@ export interface LaneTrack {
   readonly isStopped: boolean;
   /** Time for which the first vehicle has been stopped during a green of its lane, in seconds. */
   readonly idleS: number;
-  /** Number of vehicles that arrived during the step. */
+  /** Number of vehicles that arrived since the previous sensor update. */
   readonly arrived: number;
   /**
-   * True if a vehicle that was counted in has not reached any stop line. It may have parked, or
-   * stopped where no loop detects it.
+   * True if a vehicle that was detected entering the lane has not reached any stop line. It may
+   * have parked, or stopped where no loop detects it.
    */
   readonly isMissing?: boolean;
   /** Time since the last departure, and time since the lane last had green or amber, in seconds. */
@@ -64,10 +64,7 @@ export interface LaneTrack {
   readonly departed: number;
   /** The signal groups that may serve the first vehicle, inferred from its behaviour so far. */
   readonly candidateGroups: readonly string[];
-  /**
-   * Fractional vehicle left over for this lane after arrivals were distributed. At most one
-   * vehicle.
-   */
+  /** This lane's rounding remainder from distributing arrivals over lanes, at most one vehicle. */
   readonly credit: number;
   /** Number of vehicles that passed the lane's advance loop, with exponential decay. */
   readonly passed: number;
@@ -85,7 +82,7 @@ export interface LaneContext {
   readonly approachOf: (lane: string) => string | undefined;
 }
 
-/** The input for tracking one lane over one step, including the lane's previous state. */
+/** The input for one tracking update of a lane, including the lane's previous state. */
 export interface LaneStep extends LaneContext {
   readonly lane: string;
   readonly groups: readonly string[];
@@ -124,10 +121,10 @@ export const CARS_MAX = 100;
  * True if a vehicle from this lane may still be inside the intersection. A yielding vehicle may
  * wait there until its lane turns red.
  *
- * Vehicles behind it are also blocked, and cross traffic can trap them, which loops cannot detect.
- * Rejected alternatives: also waiting for these vehicles after red, which raised the mean delay in
- * cologne8 from 20 s to 27 s; and letting the planner add three seconds to such a stage change,
- * which was 8 to 29 % worse in all five generated districts tested.
+ * The vehicles behind a yielding vehicle are also blocked, and loops cannot detect when cross
+ * traffic traps them. Two alternatives were rejected. Also waiting for these vehicles after red
+ * raised the mean delay in SUMO's cologne8 scenario from 20 s to 27 s. Letting the planner add
+ * three seconds to such a stage change was 8 to 29 % worse in all five generated districts tested.
  */
 export const mayBeInside = ({ noDepartureS, yields }: LaneTrack): boolean =>
   noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
@@ -152,11 +149,11 @@ export const createTrack = (lane: string, groups: readonly string[]): LaneTrack 
   departed: 0,
 });
 
-/** Advances the vehicles by one step at free-flow speed. */
+/** Advances the vehicles at free-flow speed by one sensor update interval. */
 export const advanceVehicles = (cars: readonly TrackedVehicle[], stepS: number): TrackedVehicle[] =>
   cars.map(({ etaS, waitedS }) => ({ etaS: etaS - stepS, waitedS }));
 
-/** Computes the derived fields of a lane's state at the end of a step. */
+/** Computes the derived fields of a lane's state at the end of a sensor update. */
 export const finishStep = (
   step: LaneStep,
   observation: Pick<LaneTrack, 'cars' | 'isStopped' | 'arrived'> &
@@ -231,14 +228,17 @@ export const assignGroup = (track: LaneTrack, k: number): string => {
   return track.groups.at(-1) ?? '';
 };
 
-/** A lane's share when vehicles are distributed over several lanes. */
+/**
+ * The share of arriving vehicles that one lane receives when they are distributed over several
+ * lanes.
+ */
 export interface LaneShare {
   readonly lane: string;
   /** Weight of the lane relative to the other lanes. */
   readonly weight: number;
 }
 
-/** Returns a lane's share, weighted by its recent departures. */
+/** Returns a lane's share of arriving vehicles, weighted by its recent departures. */
 export const shareOf = ({ lane, previous }: Pick<LaneStep, 'lane' | 'previous'>): LaneShare => ({
   lane,
   weight: departuresOf(previous) + 1,

@@ -31,7 +31,9 @@ import {
  */
 const LANE_CHANGE_PRIOR = 5;
 
-/** Returns the tracks of all lanes after one step, in the order of `steps`. */
+/**
+ * Returns the tracking state of all lanes after one sensor update, in the same order as `steps`.
+ */
 export const trackByLoops = (
   steps: readonly LaneStep[],
   loops: readonly LoopReading[],
@@ -67,7 +69,7 @@ const groupByApproach = (
 
 /**
  * The arrivals assigned to each lane of an approach, and the counters that carry over to the next
- * step.
+ * sensor update.
  */
 interface Arrivals {
   readonly arrived: ReadonlyMap<string, number>;
@@ -116,8 +118,8 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
 };
 
 /**
- * Divides `part` among several loops in proportion to their deficits, and then among each loop's
- * lanes in proportion to their departures.
+ * Distributes a share of the arrivals (`part`) among several advance loops in proportion to each
+ * loop's count deficit, and then among each loop's lanes in proportion to their departures.
  */
 const divideShare = (
   part: number,

@@ -32,8 +32,8 @@ export const pedestrianLanes = (
 };
 
 /**
- * Returns the on-call crossings at which pedestrians have just started waiting. These crossings
- * stay red without a call in every control mode.
+ * Returns the demand-dependent crossings at which pedestrians have just started waiting. In every
+ * control mode, these crossings stay red unless they are called.
  */
 export const findNewPedestrianCalls = (
   read: Pick<SensorFrame, 'people'>,

@@ -24,14 +24,16 @@ import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { lowDiscrepancyValue } from './lane-track.ts';
 import { FREE_SPEED_SHARE, type TrafficEstimate } from './traffic-estimate.ts';
 
-/** The vehicles that one neighbour has announced on the link to this intersection. */
+/**
+ * The vehicles that one neighbouring intersection has reported on the link to this intersection.
+ */
 export interface Platoon {
   readonly from: string;
   /** Past and predicted departure times at the neighbour, in ascending order, in milliseconds. */
   readonly departMs: readonly number[];
   /**
-   * Mean departures per second over the last few minutes, and the number of steps that the mean
-   * covers.
+   * Mean departures per second over the last few minutes, and the number of sensor updates that the
+   * mean covers.
    */
   readonly perS: number;
   readonly steps: number;
@@ -52,12 +54,15 @@ export type Forecast = Extract<Message, { type: 'arrivals.forecast' }>;
  * seconds.
  */
 const LOOKAHEAD_S = 10;
-/** Maximum averaging window in steps. An average is not used until it covers `STEPS_MIN` steps. */
+/**
+ * Maximum averaging window, in sensor updates. An average is not used until it covers `STEPS_MIN`
+ * updates.
+ */
 const STEPS_MAX = 600;
 const STEPS_MIN = 120;
 /**
- * Age at which a departure is discarded, because the vehicle has either arrived or never will. In
- * milliseconds.
+ * Age in milliseconds at which an upstream departure is discarded, because the vehicle has either
+ * arrived or will never arrive.
  */
 const RETENTION_MS = 180_000;
 const DEPARTURES_MAX = 100;
@@ -113,7 +118,7 @@ export const applyForecast = (
   return [...platoons.filter((one) => one.from !== from), { ...previous, departMs }];
 };
 
-/** Advances the platoons by one step. */
+/** Advances the approaching platoons by one sensor update interval. */
 export const advancePlatoons = (
   platoons: readonly Platoon[],
   { at, stepS }: { at: number; stepS: number },
@@ -151,8 +156,8 @@ export const expectedFromNeighbours = (
     const pastDepartures = departMs.filter((ms) => ms <= at).length;
     departMs.forEach((ms, k) => {
       const etaS = (ms - at) / 1000 + link.lengthM / freeMps;
-      // The sample depends on the vehicle's sequence number, so it stays the same while the vehicle
-      // approaches.
+      // The quasi-random value is derived from the vehicle's sequence number, so it stays the same
+      // while the vehicle approaches.
       const sample = lowDiscrepancyValue(departed - pastDepartures + k);
       if (etaS <= rangeS || etaS > rangeS + LOOKAHEAD_S || sample >= arrivalShare) return;
       const group = groupAtShare(linkFlows, (sample / arrivalShare) * arrivalsPerS);
@@ -173,7 +178,10 @@ const sensorRangeM = ({ readings }: SensorFrame): number =>
     return Math.max(rangeM, reading.kind === 'loop' ? reading.distanceM : reading.farM);
   }, 0) || SENSOR_RANGE_M;
 
-/** Returns the signal group whose interval in the cumulative flow contains `position`. */
+/**
+ * Selects a signal group in proportion to its flow. `position` is a value between 0 and the total
+ * flow.
+ */
 const groupAtShare = (linkFlows: TrafficEstimate['flows'], position: number): string => {
   let remainder = position;
   for (const { group, perS } of linkFlows) {
@@ -183,7 +191,7 @@ const groupAtShare = (linkFlows: TrafficEstimate['flows'], position: number): st
   return linkFlows.at(-1)?.group ?? '';
 };
 
-/** Returns the lane of the signal group that has the fewest forecast vehicles. */
+/** Among the signal group's lanes, returns the one with the fewest forecast vehicles. */
 const chooseLane = (
   { groups }: Intersection,
   group: string,

@@ -62,8 +62,8 @@ const PAUSES_MIN = 20;
 /** Decay factor applied to the longest gap each time a new gap ends. */
 const LONGEST_IDLE_DECAY = 0.995;
 /**
- * Maximum presence: no real queue occupies a loop for this long in total and for this long during
- * green. In seconds.
+ * Thresholds for a maximum presence fault, in seconds: one for the total continuous occupancy of a
+ * loop, and one for its occupancy during green. No real queue exceeds both.
  */
 const COVERED_S_MAX = 300;
 const COVERED_LIT_S_MAX = 60;
@@ -81,14 +81,16 @@ const IMPLAUSIBLE_DECAY_S = 60;
  */
 const PASSED_PER_S_MAX = 1.5;
 const CAR_M_MIN = 1.5;
-/** Tolerance for vehicle counts, which are not all sampled at the same time. */
+/**
+ * Tolerance in vehicles for comparing counts, because they are not all sampled at the same time.
+ */
 const COUNT_SLACK = 2;
 /** Maximum plausible speed in m/s (288 km/h). */
 const SPEED_MPS_MAX = 80;
 /** Maximum number of monitored sensors. Additional sensors are not diagnosed. */
 const SENSORS_MAX = 500;
 
-/** Summary of one sensor's readings in one step. */
+/** Summary of one sensor's readings in one update. */
 interface SensorReport {
   readonly sensor: string;
   readonly lanes: readonly string[];
@@ -104,7 +106,7 @@ export interface Diagnosis {
   readonly read: SensorFrame;
   /** Signal groups that have a lane without a working sensor. */
   readonly recalled: readonly string[];
-  /** Sensors that failed or recovered in this step, for the journal. */
+  /** Sensors that failed or recovered in this update. They are recorded in the journal. */
   readonly changed: readonly SensorState[];
 }
 
@@ -215,8 +217,8 @@ const laneReport = ({
   lanes,
   groups,
   isActive: vehicles > 0,
-  // A stopped queue is not a maximum presence fault. A failed camera counts either too many
-  // vehicles or none.
+  // Cameras are not checked for maximum presence, because a stopped queue is not a fault. A failed
+  // camera counts either too many vehicles or none.
   isCovered: false,
   isImplausible:
     queue > vehicles + COUNT_SLACK ||

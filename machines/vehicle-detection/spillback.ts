@@ -1,15 +1,15 @@
 /**
  * Detects spillback: a queue that reaches back to the upstream intersection blocks departures
- * there, even during green. The node that detects the queue reports the street as full in its
- * forecast message. The upstream node then discounts greens that lead only into full streets and
- * gives the time to other traffic. Pure helper functions for `arrivals.ts`.
+ * there, even during green. The node that detects the queue reports the spillback in its forecast
+ * message. The upstream node then reduces the weight of greens that lead only into links with
+ * spillback, and gives the time to other traffic. Pure helper functions for `arrivals.ts`.
  *
  * Any other blocked exit is detected when the first vehicle of a queue does not move at green.
  *
- * Rejected alternatives: estimating the free storage of a street from the vehicles sent into it,
- * which ignores vehicles that park or turn off; and gating, which weights traffic less the longer
- * the downstream queue is. In twelve saturated generated districts, gating changed delay by between
- * -7 % and +6 %, with no overall gain.
+ * Rejected alternatives: estimating the remaining storage capacity of a link from the vehicles sent
+ * into it, which ignores vehicles that park or turn off; and gating, which reduces the weight of
+ * traffic as the downstream queue grows. In twelve saturated generated districts, gating changed
+ * delay by between -7 % and +6 %, with no overall gain.
  */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -18,7 +18,7 @@ import { VEHICLE_SPACE_M } from './lane-track.ts';
 import type { Neighbourhood } from './platoon-forecast.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
-/** A full street to the neighbour `to`, and the expiry time of the report. */
+/** A spillback report for the link to the neighbouring intersection `to`, with its expiry time. */
 export interface FullStreet {
   readonly to: string;
   readonly untilMs: number;
@@ -26,15 +26,15 @@ export interface FullStreet {
 
 /** Length of a link that lies inside the intersection and cannot store a queue, in metres. */
 const INSIDE_M = 20;
-/** Fraction of a street's storage capacity at which the street counts as full. */
+/** Spillback is reported when the queue fills this fraction of a link's storage capacity. */
 const FULL_SHARE = 0.9;
 /**
- * Validity of a full-street report in milliseconds. Reports are sent every two seconds, so a single
- * lost report causes no gap.
+ * Validity period of a spillback report, in milliseconds. Reports are sent every two seconds, so a
+ * single lost report is tolerated.
  */
 const REPORT_VALIDITY_MS = 5_000;
 
-/** Returns the neighbours whose street to this intersection is full. */
+/** Returns the neighbouring intersections whose link to this intersection has spillback. */
 export const findFullStreets = (
   { intersection, links }: Neighbourhood,
   { lanes }: Pick<TrafficEstimate, 'lanes'>,
@@ -58,9 +58,9 @@ export const findFullStreets = (
 };
 
 /**
- * Returns the signal groups that lead only into full internal streets with a red signal at their
- * end. Internal streets connect junctions of the same intersection. They are short, and no
- * neighbour reports them.
+ * Returns the signal groups that lead only into internal links with spillback and a red signal at
+ * their end. Internal links connect junctions of the same intersection. They are short, and no
+ * neighbour reports on them.
  */
 export const findInternallyBlockedGroups = (
   { groups, lanes: configuredLanes = [] }: Intersection,
@@ -95,7 +95,7 @@ export const findInternallyBlockedGroups = (
     .map(({ id }) => id);
 };
 
-/** Updates the list of full streets from a neighbour's report. */
+/** Updates the list of links with spillback from a neighbour's report. */
 export const applyFullStreets = (
   fullStreets: readonly FullStreet[],
   { intersection, links }: Neighbourhood,
@@ -107,7 +107,7 @@ export const applyFullStreets = (
   return [...others, { to: from, untilMs: at + REPORT_VALIDITY_MS }];
 };
 
-/** Returns the signal groups that lead only into full streets. */
+/** Returns the signal groups that lead only into links with spillback. */
 export const findBlockedGroups = (
   fullStreets: readonly FullStreet[],
   { intersection: { id, groups }, links }: Neighbourhood,

@@ -1,8 +1,8 @@
 /**
- * Estimates the traffic state from one step of sensor readings: each vehicle's earliest arrival at
- * the stop line and its waiting time, the vehicles that do not move at green, and the signal groups
- * that are overdue. Pure helper functions for `arrivals.ts`, which stores the estimator state
- * between steps.
+ * Estimates the traffic state from one update of sensor readings: each vehicle's earliest arrival
+ * at the stop line and its waiting time, the vehicles that do not move at green, and the signal
+ * groups that have exceeded their maximum wait. Pure helper functions for `arrivals.ts`, which
+ * stores the estimator state between updates.
  */
 
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -12,7 +12,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { trackLanes } from './lane-counts.ts';
 import { assignGroup, type LaneTrack, mayBeInside, QUEUE_M, turnShare } from './lane-track.ts';
 
-/** The estimator state that carries over between steps. Lists are sorted by id. */
+/** The estimator state that carries over between sensor updates. Lists are sorted by id. */
 export interface EstimatorState {
   /** Total stopped time of each individually tracked vehicle, in seconds. */
   readonly waits: readonly Wait[];
@@ -22,9 +22,9 @@ export interface EstimatorState {
    */
   readonly waitsInside: readonly Wait[];
   readonly groups: readonly GroupState[];
-  /** Lane tracks for sensors that count vehicles without identifying them. */
+  /** Per-lane tracking state for sensors that count vehicles without identifying them. */
   readonly lanes: readonly LaneTrack[];
-  /** Number of steps that the averages cover, at most `FLOW_STEPS_MAX`. */
+  /** Number of sensor updates that the averages cover, at most `FLOW_STEPS_MAX`. */
   readonly steps: number;
 }
 
@@ -68,17 +68,18 @@ const STOPPED_MPS = 0.5;
 /** Distance within which a vehicle counts as being at the stop line. */
 const AT_LINE_M = 2;
 /**
- * If the first vehicle is within this distance of the stop line, only the signal can be holding it.
+ * If the first vehicle is stopped within this distance of the stop line, it is assumed to be
+ * waiting for the signal.
  */
 const NEAR_LINE_M = 12;
 /** Speed below which a vehicle inside the intersection blocks the traffic of the next stage. */
 const BLOCKING_MPS = 2;
 /**
- * A vehicle that has been stopped inside the intersection for this long is part of a jam, and
- * counts as blocking up to a higher speed. Otherwise the following vehicles cause gridlock. This
- * rule reduced gridlocks in 50 runs of cologne1 from 3 to 0. Rejected alternatives: applying the
- * rule to every vehicle that has stopped, or until the vehicle exits. Both lose time where vehicles
- * turn through gaps.
+ * A vehicle that has been stopped inside the intersection for this long is part of a jam, so a
+ * higher speed threshold decides whether it still blocks the intersection. Otherwise the following
+ * vehicles cause gridlock. In 50 runs of SUMO's cologne1 scenario, this rule reduced the number of
+ * gridlocks from 3 to 0. Rejected alternatives: applying the rule to every vehicle that has
+ * stopped, or until the vehicle exits. Both add delay where turning vehicles wait for gaps.
  */
 const JAMMED_AFTER_S = 10;
 const JAMMED_MPS = 4;
@@ -97,7 +98,7 @@ const STUCK_S = 8;
  * served next.
  */
 export const MAX_WAIT_AT_RED_S = 120;
-/** Averaging window for flows, in steps. */
+/** Averaging window for flows, in sensor updates (one per second). */
 const FLOW_STEPS_MAX = 600;
 /**
  * Maximum red time of a signal group that may have undetected demand: one without sensors, on
@@ -126,7 +127,7 @@ export const initialEstimatorState = ({
   steps: 0,
 });
 
-/** Returns the next estimator state and the traffic estimate for this step. */
+/** Returns the next estimator state and the traffic estimate for this sensor update. */
 export const estimateTraffic = (
   intersection: Intersection,
   previous: EstimatorState,
@@ -192,7 +193,7 @@ interface FirstVehicle {
  */
 const WAITING_PEDESTRIANS: FirstVehicle = { isStopped: true, isNear: false };
 
-/** The observations from one step of readings, independent of the sensor type. */
+/** The observations from one sensor update, independent of the sensor type. */
 interface StepObservation {
   readonly waits: EstimatorState['waits'];
   readonly waitsInside: EstimatorState['waitsInside'];
@@ -324,7 +325,10 @@ const nextGroupState = (
   return lamp === 'green' ? { ...lit, stuckS: STUCK_S } : { ...lit, barredS: BARRED_S };
 };
 
-/** Returns the overdue signal groups, which must be served next, most overdue first. */
+/**
+ * Returns the signal groups that have exceeded their maximum wait and must be served next, most
+ * overdue first.
+ */
 const findOverdueGroups = (
   { groups: configured }: Intersection,
   groups: readonly GroupState[],

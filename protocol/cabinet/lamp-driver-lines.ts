@@ -94,7 +94,7 @@ const lastSequenceSchema = Type.Object(
   {
     ...closed,
     description:
-      'The last sequence accepted from this node, in any incarnation. The driver accepts only newer sequences. A node with a lower incarnation must restart with a higher one.',
+      'The last sequence that the driver accepted from any incarnation of this node. The driver accepts only newer sequences, so a node with a lower incarnation number must restart with a higher one.',
   },
 );
 const lampsSchema = recordOf(lampSchema, {
@@ -121,7 +121,7 @@ export const enterSchema = Type.Object(
     intersection: idSchema,
     incarnation: incarnationSchema,
   },
-  { ...closed, description: 'Registers a node as serving this intersection.' },
+  { ...closed, description: 'Registers a node as a controller of this intersection.' },
 );
 export type LampsEnter = Static<typeof enterSchema>;
 
@@ -135,7 +135,7 @@ export const processRequestSchema = Type.Object(
   {
     ...closed,
     description:
-      'Request for the process that drives the lamps. Sent by a lamp driver that finds its socket in use.',
+      'Request for the id and shutdown state of the driver process. Sent by a starting lamp driver that finds its socket in use.',
   },
 );
 
@@ -155,9 +155,11 @@ export const sequenceSchema = Type.Object(
     counter: Type.Integer({
       minimum: 0,
       description:
-        'Increases with every sequence within an incarnation. A sequence with a lower value is rejected.',
+        'Counter that increases with every sequence that an incarnation sends. The driver rejects a sequence with a lower value.',
     }),
-    notAfterMs: Type.Number({ description: 'The sequence is rejected after this time.' }),
+    notAfterMs: Type.Number({
+      description: 'Deadline: the driver rejects the sequence if it arrives after this time.',
+    }),
     timelines: recordOf(timelineSchema, {
       minProperties: 1,
       maxProperties: GROUPS_MAX,
@@ -174,7 +176,10 @@ export const flashSchema = Type.Object(
     type: Type.Literal('lamps.flash'),
     intersection: idSchema,
     incarnation: incarnationSchema,
-    counter: Type.Integer({ minimum: 0, description: 'Same counter as in `lamps.sequence`.' }),
+    counter: Type.Integer({
+      minimum: 0,
+      description: 'Command counter, shared with `lamps.sequence`.',
+    }),
     lamps: Type.Enum(['amber', 'dark', 'red'], {
       description:
         '`red`: flashing red, until the other cabinets of the intersection are ready. `amber`: yellow flash. Each signal group shows its `flash` setting; if no group has one, vehicle signals flash amber and pedestrian signals are dark.',
@@ -246,7 +251,7 @@ export const enteredSchema = Type.Object(
     intersection: idSchema,
     digest: Type.String({
       description:
-        'Digest of the driver’s description of the intersection. The node compares it with its own.',
+        'Digest of the driver’s intersection configuration. The node compares it with the digest of its own.',
     }),
     nowMs: driverTimeSchema,
     last: Type.Optional(lastSequenceSchema),
@@ -340,7 +345,7 @@ export const refusedSchema = Type.Object(
   { type: Type.Literal('lamps.refused'), reason: Type.String() },
   {
     ...closed,
-    description: 'Response to a line that is invalid or not allowed in the current state.',
+    description: 'Error response to a message that is invalid or not allowed in the current state.',
   },
 );
 
@@ -368,9 +373,9 @@ export const fromDriverSchema = Type.Union([
   refusedSchema,
   inputSchema,
 ]);
-/** Lines that a node or an operator may send to a driver. */
+/** The messages that a node or an operator may send to a lamp driver, one per line. */
 export type LineFromNode = Static<typeof fromNodeSchema>;
-/** Lines that a driver may send to a node. */
+/** The messages that a lamp driver may send to a node, one per line. */
 export type LineFromDriver = Static<typeof fromDriverSchema>;
 
 const fromNodeValidator = schemaCheck(fromNodeSchema);

@@ -31,9 +31,9 @@ const VIOLATIONS_MAX = 1000;
 export interface LampObservation {
   readonly t: number;
   /**
-   * Time `t` on the monotonic clock of the lamp driver's host. If two successive observations have
-   * this field, it is used to measure durations, because the wall clock may be adjusted between
-   * them.
+   * The time of the observation on the monotonic clock of the lamp driver's host. If two successive
+   * observations have this field, it is used to measure durations, because the wall clock may be
+   * adjusted between them.
    */
   readonly nowMs?: number;
   readonly intersection: string;
@@ -124,7 +124,10 @@ interface GroupHistory {
   wasPermissive: boolean;
   /** Time at which the current green changed from protected to permissive, if it did. */
   permissiveSinceMs: number | undefined;
-  /** Time at which the signal group last stopped admitting traffic, if it ever did. */
+  /**
+   * Time at which the signal group last stopped admitting traffic. Undefined if that has not
+   * happened yet.
+   */
   endedMs: number | undefined;
   endedPermissive: boolean;
 }
@@ -136,9 +139,9 @@ interface IntersectionState {
 }
 
 /**
- * Measures the time since the first observation of an intersection. A monotonic timestamp that
- * decreases comes from another process or a rebooted host, so that step is measured with the wall
- * clock.
+ * Measures the time since the first observation of an intersection. If the monotonic timestamp
+ * decreases between two observations (a different process or a rebooted host), the wall clock is
+ * used for that interval.
  */
 class ObservationClock {
   #last: LampObservation | undefined;
@@ -173,7 +176,7 @@ const createIntersectionState = ({
     const yieldsTo = (from: string, to: string) => yields.some(([x, y]) => x === from && y === to);
     return [{ pair: [a, b], mayYield: [yieldsTo(first, second), yieldsTo(second, first)] }];
   });
-  // A pair that is listed twice must not be reported twice.
+  // A pair of signal groups that is listed twice in the configuration must be reported only once.
   const names = conflictPairs.map(({ pair }) =>
     pair
       .map(({ group }) => group.id)
@@ -216,7 +219,7 @@ const checkObservation = (
     if (lamp === history.lamp) continue;
     const violation = checkTransition(history, lamp, atMs);
     if (violation) messages.push(`${id}: ${violation}`);
-    // Amber after green creates no conflicts beyond those of the green.
+    // A change from green to amber cannot create a new conflict.
     if (admitsTraffic(lamp) && (lamp !== 'amber' || !admitsTraffic(history.lamp)))
       started.add(history);
     recordTransition(history, lamp, atMs);

@@ -7,6 +7,9 @@
 /** Protocol constant: do not reword. The cause of the latch follows this prefix. */
 export const LATCHED_PREFIX = 'latched to flashing: ';
 
-/** Returns the code for the `refused` text of a `lamps.answer`, or undefined if it has none. */
+/**
+ * Returns the error code `latched` if the rejection reason in a `lamps.answer` reports a latch,
+ * otherwise undefined.
+ */
 export const parseRefusalCode = (refused: string): 'latched' | undefined =>
   refused.startsWith(LATCHED_PREFIX) ? 'latched' : undefined;

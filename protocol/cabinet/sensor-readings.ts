@@ -1,8 +1,8 @@
 /**
- * Sensor readings: the data that the sensors of an intersection report for one time step, as plain
- * JSON. Sensors may be induction loops, cameras, radar, or vehicles that report their own position.
- * A controller receives no other traffic information, so that it can be evaluated on realistic
- * inputs only.
+ * Sensor readings: the data that the sensors of an intersection report for one sampling interval (a
+ * step), as plain JSON. Sensors may be induction loops, cameras, radar, or vehicles that report
+ * their own position. A controller receives no other traffic information, so that it can be
+ * evaluated on realistic inputs only.
  */
 import { idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
@@ -20,7 +20,7 @@ import { type Static, Type } from '../schema.ts';
 export const SENSING = ['loops', 'lanes', 'vehicles'] as const;
 export type Sensing = (typeof SENSING)[number];
 
-/** Maximum number of readings per intersection and step. */
+/** Maximum number of sensor readings per intersection and sampling interval. */
 export const READINGS_MAX = 5000;
 
 /** Range of the sensors upstream of the stop line, in metres. */
@@ -48,12 +48,12 @@ export const loopReadingSchema = Type.Object(
     groups,
     passed: Type.Integer({
       minimum: 0,
-      description: 'Number of vehicles that left the loop during the step.',
+      description: 'Number of vehicles that left the loop during the sampling interval.',
     }),
     occupancy: Type.Number({
       minimum: 0,
       maximum: 1,
-      description: 'Fraction of the step during which the loop was occupied.',
+      description: 'Fraction of the sampling interval during which the loop was occupied.',
     }),
     gapS: Type.Number({
       minimum: 0,
@@ -74,7 +74,8 @@ export const laneReadingSchema = Type.Object(
     vehicles: Type.Integer({ minimum: 0 }),
     queue: Type.Integer({
       minimum: 0,
-      description: 'Number of stopped vehicles: those slower than 1.39 m/s for one second.',
+      description:
+        'Number of stopped vehicles. A vehicle counts as stopped after one second below 1.39 m/s.',
     }),
   },
   {
@@ -132,7 +133,10 @@ export const edgeSchema = Type.Object(
   {
     loop: Type.String({ description: 'Name of the loop.' }),
     isOn: Type.Boolean({ description: 'True if a vehicle entered the loop, false if it left.' }),
-    agoS: Type.Number({ minimum: 0, description: 'Time before the end of the step, in seconds.' }),
+    agoS: Type.Number({
+      minimum: 0,
+      description: 'Time from the event to the end of the sampling interval, in seconds.',
+    }),
   },
   {
     additionalProperties: false,
@@ -143,12 +147,15 @@ export const edgeSchema = Type.Object(
 export type DetectorEdge = Static<typeof edgeSchema>;
 
 /**
- * Fields of a sensor frame: all readings of one intersection for one step. A location without a
- * reading has no vehicles.
+ * Fields of a sensor frame: all readings of one intersection for one sampling interval. A location
+ * without a reading has no vehicles.
  */
 export const sensorFrameFields = {
   sensing: Type.Enum(SENSING),
-  stepS: Type.Number({ exclusiveMinimum: 0, description: 'Duration of the step, in seconds.' }),
+  stepS: Type.Number({
+    exclusiveMinimum: 0,
+    description: 'Duration of the sampling interval, in seconds.',
+  }),
   readings: Type.Array(readingSchema, { maxItems: READINGS_MAX }),
   // Pedestrian readings have their own field for compatibility: an older node rejects the whole
   // frame if a reading has an unknown kind, but ignores unknown fields.

@@ -16,7 +16,7 @@ const NODE_CHARS = 24;
 const SUFFIX_CHARS = 8;
 
 export interface ClusterOrigin extends Voter {
-  /** 1 for a new district, incremented by each recovery. */
+  /** The cluster's generation: 1 for a new district, incremented by each `greenwave recover`. */
   readonly generation: number;
   /** Number of nodes that bootstrapped the cluster. */
   readonly founders: number;
@@ -25,8 +25,8 @@ export interface ClusterOrigin extends Voter {
 }
 
 /**
- * Creates a cluster name. Two ballots of the same store have different rounds, and therefore
- * different names.
+ * Creates a cluster name. Names are unique, because a node never uses the same bootstrap ballot
+ * round twice with the same store.
  */
 export const createClusterName = ({
   generation,
@@ -46,8 +46,9 @@ export const parseClusterRank = (group: string): { generation: number; founders:
 };
 
 /**
- * Returns true if cluster `group` ranks above `other`. The higher generation wins, then the higher
- * number of founders, then the lexicographically smaller name.
+ * Returns true if the cluster named `group` ranks above the cluster named `other`. Clusters are
+ * compared by generation (higher wins), then by the number of nodes that bootstrapped them (higher
+ * wins), then by name (lexicographically smaller wins).
  */
 export const ranksAbove = (group: string, other: string): boolean => {
   const [a, b] = [parseClusterRank(group), parseClusterRank(other)];

@@ -94,7 +94,10 @@ export type Decoded =
   | {
       readonly message: Omit<InboundMessage, 'at'>;
       readonly counter: number;
-      /** The sender's id and incarnation. Counters are comparable only for the same key. */
+      /**
+       * A key made of the sender's id and incarnation. Message counters are comparable only if
+       * their keys are equal.
+       */
       readonly life: string;
     }
   | Malformed;

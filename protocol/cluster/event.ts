@@ -44,11 +44,11 @@ export const contractSchema = Type.Object({ timing: timingSchema, discovery: dis
 const command = Type.Unsafe<Command>(commandSchema);
 const logEnd = { lastTerm: count, lastIndex: count };
 
-/** Maximum number of peers in a membership view. */
+/** Maximum number of peers in a node's membership list. */
 export const VIEW_MAX = 1000;
 /**
- * Number of parts into which a membership view is split for comparison, so that only differing
- * parts are sent.
+ * Number of buckets into which the membership list is split for comparison, so that only buckets
+ * that differ are sent.
  */
 export const VIEW_PARTS = 16;
 /** Maximum number of entries in one `replica.prepare`. */
@@ -90,7 +90,10 @@ const expectedLanes = Type.Array(
   }),
 );
 
-/** Horizon of departure forecasts, in seconds. A green is certain within this time. */
+/**
+ * Horizon of departure forecasts, in seconds. A current green is assumed to last at least this
+ * long.
+ */
 export const FORECAST_S_MAX = 10;
 /** Maximum number of streets per intersection, and of vehicles per street, in a forecast. */
 const STREETS_MAX = 32;
@@ -101,8 +104,8 @@ export const NONCES_MAX = 16;
 const nonceSchema = Type.String({ pattern: '^[A-Za-z0-9_-]{22}$' });
 
 /**
- * A Paxos ballot: one attempt by one node and store to bootstrap a cluster. Ballots are ordered by
- * round, node and store.
+ * A Paxos ballot: one attempt by a node to bootstrap a cluster. Ballots are ordered by round, then
+ * node id, then store id.
  */
 const ballotSchema = Type.Object({ round: count, node: nameSchema, store: nameSchema });
 export type Ballot = Static<typeof ballotSchema>;
@@ -155,7 +158,8 @@ export const messages = {
       versions: Type.Tuple([count, count]),
       contract: digest,
       /**
-       * Digests of the earlier and the next cluster configurations, which the node also accepts.
+       * Digests of the earlier and the pending cluster configurations. The node also accepts peers
+       * that have one of these.
        */
       former: Type.Optional(Type.Array(digest, { maxItems: FORMER_CONTRACTS_MAX })),
       next: Type.Optional(digest),
@@ -169,8 +173,8 @@ export const messages = {
     }),
   },
   /**
-   * Response to an observer: the node's active alarms and operator overrides. Not sent if there are
-   * none.
+   * Response to an observer with the node's active alarms and operator overrides. The node does not
+   * respond if it has neither.
    */
   'node.alarms': {
     scope: 'open',
@@ -179,8 +183,8 @@ export const messages = {
       alarms: Type.Array(alarmSchema, { maxItems: ALARMS_MAX }),
       orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
       /**
-       * Only in response to `phases.ask`: the current lamp states and the sensors that have
-       * reported.
+       * The current lamp states and the sensors that have reported. Included only in response to a
+       * status request (`phases.ask`).
        */
       lamps: Type.Optional(recordOf(lampSchema)),
       sensors: Type.Optional(Type.Array(sensorName, { maxItems: REPORTED_SENSORS_MAX })),
@@ -228,7 +232,7 @@ export const messages = {
       district: nameSchema,
       store: nameSchema,
       reply: addressSchema,
-      /** Time for which the sender has continuously had a leader and peers. */
+      /** How long the sender has had a leader and peers without interruption. */
       presentMs: Type.Optional(milliseconds),
     }),
   },
@@ -248,8 +252,8 @@ export const messages = {
   /** Response to `membership.challenge`, which confirms that the sender is running. */
   'membership.present': { scope: 'open', payload: Type.Object({ store: nameSchema }) },
   /**
-   * Sent to the leader if the membership views differ: a checksum for each part of the sender's
-   * view.
+   * Sent to the leader if the sender's membership list differs from the leader's. Contains a
+   * checksum for each bucket of the sender's list.
    */
   'membership.compare': {
     scope: 'group',
@@ -259,8 +263,8 @@ export const messages = {
     }),
   },
   /**
-   * The leader's response to `membership.compare`: the members in one part of the view that
-   * differs.
+   * The leader's response to `membership.compare`: the members in one bucket of the membership list
+   * whose checksum differs.
    */
   'membership.view': {
     scope: 'group',
@@ -319,9 +323,9 @@ export const messages = {
   /** Response to `merge.ask` from the leader of the target cluster, whose name is in the header. */
   'merge.welcome': { scope: 'open', payload: Type.Object({ district: nameSchema }) },
   /**
-   * Heartbeat, which includes the state of the sender's log. In a small membership view, every node
-   * multicasts it. In a large view, only the leader multicasts it, and voters send theirs to the
-   * leader. The leader adds `view`, the checksum of its view excluding itself.
+   * Heartbeat, which includes the state of the sender's log. With up to 16 nodes, every node
+   * multicasts it. In a larger cluster, only the leader multicasts it, and voters send theirs to
+   * the leader. The leader adds `view`, the checksum of its membership list excluding itself.
    */
   'detector.beat': {
     scope: 'group',
@@ -334,7 +338,10 @@ export const messages = {
       view: Type.Optional(count),
     }),
   },
-  /** Ring heartbeat in a large membership view, sent to each of the node's monitors in turn. */
+  /**
+   * Ring heartbeat, used in clusters of more than 16 nodes. A node sends it round-robin to the
+   * peers that monitor it.
+   */
   'detector.pulse': { scope: 'group', payload: Type.Object({}) },
   /** Liveness probe (SWIM's ping). `for` is set if the probe is sent on behalf of another node. */
   'detector.probe': { scope: 'group', payload: Type.Object({ for: Type.Optional(nameSchema) }) },
@@ -351,8 +358,8 @@ export const messages = {
     payload: Type.Object({ peer: nameSchema, peerIncarnation: count }),
   },
   /**
-   * Dead notice, multicast by a monitor: this incarnation of `peer` has failed (SWIM's confirm
-   * message).
+   * Failure notice, multicast by a node that monitors `peer`: this incarnation of `peer` has failed
+   * (SWIM's confirm message).
    */
   'detector.obituary': {
     scope: 'group',
@@ -448,7 +455,10 @@ export const messages = {
   },
   /** Multicast by the leader to request a read lease. Each round has its own number. */
   'lease.renew': { scope: 'group', payload: Type.Object({ term: count, round: count }) },
-  /** Grants one lease round. Sent only by a voter whose term equals the leader's. */
+  /**
+   * Grants the leader's read lease request for one round. Sent only by a voter whose term equals
+   * the leader's.
+   */
   'lease.grant': {
     scope: 'group',
     payload: Type.Object({ term: count, round: count, store: nameSchema }),
@@ -466,8 +476,8 @@ export const messages = {
     }),
   },
   /**
-   * Response to `timekeeper.ask`: the cluster time of the response, and the requester's incarnation
-   * (`life`).
+   * Response to `timekeeper.ask`. Contains the cluster time at which it was sent and the
+   * requester's incarnation (`life`).
    */
   'timekeeper.tell': {
     scope: 'group',
@@ -498,8 +508,9 @@ export const messages = {
    */
   'arrivals.tell': { scope: 'group', payload: Type.Object(flowFields) },
   /**
-   * Multicast of the vehicles that are about to leave an intersection towards its neighbours, and
-   * of the neighbours whose street to this intersection is full.
+   * Multicast forecast of the vehicles that are about to leave an intersection towards its
+   * neighbours. It also lists the neighbours whose link to this intersection is blocked by queue
+   * spillback.
    */
   'arrivals.forecast': {
     scope: 'group',
@@ -579,7 +590,7 @@ export const facts = {
     counter: count,
     bytes: count,
   }),
-  /** The write batch with this ticket is durable. */
+  /** The write batch with this request id (`ticket`) is durable. */
   'storage.written': Type.Object({ owner: text, ticket: count }),
   /** A timer set with `clock.wake` has fired. */
   'clock.due': Type.Object({ id: text, atMs: milliseconds }),
@@ -604,7 +615,8 @@ export const facts = {
   /** The lamp driver rejected a sequence or this node. `code` is set if the driver is latched. */
   'lamps.refused': Type.Object({ reason, code: Type.Optional(Type.Enum(['latched'])) }),
   /**
-   * The lamp driver accepted the sequence with this ticket, which replaces all earlier sequences.
+   * The lamp driver accepted the sequence with this request id (`ticket`). The sequence replaces
+   * all earlier ones.
    */
   'lamps.accepted': Type.Object({ ticket: count }),
   /**
@@ -613,8 +625,8 @@ export const facts = {
    */
   'lamps.ready': Type.Object({ boundMs: Type.Optional(milliseconds) }),
   /**
-   * The connection to the lamp driver was lost. `code` is set if the driver is reachable but has a
-   * different description of the intersection.
+   * The connection to the lamp driver was lost. `code` is set if the driver is reachable but its
+   * intersection configuration differs from the node's.
    */
   'lamps.lost': Type.Object({ reason, code: Type.Optional(Type.Enum(['descriptionMismatch'])) }),
   /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
@@ -628,7 +640,7 @@ export const facts = {
     group: text,
     active: Type.Boolean(),
   }),
-  /** The readings of all sensors of the intersection for one step. */
+  /** The readings of all sensors of the intersection for one sampling interval. */
   'sensors.read': Type.Object(sensorFrameFields),
   /**
    * A sensor has failed: it reports no activity (`noActivity`), permanent occupancy (`maxPresence`)
@@ -691,23 +703,26 @@ export const facts = {
    * The node must restart with an incarnation above `by`.
    */
   'membership.outlived': Type.Object({ by: count }),
-  /** The duplicate id check found no other node with this id, so the node may take part. */
+  /**
+   * The duplicate id check found no other node with this id, so the node may participate in the
+   * cluster.
+   */
   'membership.settled': Type.Object({}),
-  /** A peer was added to the membership view. */
+  /** A peer was added to this node's membership list. */
   'membership.joined': Type.Object({
     peer,
     peerIncarnation: count,
     store: nameSchema,
     ...addressFields,
   }),
-  /** A peer was removed from the membership view. */
+  /** A peer was removed from this node's membership list. */
   'membership.left': Type.Object({
     peer,
     how: Type.Enum(['goodbye', 'failed', 'refused', 'restarted']),
     reason,
   }),
   /**
-   * A peer in this node's membership view is missing from the leader's view, and may have failed.
+   * A peer in this node's membership list is missing from the leader's list, and may have failed.
    */
   'membership.doubted': Type.Object({ peer }),
   /**
@@ -730,8 +745,8 @@ export const facts = {
     voters: Type.Optional(Type.Array(voterSchema)),
   }),
   /**
-   * This node has left its cluster to merge into the cluster `group`, and must restart from the
-   * current content of its store.
+   * This node has left its cluster to merge into the cluster named `group`. It must now restart and
+   * reload its store.
    */
   'merge.yielded': Type.Object({ group: nameSchema }),
   /**
@@ -795,7 +810,7 @@ export const facts = {
    * valid.
    */
   'replica.restored': Type.Object({ index: count, term: count, state: stateSchema }),
-  /** Response to the `replica.request` with this ticket. */
+  /** Response to the `replica.request` with the same request id (`ticket`). */
   'replica.answered': Type.Object({
     owner: text,
     ticket: count,
@@ -804,8 +819,8 @@ export const facts = {
     transient: Type.Boolean(),
   }),
   /**
-   * Response to the `lease.ask` with this ticket: all entries up to `index` are committed and
-   * applied.
+   * Response to the `lease.ask` with the same request id (`ticket`): all entries up to `index` are
+   * committed and applied.
    */
   'lease.answered': Type.Object({
     owner: text,
@@ -817,13 +832,14 @@ export const facts = {
   /** The monotonic clock paused or jumped by approximately `byMs`. */
   'clock.jumped': Type.Object({ byMs: milliseconds }),
   /**
-   * Leader only: `peer` was a member of this cluster at or after time `sinceMs` on the timescale of
-   * `term`.
+   * Leader only: `peer` is known to have been a member of this cluster at or after `sinceMs`,
+   * measured on the clock of the leader of `term`.
    */
   'timekeeper.present': Type.Object({ peer, term: count, sinceMs: milliseconds }),
   /**
-   * Leader only: the leader's timescale is its local clock plus `offsetMs`. `related` gives the
-   * maximum difference from each earlier timescale, newest first.
+   * Leader only: the cluster time of this term (its timescale) is the leader's local clock plus
+   * `offsetMs`. `related` gives the maximum offset from the cluster time of each earlier term,
+   * newest first.
    */
   'timekeeper.kept': Type.Object({
     term: count,
@@ -833,14 +849,16 @@ export const facts = {
   /** The node's estimate of the cluster time is no longer valid. */
   'timekeeper.voided': Type.Object({ reason }),
   /**
-   * All rights of way that another cluster may have granted to this node have expired, so the node
-   * now counts as present in this cluster.
+   * All rights of way that another cluster may have granted to this node have expired. The node may
+   * now confirm its membership to this cluster's leader and use rights of way.
    */
   'holder.settled': Type.Object({}),
   /** The log contains a newer incarnation (`by`) of this node. */
   'holder.outlived': Type.Object({ by: count }),
   /**
-   * This node's mode at its shared intersection has changed: `settling`, `entering` or `following`.
+   * This node's state at its shared intersection has changed: `settling` (waiting for rights of way
+   * from another cluster to expire), `entering` (registering in the log) or `following` (showing
+   * the granted greens).
    */
   'holder.changed': Type.Object({ mode: text }),
   /**
@@ -880,7 +898,7 @@ export const facts = {
   }),
   /**
    * For several minutes, queues were much longer than adaptive control predicted. The intersection
-   * falls back to its imported program for `forS` seconds.
+   * falls back to its imported fixed-time program for `forS` seconds.
    */
   'phases.doubted': Type.Object({ forS: Type.Number() }),
 } as const;
@@ -911,7 +929,10 @@ export type InboundMessage<M extends Message = Message> = M & {
  * inspectors omit them (`withoutState`), because they would dominate the output.
  */
 interface InternalFields {
-  /** The replicated state after the entry, so that only the replica has to apply commands. */
+  /**
+   * The replicated state after applying the log entry. It is included so that only the replica has
+   * to apply commands.
+   */
   'replica.committed': { state?: State };
 }
 type InternalFieldsOf<K> = K extends keyof InternalFields ? InternalFields[K] : unknown;
@@ -944,7 +965,8 @@ export type Send<M extends Message = Message> = {
 export const ALL = '*';
 
 /**
- * Request for a durable write. The response is `storage.written` with the same owner and ticket.
+ * Request for a durable write. The response is `storage.written` with the same `owner` and request
+ * id (`ticket`).
  */
 export type Write = {
   type: 'storage.write';
@@ -974,7 +996,7 @@ export type TimeOfDayRequest = { type: 'clock.ask' };
 /** Request to the lamp driver to show timelines. Timestamps refer to the node's clock. */
 export type ShowLampsRequest = {
   type: 'lamps.show';
-  /** Echoed in `lamps.accepted`. */
+  /** Request id, which `lamps.accepted` echoes. */
   ticket?: number;
   /**
    * Maximum permitted error of the estimate of the driver's clock. If the error is larger, the

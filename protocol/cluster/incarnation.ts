@@ -21,15 +21,16 @@
  */
 export const INCARNATION_STEP_MAX = 2 ** 42;
 /**
- * Maximum number of restarts per process to exceed a reported incarnation. The lamp driver, a peer
- * and the log can each cause one restart. Further reports indicate another node with the same id.
+ * Maximum number of times that a process restarts its node because a newer incarnation was
+ * reported. The lamp driver, a peer and the log can each cause one restart. Further reports
+ * indicate another node with the same id.
  */
 export const INCARNATION_BUMPS_MAX = 3;
 
 /**
- * Size of the range above a reported incarnation from which the next one is sampled. A node that
- * crashes before its peers learn the new number, and then receives the same report again, is
- * therefore very unlikely to reuse the number.
+ * Size of the random jitter added when a node restarts above a reported incarnation. If the node
+ * crashes before its peers learn the new number and then receives the same report again, it is very
+ * unlikely to reuse the number.
  */
 export const INCARNATION_JITTER = 2 ** 20;
 /**
@@ -45,16 +46,19 @@ export interface IncarnationInputs {
   readonly stored?: number | undefined;
   /** The host's wall-clock time, in milliseconds since the Unix epoch. */
   readonly wallMs: number;
-  /** A reported incarnation that the next incarnation must exceed. */
+  /**
+   * An incarnation number reported by a peer, the lamp driver or the log, which the next
+   * incarnation must exceed.
+   */
   readonly known?: number | undefined;
   /** A random number in the range [0, 1). */
   readonly draw: number;
 }
 
 /**
- * Computes the next incarnation, which exceeds both the stored and the reported one. The clock's
- * contribution is capped at `INCARNATION_STEP_MAX`, so that a node that loses its disk and clock
- * can still accept a report of this number.
+ * Computes the next incarnation number, which exceeds both the stored and the reported one. The
+ * wall-clock value is capped at `INCARNATION_STEP_MAX`, so that the node can still accept a report
+ * of this number after losing its disk and its clock setting.
  */
 export const nextIncarnation = ({
   stored = -1,

@@ -42,7 +42,9 @@ export type Voter = Static<typeof voterSchema>;
 /** Maximum number of concurrent preemptions. Beyond this limit, the oldest preemption ends. */
 export const PREEMPTIONS_MAX = 64;
 
-/** Duration of a call, in seconds. It is bounded because the call might never be cleared. */
+/**
+ * Duration of a preemption call, in seconds. It is bounded because the call might never be cleared.
+ */
 const callDurationSchema = Type.Number({ exclusiveMinimum: 0, maximum: 600 });
 
 const preemptionFields = {
@@ -54,7 +56,7 @@ const preemptionFields = {
       minimum: 0,
       maximum: 600,
       description:
-        'Delay before the preemption begins, in seconds. Each node measures it on its own clock from the time at which it learns of the call.',
+        'Delay before the preemption begins, in seconds. Each node measures the delay on its own clock, starting when it receives the call.',
     }),
   ),
   forS: callDurationSchema,
@@ -78,8 +80,8 @@ export const commandTable = {
    */
   'term.open': Type.Object({ leader: nameSchema }),
   /**
-   * Admits a node with the description of its intersection. Later descriptions of that intersection
-   * must match it.
+   * Adds a node and the configuration of its intersection to the district. Any node that later
+   * registers the same intersection must have the same configuration.
    */
   'district.admit': Type.Object({
     node: nameSchema,
@@ -94,8 +96,8 @@ export const commandTable = {
   /** Adopts a plan for the intersections that the plan lists. */
   'plan.adopt': Type.Object({ plan: planSchema }),
   /**
-   * Opens the timescale of a new leader. `to` gives the maximum difference from an earlier
-   * timescale, if known.
+   * Starts a new timescale (the cluster time kept by one leader's clock). `to` gives the maximum
+   * offset from an earlier timescale, if known.
    */
   'timescale.open': Type.Object({
     ...timescaleFields,
@@ -107,8 +109,9 @@ export const commandTable = {
    */
   'right.enter': Type.Object({ node: nameSchema, incarnation: count }),
   /**
-   * Grants rights of way at a shared intersection, on the newest timescale (`term`). `present`
-   * gives the latest time at which each node of the intersection was known to be in this cluster.
+   * Grants rights of way at a shared intersection, with times on the clock of the latest leader
+   * (`term`). `present` gives the latest time at which each node of the intersection was known to
+   * be in this cluster.
    */
   'right.grant': Type.Object({
     intersection: idSchema,
@@ -121,8 +124,8 @@ export const commandTable = {
     grants: Type.Array(grantSchema, { minItems: 1, maxItems: GROUPS_MAX }),
   }),
   /**
-   * Reserves an interval without steady signals at a shared intersection, in which all cabinets may
-   * flash amber or go dark for an operator override.
+   * Reserves an interval at a shared intersection in which no cabinet operates normally, so that
+   * all cabinets may flash amber or go dark for an operator override.
    */
   'right.rest': Type.Object({
     intersection: idSchema,
@@ -179,13 +182,13 @@ export const commandTable = {
   /** Ends operator overrides at an intersection: all of them, all of one kind, or a single one. */
   'order.end': Type.Object(orderEndFields),
   /**
-   * Confirms that this node's lamp driver at a shared intersection has stopped showing steady
-   * signals, in preparation for a flashing or dark override.
+   * Confirms that this node's lamp driver at a shared intersection has left normal signal
+   * operation, in preparation for an override to flashing or dark lamps.
    */
   'order.ready': Type.Object({ intersection: idSchema, node: nameSchema, incarnation: count }),
   /**
-   * Sets a timetable for the plans in the district file. If `timetable` is omitted, the plans
-   * revert to their configured hours.
+   * Sets a time-of-day schedule for the plans in the district file. If `timetable` is omitted, the
+   * plans revert to the schedule in the file.
    */
   'timetable.set': Type.Object({ timetable: Type.Optional(timetableSchema) }),
   /**
@@ -194,12 +197,11 @@ export const commandTable = {
    */
   'contract.prepare': Type.Object({ from: timingSchema, to: timingSchema }),
   /**
-   * Confirms that a node has applied and persisted the first step. `next` is the digest of the
-   * pending configuration.
-   *
-   * The confirmation is a log entry instead of a heartbeat field for two reasons: in a large view
-   * the leader does not receive a heartbeat from every node, and a new leader must know which nodes
-   * have confirmed. The cost is one entry per member, the same as for admission.
+   * Confirms that a node has applied and persisted the first step of a cluster configuration
+   * change. `next` is the digest of the pending configuration.
+   * The confirmation is a log entry instead of a heartbeat field for two reasons: in a large
+   * cluster the leader does not receive a heartbeat from every node, and a new leader must know
+   * which nodes have confirmed. The cost is one entry per member, the same as for admission.
    */
   'contract.ready': Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
   /**
@@ -273,7 +275,8 @@ export const stateSchema = Type.Object(
     preemptions: Type.Optional(
       Type.Array(preemptionSchema, {
         maxItems: PREEMPTIONS_MAX,
-        description: 'Active preemptions in the order of their calls. The first is served first.',
+        description:
+          'Active preemptions, in the order in which they were requested. The oldest is served first.',
       }),
     ),
     timetable: Type.Optional(timetableSchema),

@@ -51,21 +51,21 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'any node or observer',
     to: 'every node',
     via: 'all',
-    when: 'Sent every `joinAnnounceMs` while the node is joining, then every `announceMs`, and in response to `asks`. In a large view, the interval is longer, so that all nodes together send four announcements per `announceMs`.',
+    when: 'Sent every `joinAnnounceMs` while the node is joining, then every `announceMs`, and in response to `asks`. In a cluster of more than 16 nodes, the interval is longer, so that all nodes together send four announcements per `announceMs`.',
     fields: {
       district,
       host,
       port,
       store,
       phase:
-        '`joining`: the node is still checking that its id is unique. `member`: the check has passed. `observer`: the sender does not take part in the cluster.',
+        '`joining`: the node is still checking that its id is unique. `member`: the check has passed. `observer`: the sender is not a cluster member.',
       asks: 'True if the recipients should announce themselves.',
       versions: 'Lowest and highest protocol version that the node supports.',
       contract: 'Digest of the cluster configuration (`timing` and `discovery`).',
       former: 'Digests of earlier cluster configurations, which the node also accepts.',
       next: 'Digest of the pending cluster configuration during a change, which the node also accepts.',
-      intersection: 'Intersection that the node serves, with the digest of its description.',
-      leader: 'Leader that the sender follows.',
+      intersection: 'Intersection that the node controls, with the digest of its configuration.',
+      leader: 'Id of the sender’s current leader.',
       term,
       alarms: 'Set by an observer to request `node.alarms` in response.',
       forecast: 'Set by an observer to request `node.forecast` in response.',
@@ -116,7 +116,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     when: 'Sent twice, one fifth of `joinAnnounceMs` apart. A leader transfers its leadership first.',
     fields: {
       district,
-      why: '`goodbye`: the node is shutting down. `refused`: its intersection description was rejected.',
+      why: '`goodbye`: the node is shutting down. `refused`: the leader rejected the node’s intersection configuration.',
     },
   },
   'membership.contract': {
@@ -130,17 +130,17 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node that received an announcement of its own id with a different store or incarnation',
     to: 'the announced address',
     via: 'one',
-    when: 'Sent while the node is joining. Afterwards, it is sent only if the other node is a member with a newer incarnation.',
+    when: 'Sent while the sender is joining. After joining, it is sent only if the node with the duplicate id is a member with a newer incarnation.',
     fields: {
       district,
       store,
       reply,
       presentMs:
-        'Time for which the sender has continuously had a leader and peers. If it exceeds the recipient’s time by more than `heartbeatTimeoutMs`, the recipient exits without responding.',
+        'How long the sender has had a leader and peers without interruption. If this duration exceeds the recipient’s by more than `heartbeatTimeoutMs`, the recipient exits without responding.',
     },
   },
   'membership.life': {
-    from: 'any node in a small view, or the leader in a large view',
+    from: 'any node; only the leader if the cluster has more than 16 nodes',
     to: 'the announced address',
     via: 'one',
     when: 'Sent when an announcement has an older incarnation than the sender already knows for that node.',
@@ -159,24 +159,24 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     fields: { store },
   },
   'membership.compare': {
-    from: 'a node whose membership view differs from the leader’s',
+    from: 'a node whose membership list differs from the leader’s',
     to: 'the leader',
     via: 'one',
-    when: 'Sent when `view` in the leader’s heartbeats has differed from the checksum of the node’s own view for at least `retryMs`.',
-    fields: { prints: 'Checksums of the 16 parts of the sender’s view.', reply },
+    when: 'Sent when the membership checksum (`view`) in the leader’s heartbeats has differed from the node’s own for at least `retryMs`.',
+    fields: { prints: 'Checksums of the 16 buckets of the sender’s membership list.', reply },
   },
   'membership.view': {
     from: 'the leader',
     to: 'the `reply` address of `membership.compare`',
     via: 'one',
-    when: 'Sent immediately, once for each part of the view that differs.',
+    when: 'Sent immediately, once for each bucket of the membership list whose checksum differs.',
     fields: {
-      part: 'Index of the part.',
-      members: 'All nodes in this part of the leader’s view.',
+      part: 'Index of the membership list bucket.',
+      members: 'All nodes in this bucket of the leader’s membership list.',
     },
   },
   'genesis.prepare': {
-    from: 'a node without a cluster, on its turn to start a ballot',
+    from: 'a node without a cluster, when it is due to start a bootstrap ballot',
     to: 'every node',
     via: 'all',
     when: 'Sent once the node has persisted its own promise, and retried every `retryMs`.',
@@ -232,22 +232,22 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     fields: { district },
   },
   'detector.beat': {
-    from: 'every node in a small view, or the leader and the voters in a large view',
-    to: 'every node; in a large view, voters send it only to the leader',
+    from: 'every node; only the leader and the voters if the cluster has more than 16 nodes',
+    to: 'every node; in a cluster of more than 16 nodes, voters send it only to the leader',
     via: 'both',
     when: 'Sent every `beatMs` once the node has joined a cluster.',
     fields: {
       term,
-      leader: 'Leader that the sender follows, or the sender itself if it is the leader.',
+      leader: 'Id of the sender’s current leader, which may be the sender itself.',
       store,
       index: 'Last index at which the sender’s log matches the leader’s.',
       commit: 'Commit index of the sender.',
-      view: 'Checksum of the leader’s membership view, excluding the leader. Sent only by the leader.',
+      view: 'Checksum of the leader’s membership list, excluding the leader. Sent only by the leader.',
     },
   },
   'detector.pulse': {
-    from: 'a node in a large view',
-    to: 'each of its monitors in turn',
+    from: 'a node in a cluster of more than 16 nodes',
+    to: 'the peers that monitor the sender, round-robin',
     via: 'one',
     when: 'Sent every `beatMs`.',
     fields: {},
@@ -256,7 +256,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'any node',
     to: 'a peer',
     via: 'one',
-    when: 'Sent when the node starts monitoring the peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or finds the peer’s connection reset. Also sent when the peer is missing from the leader’s view, or when another node requests a probe.',
+    when: 'Sent when the node starts monitoring the peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or detects a connection reset. Also sent when the peer is missing from the leader’s membership list, or when another node requests a probe.',
     fields: { for: 'Node that requested the probe.' },
   },
   'detector.alive': {
@@ -284,10 +284,10 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     },
   },
   'detector.obituary': {
-    from: 'a monitor of the peer, in a large view',
+    from: 'a node that monitors the peer, in a cluster of more than 16 nodes',
     to: 'every node',
     via: 'all',
-    when: 'Sent when the monitor declares the peer failed: after a timeout during which it still received messages from other nodes, or immediately if the peer’s host refuses the connection. A running node that receives a dead notice about itself announces itself again. Small views do not use this message, because every node monitors all others.',
+    when: 'Sent when the monitoring node declares the peer failed: after a timeout during which it still received messages from other nodes, or immediately if the peer’s host refuses the connection. A running node that is reported as failed announces itself again. Clusters of up to 16 nodes do not use this message, because every node monitors all others.',
     fields: {
       peer: 'Peer that has failed.',
       peerIncarnation: 'Incarnation of the failed peer.',
@@ -295,7 +295,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     },
   },
   'election.poll': {
-    from: 'a voter without a leader, on its turn',
+    from: 'a voter without a leader, after its rank-based election delay',
     to: 'every node',
     via: 'all',
     when: 'Sent after the leader is lost, with a delay of `placeSpacingMs` times the sender’s rank among the voters. This pre-vote request changes no state.',
@@ -311,7 +311,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     via: 'one',
     when: 'Sent immediately in response to a pre-vote request. A node rejects the request if it has a leader or if its own log is more up to date.',
     fields: {
-      term: 'The term of the request if granted, otherwise the sender’s term.',
+      term: 'The requested term if the pre-vote is granted, otherwise the sender’s current term.',
       store,
       granted: 'True if the sender would vote for the candidate.',
       lastTerm,
@@ -326,7 +326,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     fields: {
       term: 'Term of the election.',
       transfer:
-        'True if the leader requested this election. Nodes that have a leader ignore all other vote requests.',
+        'True if the leader requested this election to transfer its leadership. Nodes that have a leader ignore vote requests without this flag.',
       lastTerm,
       lastIndex,
     },
@@ -381,7 +381,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'any node',
     to: 'the leader',
     via: 'one',
-    when: 'Sent when received entries do not follow on from the node’s log, or when the leader’s heartbeat shows that entries are missing. Sent at most once per `repairMs`.',
+    when: 'Sent when received entries are not contiguous with the node’s log, or when the leader’s heartbeat shows that entries are missing. Sent at most once per `repairMs`.',
     fields: {
       term,
       index:
@@ -438,8 +438,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'the leader',
     to: 'every node',
     via: 'all',
-    when: 'Sent when the leader must serve a read and has no valid lease. The leader tries at most three rounds for the same reads, `retryMs` apart.',
-    fields: { term, round: 'Number of the lease round.' },
+    when: 'Sent when the leader must serve a read and has no valid lease. The leader makes at most three attempts for the same reads, `retryMs` apart.',
+    fields: { term, round: 'Sequence number of the lease renewal.' },
   },
   'lease.grant': {
     from: 'a voter whose term equals the term of the request',
@@ -456,7 +456,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     fields: {
       sentMs: 'Time on the sender’s monotonic clock, in milliseconds.',
       heard:
-        'The last response received in this term. Included once the node counts as present in the cluster.',
+        'Echo of the last time response received in this term, which proves that the sender was in this cluster at that time. Omitted until any rights of way from an earlier cluster have expired.',
     },
   },
   'timekeeper.tell': {
@@ -497,20 +497,20 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node with sensors, or a gateway that relays the forecast from another district',
     to: 'every node',
     via: 'all',
-    when: 'Sent every two seconds while vehicles are departing or a street is full, and once more when the condition ends.',
+    when: 'Sent every two seconds while vehicles are departing or an approach has queue spillback, and once more when the condition ends.',
     fields: {
       intersection:
         'Id of the intersection that the vehicles leave. It may belong to another district if it is listed in `borders`.',
       streets:
         'For each neighbour, the vehicles that will depart towards it during the current greens. `departS` gives the time until each departure, in seconds.',
-      full: 'Neighbours from which no further vehicles can arrive, because the connecting street is full.',
+      full: 'Neighbouring intersections from which no more vehicles can arrive, because queue spillback blocks the connecting link.',
     },
   },
   'phases.ask': {
-    from: 'an operator command',
+    from: 'an operator’s CLI command',
     to: 'every node',
     via: 'all',
-    when: 'Sent when the command starts, then every two seconds while it monitors the lamps.',
+    when: 'Sent when the CLI command starts, then every two seconds while it monitors the lamps.',
     fields: {
       reply,
       forMs: 'Duration for which the nodes should report changes, in milliseconds.',
@@ -529,9 +529,9 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       moment:
         '`asked`: response to a request. `taken`: a plan or call was applied from the log. `lit`: a stage turned green.',
       mode: 'Control mode of the intersection.',
-      stage: 'Stage that is green.',
+      stage: 'Stage that is currently green.',
       plan: 'Plan that the intersection follows.',
-      call: 'Call that the current green serves.',
+      call: 'Preemption or priority call that the current green serves.',
     },
   },
 };

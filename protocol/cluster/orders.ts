@@ -76,7 +76,7 @@ export const orderSchema = Type.Object(
     ready: Type.Optional(
       Type.Array(Type.Object({ node: idSchema, incarnation: Type.Integer({ minimum: 0 }) }), {
         description:
-          'Nodes of a shared intersection whose lamp driver has stopped showing steady signals. No cabinet flashes amber or goes dark until all nodes are listed.',
+          'Nodes of a shared intersection whose lamp driver has left normal signal operation. No cabinet flashes amber or goes dark until all nodes are listed.',
       }),
     ),
   },

@@ -1,27 +1,30 @@
 /**
- * Schemas for rights of way: the intervals in which the signal groups of a shared intersection may
- * be green, and the timescales that these intervals refer to. Both are part of the replicated
- * state. `machines/replicated-state/right-of-way.ts` contains the rules for granting them.
+ * Schemas for rights of way (the intervals in which the signal groups of a shared intersection may
+ * be green) and for timescales (the leaders' clocks on which those intervals are measured). Both
+ * are part of the replicated state. `machines/replicated-state/right-of-way.ts` contains the rules
+ * for granting rights of way.
  */
 import { idSchema, STAGES_MAX } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
-const timestamp = Type.Number({ description: 'Time on a timescale, in milliseconds.' });
+const timestamp = Type.Number({
+  description: 'Timestamp on a timescale (one leader’s clock), in milliseconds.',
+});
 const duration = Type.Number({ minimum: 0, description: 'Duration in milliseconds.' });
 
 export const timescaleFields = {
   term: count,
-  /** Time on the timescale at which it was opened. */
+  /** The time on the leader's clock at which this timescale started. */
   startMs: timestamp,
   /**
-   * Maximum permitted error of a node's estimate of this timescale. A node with a larger error
+   * Maximum permitted error of a node's estimate of this leader's clock. A node with a larger error
    * shows red.
    */
   clockBoundMs: duration,
   /**
-   * Maximum time by which a right of way may extend beyond the last time at which its holders were
-   * known to be in the cluster.
+   * Maximum time by which a right of way may extend past the moment when the nodes that hold it
+   * were last known to be in the cluster.
    */
   horizonMs: duration,
   /** Maximum drift of any clock, in parts per million. */
@@ -31,13 +34,16 @@ export const timescaleFields = {
 export const timescaleSchema = Type.Object(
   {
     ...timescaleFields,
-    /** Maximum difference from each older timescale at the time when this timescale was opened. */
+    /**
+     * Maximum offset between this timescale (one leader's clock) and each older one, measured when
+     * this timescale started.
+     */
     related: Type.Array(Type.Object({ term: count, boundMs: duration })),
   },
   {
     title: 'Timescale',
     description:
-      'The clock of the leader of one term. The times in rights of way refer to a timescale.',
+      'A timescale: the clock of the leader of one term. The start and end of each right of way are measured on a timescale.',
   },
 );
 export type Timescale = Static<typeof timescaleSchema>;
@@ -52,14 +58,14 @@ export const grantSchema = Type.Object({
   permissive: Type.Boolean(),
   fromMs: timestamp,
   untilMs: timestamp,
-  /** Id of the call for which the right of way was granted. */
+  /** Id of the preemption or priority call for which the right of way was granted. */
   call: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
 });
 export type Grant = Static<typeof grantSchema>;
 
 /**
- * A granted interval on the timescale `term`. `fromMs` never changes, so it identifies the
- * interval.
+ * A granted right of way: an interval on the clock of the leader of `term`. `fromMs` never changes,
+ * so it identifies the interval.
  */
 export const intervalSchema = Type.Object({
   ...grantSchema.properties,

@@ -14,7 +14,7 @@ export interface Stop {
   readonly group: string;
 }
 
-/** The preemption call for one stop on the route. */
+/** The preemption call for one intersection on the route. */
 export interface Leg extends Stop {
   readonly id: string;
   /** Arrival time of the vehicle, in seconds from now. Null if a link on the way is unknown. */
@@ -29,19 +29,20 @@ export interface RoadNetwork {
   readonly links: readonly Link[];
 }
 
-/** Maximum duration and maximum delay of a call, in seconds. */
+/** Upper limit on both the duration and the start delay of a preemption call, in seconds. */
 const CALL_S_MAX = 600;
 
 /**
- * Returns the id of the call for a stop. The id depends only on the stop, so a repeated call
- * restarts the preemption, and any operator can clear it by specifying the stop.
+ * Returns the id of the preemption call for one intersection on a route. The id depends only on the
+ * intersection and signal group, so a repeated call restarts the preemption, and any operator can
+ * clear it by naming them.
  */
 export const callId = ({ intersection, group }: Stop): string => {
   const id = `${intersection}/${group}`;
   return id.length <= 64 ? id : digestOf([intersection, group]);
 };
 
-/** Creates the log command for the preemption call of one leg. */
+/** Creates the log command that requests preemption at one intersection of a route. */
 export const createPreemptCommand = ({ arrivalS: _, ...call }: Leg): Command => ({
   kind: 'preempt.call',
   ...call,

@@ -8,7 +8,7 @@
  */
 import { type Static, Type } from '../schema.ts';
 
-/** Maximum number of switches in one day table. */
+/** Maximum number of plan changes in one day's schedule. */
 const SWITCHES_MAX = 100;
 const TABLE_MAX = 255;
 const tableNumberRange = { minimum: 0, maximum: TABLE_MAX };
@@ -17,7 +17,7 @@ export const switchSchema = Type.Object({
   minute: Type.Integer({
     minimum: 0,
     maximum: 1439,
-    description: 'Time of the switch, in minutes after midnight.',
+    description: 'Time of the plan change, in minutes after midnight.',
   }),
   plan: Type.Optional(
     Type.String({
@@ -34,7 +34,7 @@ export const timetableFields = {
     minItems: 7,
     maxItems: 7,
     description:
-      'Number of the day table for each day of the week, starting on Monday; 0 for none.',
+      'For each day of the week, starting on Monday, the number of the daily schedule that applies; 0 for none.',
   }),
   tables: Type.Array(
     Type.Object({

@@ -27,12 +27,15 @@ import { checkTiming, type Timing, timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 
 /**
- * Number of earlier cluster configurations that are still accepted, so that nodes that have one can
- * join and receive the current configuration.
+ * Number of earlier cluster configurations that are still accepted, so that a node with an outdated
+ * configuration can join and receive the current one.
  */
 export const FORMER_CONTRACTS_MAX = 4;
 
-/** Keys that are stored with each timescale and apply to all rights of way on it. */
+/**
+ * The timing keys that are stored with each timescale (one leader's clock) and apply to all rights
+ * of way granted on it.
+ */
 export const RIGHT_OF_WAY_KEYS = ['clockBoundMsMax', 'clockDriftPpmMax', 'rightHorizonMs'] as const;
 
 const name = Type.String({ minLength: 1, maxLength: 64 });
@@ -47,15 +50,18 @@ export type LeaseBound = Static<typeof leaseBoundSchema>;
 export const contractStateSchema = Type.Object(
   {
     /**
-     * Increases with every step of a change, so that a node that replays its log does not revert to
-     * an older configuration.
+     * Version number that increases with every step of a configuration change, so that a node that
+     * replays its log does not revert to an older configuration.
      */
     version: Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER }),
     timing: timingSchema,
     /** Earlier configurations, oldest first. */
     former: Type.Array(timingSchema, { maxItems: FORMER_CONTRACTS_MAX }),
     longest: leaseBoundSchema,
-    /** A change between its two steps: the pending timing, and the nodes that are ready for it. */
+    /**
+     * A configuration change that is prepared but not yet in effect: the pending timing, and the
+     * nodes that are ready for it.
+     */
     next: Type.Optional(
       Type.Object({
         timing: timingSchema,
@@ -65,12 +71,13 @@ export const contractStateSchema = Type.Object(
   },
   {
     title: 'Contract',
-    description: 'The timing in effect. Present only if the timing has been changed by command.',
+    description:
+      'The timing parameters in effect. Present only if an operator command has changed them.',
   },
 );
 /**
- * The cluster configuration in the replicated state. It is absent until the configuration is first
- * changed by command.
+ * The cluster configuration in the replicated state. It is absent until an operator command first
+ * changes the configuration.
  */
 export type ContractState = Static<typeof contractStateSchema>;
 

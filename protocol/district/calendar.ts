@@ -14,7 +14,10 @@ export const WEEKDAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 export const HOLIDAY = 'holiday';
 const DAY_MINUTES = 24 * 60;
 
-/** The names under which today and yesterday can appear in `hours.days`. */
+/**
+ * The day names in a plan's `hours.days` that match today and yesterday: day of the week, `holiday`
+ * or date.
+ */
 export interface Days {
   readonly today: string[];
   readonly yesterday: string[];
@@ -22,7 +25,7 @@ export interface Days {
 
 /**
  * Returns the specificity of a day name: 1 for a day of the week, 2 for `holiday` and 3 for a date.
- * Hours without `days` have specificity 0.
+ * A time range without `days` has specificity 0.
  */
 const specificity = (name: string): number => {
   if (WEEKDAYS.includes(name)) return 1;
@@ -41,9 +44,9 @@ const parseMinutes = (time: string): number => {
 };
 
 /**
- * Returns the precedence of these hours if they contain `minute`, otherwise undefined. The more
- * specific the day on which the hours began, the higher the precedence. At equal specificity, hours
- * that began today outrank those that continue from yesterday.
+ * Returns the precedence of a plan's time range if the range contains `minute`, otherwise
+ * undefined. A range that starts on a more specific day has higher precedence. At equal
+ * specificity, a range that began today outranks one that continues from yesterday.
  */
 export const computePrecedence = (
   hours: Hours,

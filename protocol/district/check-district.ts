@@ -57,7 +57,10 @@ export const checkDistrict = (
   return problems.length > 0 ? { problems } : { district: withDefaults(value as DistrictFile) };
 };
 
-/** Returns all problems of a file whose schema has at least the fields of a district file. */
+/**
+ * Returns all validation errors of a district file, or of a file whose schema extends the district
+ * schema.
+ */
 export const findDistrictProblems = (
   value: unknown,
   validator: SchemaCheck,
@@ -178,8 +181,8 @@ const reportIntersections = (
 const reportLinks = ({ links = [], intersections }: DistrictFile, report: Report) => {
   const groupsById = indexGroups(intersections);
   links.forEach((link, k) => {
-    // The other end may be described in a neighbour's file, because a district can grow one node at
-    // a time.
+    // One end of a link may be defined only in another node's district file, because a district can
+    // grow one node at a time.
     if (!groupsById.has(link.from) && !groupsById.has(link.to)) {
       report(['links', k], `neither ${link.from} nor ${link.to} is an intersection`);
     }
@@ -225,8 +228,9 @@ const reportEnds = (link: Link, groupsById: GroupsByIntersection, report: Report
 };
 
 /**
- * Schema keywords whose violation leaves the value's type intact, so that validation can continue.
- * `maxItems` is excluded, because the end of an oversized array may not have been validated.
+ * JSON Schema keywords that a value can violate while still having the right type, so that
+ * validation can continue. `maxItems` is excluded, because the end of an oversized array may not
+ * have been validated.
  */
 const TYPE_PRESERVING_KEYWORDS = new Set([
   'boolean',

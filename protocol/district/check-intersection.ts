@@ -13,7 +13,7 @@ export type Path = readonly (string | number)[];
 export type Report = (path: Path, message: string) => void;
 
 /**
- * Cache of an id index for each list of intersections. The list in a district's state rarely
+ * Caches an index by id for each list of intersections. The list in the replicated state rarely
  * changes.
  */
 const indexCache = new WeakMap<readonly Intersection[], ReadonlyMap<string, Intersection>>();
@@ -187,7 +187,7 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
   reportStages(intersection, groupIds, report);
   reportFlash(intersection, report);
   intersection.programs?.forEach(({ steps, timetable }, p) => {
-    // Only the first program is ever run.
+    // Only the first fixed-time program of an intersection is ever run.
     if (timetable && p === 0) {
       for (const { path, message } of checkTimetable(intersection, timetable)) {
         report(['programs', p, 'timetable', ...path], message);

@@ -9,7 +9,7 @@ import type { Numbered } from './numbers.ts';
 interface AssignedNumber {
   readonly path: Path;
   readonly number: number | undefined;
-  /** Id of the item that has the number. */
+  /** Id of the item to which the external number is assigned. */
   readonly owner: string;
 }
 
@@ -31,9 +31,9 @@ const collectNumbers = (items: readonly NumberedItem[], at: Path, key: Key): Ass
   items.map((item, k) => ({ path: [...at, k, key], number: item[key], owner: item.id }));
 
 /**
- * Returns the lists within which an intersection's numbers must be unique. Pedestrian and vehicle
- * groups are listed separately, because a crossing often shares the number of the parallel vehicle
- * group.
+ * Returns the lists of external numbers of an intersection; numbers must be unique within each
+ * list. Pedestrian and vehicle signal groups are listed separately, because a crossing often shares
+ * the number of the parallel vehicle signal group.
  */
 const listNumberSpaces = ({ groups, lanes = [] }: NumberedIntersection): AssignedNumber[][] => {
   const numbers = collectNumbers(groups, ['groups'], 'number');

@@ -77,18 +77,18 @@ export const groupSchema = Type.Object(
     onCall: Type.Optional(
       Type.Boolean({
         description:
-          'If true, the group stays red until it is called. This applies when the intersection runs without a plan, and always at a shared intersection. Default: the group is served in every cycle.',
+          'If true, the signal group stays red until it is called. This applies when the intersection runs without a plan, and always at a shared intersection. By default, the signal group is served in every cycle.',
       }),
     ),
     recall: Type.Optional(
       Type.Enum(['minimum', 'maximum'], {
         description:
-          'Places a permanent call under sensor-based control. `minimum`: the group is served as if traffic were waiting at every red (for pedestrians, pedestrian recall). `maximum`: in addition, the green ignores gaps and runs to its maximum while other groups wait. Adaptive control treats both as `minimum`.',
+          'Recall mode under sensor-based control. `minimum`: the signal group is served every time, as if traffic were waiting (for pedestrians, pedestrian recall). `maximum`: in addition, the green does not gap out and runs to its maximum while other signal groups wait. Adaptive control treats both as `minimum`.',
       }),
     ),
     flash: Type.Optional(
       Type.Enum(['red', 'amber', 'dark'], {
-        description: 'Lamp state of the group during fail-safe flashing. Default: red.',
+        description: 'Lamp state of the signal group during fail-safe flashing. Default: red.',
       }),
     ),
     movements: Type.Optional(
@@ -197,7 +197,7 @@ export const timetableSchema = Type.Object(
     }),
     greens: recordOf(Type.Array(greenSchema, { minItems: 1, maxItems: GREENS_MAX }), {
       description:
-        'The greens of each signal group. Two adjacent greens form one continuous green, of which one part is permissive. A group without greens stays red.',
+        'The green intervals of each signal group. Two adjacent intervals form one continuous green that is partly protected and partly permissive. A signal group without intervals stays red.',
     }),
   },
   {
@@ -245,7 +245,7 @@ export type Program = Static<typeof programSchema>;
 
 const lanesOptions = {
   maxItems: LANES_MAX,
-  description: 'Lanes with sensors. Omitted values default to typical urban values.',
+  description: 'Lanes with sensors. Omitted lane properties default to typical urban values.',
 };
 
 export const intersectionSchema = Type.Object(
@@ -376,10 +376,10 @@ export const numberedGroupSchema = extendSchema(
       'Phase or signal group number in event logs and field protocols. A crossing may share the number of a vehicle group.',
     ),
     callNumber: numberField(
-      'Input channel of the group’s push button. Default: the group’s number.',
+      'Input channel of the signal group’s push button. Default: the signal group’s number.',
     ),
     preemptNumber: numberField(
-      'Number of the preemption or emergency route that this group serves. Default: the group’s number.',
+      'Number of the preemption or emergency route that this signal group serves. Default: the signal group’s number.',
     ),
   },
   { additionalProperties: false, title: 'Signal group' },
@@ -440,7 +440,7 @@ export const districtSchema = Type.Object(
         minLength: 1,
         maxLength: 64,
         description:
-          'IANA time zone for the hours of plans, such as Europe/Berlin. Default: the time zone of the leader’s host.',
+          'IANA time zone for time-of-day plan schedules, such as Europe/Berlin. Default: the time zone of the leader’s host.',
       }),
     ),
     holidays: holidaysField,

@@ -133,7 +133,10 @@ const numberIntersection = (
 
 interface NumberRequest {
   readonly explicit: number | undefined;
-  /** Default number, used if the file specifies none and the number is free. */
+  /**
+   * The default external number, used if the district file specifies none and no other item has
+   * this number.
+   */
   readonly preferred: number;
 }
 
@@ -146,7 +149,7 @@ const requestByPosition = (
 });
 
 /**
- * Assigns a number to each request. A result is undefined if there are more requests than numbers.
+ * Assigns an external number to each item. Items for which no free number remains get undefined.
  */
 const assignNumbers = (
   requests: readonly NumberRequest[],

@@ -97,7 +97,7 @@ export const configuredPlanSchema = extendSchema(
         {
           additionalProperties: false,
           description:
-            'Time range in which this plan is in effect regardless of traffic. At other times, the leader starts with the first plan without `hours` and replaces it when the measured traffic requires a different plan.',
+            'Time range in which this plan is in effect regardless of traffic. Outside all such ranges, the leader starts with the first plan that has no `hours`, and changes plans according to the measured traffic.',
         },
       ),
     ),

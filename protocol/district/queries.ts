@@ -36,9 +36,9 @@ export const greenGroupsOf = (stage: Stage): string[] => [
 ];
 
 /**
- * Returns the signal groups whose protected green in `from` cannot continue as a permissive green
- * in `to`, because a movement that they must yield to starts there. Vehicles that entered under
- * protection may still be in the intersection, so these groups must pass through amber and red.
+ * Returns the signal groups that are protected in stage `from` and permissive in stage `to`, and
+ * that must yield to a movement starting in `to`. These signal groups must pass through amber and
+ * red, because vehicles that entered on the protected green may still be in the intersection.
  */
 export const findGroupsLosingProtection = (
   { yields }: Pick<Intersection, 'yields'>,
@@ -65,8 +65,8 @@ export const findGroupsLosingProtection = (
 export const streetOf = (lane: string): string => lane.replace(/_\d+$/, '');
 
 /**
- * Default limit for forcing a sensor or an input: long enough to have a detector repaired on a
- * working day.
+ * Default time limit for an override that forces a sensor or an input. It is long enough to get a
+ * vehicle detector repaired on a working day.
  */
 const DEFAULT_FORCED_HOURS = 24;
 

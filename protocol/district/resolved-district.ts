@@ -21,7 +21,8 @@ export interface District {
   readonly borders?: readonly Border[];
   readonly plans: readonly ConfiguredPlan[];
   /**
-   * IANA time zone for the hours of plans. If absent, the local time of the leader's host applies.
+   * IANA time zone for time-of-day plan schedules. If absent, the local time of the leader's host
+   * applies.
    */
   readonly timeZone?: string;
   /** Dates that count as holidays for plans. */

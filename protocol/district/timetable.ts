@@ -155,8 +155,9 @@ interface ConflictPair {
 }
 
 /**
- * Returns an error message if `other` starts or is lit while `one` is lit or has not cleared, or if
- * `other` starts after `one` loses its protection without amber.
+ * Returns an error message if signal group `other` is active while the conflicting signal group
+ * `one` is active or in its red clearance. Also reports `other` starting after `one` changes from
+ * protected to permissive without amber.
  */
 const findConflict = (
   { one, other, mayYield: [oneYields, otherYields], cycleS }: ConflictPair,
@@ -188,8 +189,8 @@ const findConflict = (
 };
 
 /**
- * Returns the intervals in which a run occupies the intersection: its greens, with the last one
- * extended by amber and red clearance.
+ * Returns the intervals in which the traffic of one continuous green occupies the intersection:
+ * each part of the green, with the last part extended by amber and red clearance.
  */
 const listOccupiedIntervals = (
   { parts, amberS, isEndless }: GreenRun,
@@ -201,7 +202,10 @@ const listOccupiedIntervals = (
       : { ...part, untilS: part.untilS + amberS + redClearanceS },
   );
 
-/** Returns the intervals in which a run is lit, from the start of red-amber to the end of amber. */
+/**
+ * Returns the intervals in which a signal group is active for one continuous green, from the start
+ * of red-amber to the end of amber.
+ */
 const listLitIntervals = ({ parts, amberS, redAmberS, isEndless }: GreenRun): GreenPart[] =>
   parts.map((part, k) => ({
     ...part,

@@ -14,7 +14,7 @@ const duration = (description: string, minimum = 1) =>
 export const timingSchema = Type.Object(
   {
     heartbeatTimeoutMs: duration(
-      'Heartbeat timeout (T_hb): a peer from which no message arrives for this long is declared failed. If too low, short pauses remove nodes from the cluster; if too high, failed nodes stay in the view.',
+      'Heartbeat timeout (T_hb): a peer from which no message arrives for this long is declared failed. If too low, short pauses remove nodes from the cluster; if too high, failed nodes remain members for longer.',
     ),
     electionTimeoutMs: duration(
       'Election timeout (T_elect): maximum duration of a whole election. If too low, a heavily loaded district elects no leader; if too high, new plans are delayed.',
@@ -54,7 +54,7 @@ export const timingSchema = Type.Object(
       'Time for which a node listens for an existing cluster before it may bootstrap one. If too low, nodes miss each other; if too high, a new district starts later.',
     ),
     settleMs: duration(
-      'Time for which a node must be present to become a voter, or a voter must be absent to be replaced. If too low, short absences change the voters; if too high, failed voters are replaced later.',
+      'Time for which a node must be reachable before it becomes a voter, or a voter must be unreachable before it is replaced. If too low, short outages change the voter set; if too high, failed voters are replaced later.',
     ),
     retryMs: duration(
       'Time after which an unanswered request is retried. If too low, requests are retried needlessly; if too high, a lost message causes a longer delay.',
@@ -72,7 +72,7 @@ export const timingSchema = Type.Object(
         'Maximum drift of a monotonic clock, in parts per million. If too low, a former leader may still serve reads; if too high, a new leader waits longer.',
     }),
     clockBoundMsMax: duration(
-      'Maximum error of a node’s estimate of the cluster time at which it still shows green at a shared intersection. Conflicting greens are separated by an extra margin of twice this time. If too low, lamps turn red on a slow network; if too high, the margin wastes green time.',
+      'Maximum error of a node’s cluster time estimate. Above this error, the node shows no green at a shared intersection. Conflicting greens are separated by an extra margin of twice this value. If too low, lamps turn red on a slow network; if too high, the margin wastes green time.',
     ),
     rightHorizonMs: duration(
       'Maximum time for which rights of way are granted in advance at a shared intersection. If too low, signals stay red during a leader election; if too high, start-up is slow, because new districts and nodes that change clusters show red for this long.',

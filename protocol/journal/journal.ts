@@ -19,8 +19,8 @@ export const messageId = (incarnation: number, counter: number): string =>
   `${incarnation}.${counter}`;
 
 /**
- * Local events that get no `fact` line, because they have their own line kind or are of no use to
- * readers.
+ * Local events that are not written to the journal as generic `fact` lines, because they have a
+ * dedicated line kind or are of no use to readers.
  */
 export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'wire.said',
@@ -108,7 +108,8 @@ export const journalTable = {
     event: factSchema,
     groupMs: Type.Optional(
       Type.Number({
-        description: 'Current cluster time, in milliseconds. Only with `timekeeper.synced`.',
+        description:
+          'Current cluster time, in milliseconds. Present only for `timekeeper.synced` events.',
       }),
     ),
     cause,
@@ -133,7 +134,9 @@ export const journalTable = {
     ),
     cause,
   }),
-  /** A machine entered a state. The machine `node` supervises the others. */
+  /**
+   * A machine entered a state. The machine named `node` is the supervisor of the other machines.
+   */
   state: Type.Object({
     ...common,
     kind: Type.Literal('state'),
@@ -188,7 +191,7 @@ export const journalTable = {
   }),
   /**
    * The status of a node, as `greenwave watch` derives it from messages. The node is either in the
-   * membership view (`there`) or has left it (`gone`).
+   * observer's membership list (`there`) or has been removed from it (`gone`).
    */
   seen: Type.Object({
     ...common,
@@ -203,8 +206,9 @@ export const journalTable = {
    */
   roads: Type.Object({ ...common, kind: Type.Literal('roads'), ...roadsFields }),
   /**
-   * One second of simulated traffic, or one SUMO step under `greenwave up --sumo`. Above 1000
-   * vehicles, only every second line includes `vehicles`; above 2000, every third.
+   * One second of simulated traffic, or one SUMO step under `greenwave up --sumo`. With more than
+   * 1000 vehicles, only every second line includes `vehicles`; with more than 2000, only every
+   * third line does.
    */
   traffic: Type.Object({ ...common, kind: Type.Literal('traffic'), ...trafficFields }),
   /**

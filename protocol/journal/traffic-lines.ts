@@ -44,7 +44,7 @@ export type RoadRecord = Static<typeof roadSchema>;
 
 export const roadsFields = {
   ordinaryPerHour: Type.Number({
-    description: 'Demand that the district can serve, in vehicles per hour.',
+    description: 'Traffic demand that the district can serve, in vehicles per hour.',
   }),
   roads: Type.Array(roadSchema),
 };
@@ -61,7 +61,7 @@ export const trafficFields = {
   outside: Type.Integer({
     minimum: 0,
     description:
-      'Number of vehicles waiting outside the district because their first road is full.',
+      'Number of vehicles that cannot enter the district because queue spillback blocks their entry road.',
   }),
   came: Type.Integer({
     minimum: 0,

@@ -1,4 +1,7 @@
-/** Reads a city file. This module is separate from `district-file.ts`, which every node loads. */
+/**
+ * Reads a city file, which describes several districts. This module is separate from
+ * `district-file.ts` because every node loads that module.
+ */
 import { checkCity } from '../../protocol/district/check-city.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { parseFile, problemsError } from './district-file.ts';

@@ -39,8 +39,8 @@ export interface ParsedFile {
 /** Maximum file size: three times the size of a district file with 1,000 intersections. */
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /**
- * Maximum size of a city file: twice the size of a city with 20,000 intersections, which is also
- * the maximum string length in Node.js.
+ * Maximum size of a city file. It is twice the size of a file with 20,000 intersections, and
+ * matches the maximum string length in Node.js.
  */
 const CITY_BYTES_MAX = 512 * 1024 * 1024 - 32;
 

@@ -1,7 +1,8 @@
 /**
- * Returns the default directory for a district's latch files. The lamp driver and operator commands
- * derive the same path, and the directory survives a reboot. Districts with different discovery
- * addresses get different directories.
+ * Returns the default directory for a district's latch files, which record that an intersection is
+ * locked in flashing mode. The lamp driver and operator commands derive the same path, and the
+ * directory survives a reboot. Districts with different discovery addresses get different
+ * directories.
  */
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -23,8 +23,8 @@ export interface DistrictNameOptions {
 }
 
 /**
- * Builds the district file. For a city, `expect` (the node count) is omitted, because `greenwave
- * split` sets it for each district.
+ * Builds the district file. If the file describes a city (several districts), the expected node
+ * count `expect` is omitted, because `greenwave split` sets it for each district.
  */
 export const buildImportedDistrict = (
   { name }: DistrictNameOptions,

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { createDirectory, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 
 export type DiskJob =
-  /** Reads a latch file. The result is the reason for the latch. */
+  /** Reads a latch file. The result is the reason why the intersection was latched to flashing. */
   | { readonly kind: 'readLatch'; readonly file: string }
   /** Writes a latch file, or removes it if `reason` is omitted. */
   | { readonly kind: 'writeLatch'; readonly file: string; readonly reason?: string }
@@ -49,7 +49,7 @@ let appendQueue: Promise<unknown> = Promise.resolve();
 /**
  * Runs a disk job. Jobs run in submission order, so the most recent latch state is written last
  * even if the disk stalls. There are two exceptions: `find` is read-only and runs immediately, and
- * `append` has its own queue so that it never delays a latch.
+ * `append` has its own queue so that it never delays writing a latch file.
  */
 export const runDiskJob = (job: DiskJob): Promise<string | undefined> => {
   if (job.kind === 'find') return readSnapshot(job.file, job.bytesMax);

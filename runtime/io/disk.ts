@@ -1,12 +1,12 @@
 /**
- * Non-blocking disk access for latches, crash reports and file watching. The operations run in the
- * I/O process if one has been started, and otherwise in this process.
+ * Non-blocking disk access for latch files, crash reports and file watching. The operations run in
+ * the I/O child process if one has been started, and otherwise in this process.
  */
 import { type Latch, memoryLatch } from '../../cabinet/latch.ts';
 import { type DiskJob, type FileSnapshot, runDiskJob } from './disk-job.ts';
 import { getIoProcess } from './io-process.ts';
 
-/** Time after which a latch or crash report operation is considered to have failed. */
+/** Timeout for a disk operation on a latch file or a crash report. */
 const DISK_TIMEOUT_MS = 4_000;
 /** Interval at which a watched file is checked for changes. */
 const POLL_INTERVAL_MS = 2_000;
@@ -38,7 +38,8 @@ const submitWithTimeout = (job: DiskJob): Promise<string | undefined> => {
 export const waitForDiskIdle = (): Promise<unknown> => latest;
 
 /**
- * Opens a latch that is persisted in a file. If the file cannot be read, the latch starts out set.
+ * Opens the file that persists an intersection's fault latch. If the file cannot be read, the
+ * intersection starts latched to flashing.
  */
 export const openDiskLatch = async (file: string): Promise<Latch> => {
   const memory = memoryLatch();

@@ -67,7 +67,10 @@ export class IoProcess {
     this.#start();
   }
 
-  /** Submits a disk job, and settles when it completes or fails. There is no timeout. */
+  /**
+   * Submits a disk job. The promise resolves when the job completes and rejects if it fails. There
+   * is no timeout.
+   */
   submit(job: DiskJob): Promise<string | undefined> {
     this.#lastId += 1;
     const id = this.#lastId;
@@ -116,7 +119,7 @@ export class IoProcess {
     this.#child = child;
     child.unref();
     for (const socket of socketsOf(child)) {
-      socket.on('error', () => {}); // Handled by the child's `exit` event.
+      socket.on('error', () => {}); // The `exit` handler deals with this.
       socket.unref();
     }
     child.once('exit', () => this.#replace(child));

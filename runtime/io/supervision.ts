@@ -1,8 +1,9 @@
 /**
- * Ties child processes to the `greenwave up` process that started them: nodes wait for its start
- * message, and all children exit when it does. A killed supervisor cannot stop its children, but
- * its IPC channels close however it exits. A process that has an IPC channel to another parent,
- * such as a process manager, starts immediately and keeps running when that parent exits.
+ * Ties child processes to the `greenwave up` process (the supervisor) that started them. Nodes wait
+ * for the supervisor's start message, and all children exit when the supervisor does. A killed
+ * supervisor cannot stop its children, so they watch their IPC channel, which closes on any kind of
+ * exit. A process with an IPC channel to another parent, such as a process manager, starts
+ * immediately and keeps running when that parent exits.
  */
 import type { ChildProcess } from 'node:child_process';
 
@@ -51,7 +52,8 @@ export const waitForRelease = async (stopped: Promise<unknown>): Promise<boolean
   const released = new Promise<boolean>((resolve) => {
     process.on('message', (message) => message === START_MESSAGE && resolve(true));
   });
-  // Reference the IPC channel while waiting, because nothing else keeps the process alive yet.
+  // Call `ref()` on the IPC channel while waiting, because nothing else keeps the event loop alive
+  // yet.
   process.channel?.ref();
   const isReleased = await Promise.race([stopped.then(() => false), released]);
   process.channel?.unref();

@@ -1,6 +1,6 @@
 /**
- * Creates a district's key files: the node key file, the operator key file and limited operator
- * keys.
+ * Creates a district's key files: the node key file, the operator key file, and operator key files
+ * with limited permissions.
  */
 
 import { existsSync } from 'node:fs';

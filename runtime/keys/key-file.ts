@@ -242,8 +242,8 @@ const parsePathSegment = (part: string): string | number =>
   /^\d+$/.test(part) ? Number(part) : part;
 
 /**
- * Returns the public key that must match the file's private key: the operator public key or, for a
- * limited key, the key in its grant.
+ * Returns the public key that must match the file's private key. This is the operator public key
+ * or, for a key with limited permissions, the public key in its `grant` field.
  */
 const expectedPublicKey = ({ public: operatorPublic, grant }: Operator): string | undefined =>
   grant === undefined
@@ -307,8 +307,8 @@ export const replaceKeyFiles = (contents: readonly NewContent[]): void => {
 };
 
 /**
- * Writes a new key file. When root replaces a file, the original owner is preserved, because only
- * the owner can read it and the node runs as that user.
+ * Writes a new key file. When root replaces a file, the original owner is preserved. Otherwise the
+ * node process, which runs as that owner, could no longer read the file.
  */
 const write = (file: string, content: KeyFile, owner?: Stats): void => {
   const fd = openSync(file, 'wx', MODE);

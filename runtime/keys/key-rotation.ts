@@ -1,6 +1,6 @@
 /**
- * Rotates a district's shared key in three steps (accept, sign, remove), so that the district
- * keeps running. Also repairs key files that missed a step.
+ * Rotates a district's shared key without downtime, in three steps: accept the new key, sign with
+ * it, and remove the old key. Also repairs key files that missed a step.
  */
 
 import { OperatorError } from '../files/operator-error.ts';
@@ -63,8 +63,8 @@ export const repairKeys = (newest: string, files: readonly string[]): void => {
 };
 
 /**
- * Suggests the `key repair` command. It assumes that the operator key file missed the step, because
- * nodes that missed one would have dropped out of the district.
+ * Suggests the `key repair` command. Assumes that the operator key file is the outdated one,
+ * because nodes with an outdated key file would have lost contact with their peers.
  */
 const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: string): string => {
   const order = isOperatorKeyFile(first.content) ? [other, first.file] : [first.file, other];
@@ -75,8 +75,8 @@ const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: st
 };
 
 /**
- * Returns true for the unrestricted operator key file. A limited key does not count, because
- * rotating it alone would still lock operators out.
+ * Returns true for the unrestricted operator key file. Returns false for a key with limited
+ * permissions, because rotating only that key would still lock operators out.
  */
 const isOperatorKeyFile = ({ operator }: KeyFile): boolean =>
   operator?.private !== undefined && operator.grant === undefined;
@@ -104,8 +104,8 @@ const serialiseKeys = ({ district }: KeyFile): string =>
   JSON.stringify(district.map(({ id, use, secret }) => [id, use, secret]));
 
 /**
- * Computes the next rotation step. The new key is always listed last, so the position of the `seal`
- * key identifies the current step.
+ * Computes the next rotation step. The new key is always listed last, so the position of the
+ * signing key (`"use": "seal"`) identifies the current step.
  */
 const computeNextStep = ({ district }: KeyFile): { step: 1 | 2 | 3; district: DistrictKey[] } => {
   const [oldKey, newKey] = district as [DistrictKey, DistrictKey?];

@@ -1,6 +1,6 @@
 /**
- * Clears the flashing latch of an intersection. If a lamp driver is running, it performs the reset
- * and reports the result. Otherwise the latch file is removed.
+ * Clears the fault latch that keeps an intersection flashing. If a lamp driver is running, it
+ * performs the reset and reports the result. Otherwise the latch file is removed.
  */
 
 import { connect } from 'node:net';
@@ -33,7 +33,7 @@ export interface ClearResult {
   readonly intersection: string;
   /** True if a lamp driver is running and accepted the connection. */
   readonly isRunning: boolean;
-  /** The reason for the latch, or null if the intersection was not latched. */
+  /** The reason why the intersection was latched to flashing, or null if it was not latched. */
   readonly reason: string | null;
   readonly isCleared: boolean;
   /** The reason why the latch could not be cleared. */
@@ -41,7 +41,8 @@ export interface ClearResult {
 }
 
 /**
- * Requests the lamp driver to clear the latch, or removes the latch file if no driver is running.
+ * Sends a request to the lamp driver to clear the latch, or removes the latch file if no driver is
+ * running.
  */
 export const clearLatch = async (
   district: District,

@@ -45,8 +45,8 @@ export const servingNodes = (state: State): { node: string; intersection: string
     .sort((a, b) => (a.node < b.node ? -1 : 1));
 
 /**
- * Parses a route such as `I1:G1,I2:G2`. Each stop is split at its last colon, so signal group ids
- * cannot contain a colon.
+ * Parses a route such as `I1:G1,I2:G2`. Each `INTERSECTION:GROUP` pair is split at its last colon,
+ * so signal group ids cannot contain a colon.
  */
 export const parseRoute = (text: string): Stop[] =>
   text.split(',').map((part) => {
@@ -59,8 +59,8 @@ export const parseRoute = (text: string): Stop[] =>
   });
 
 /**
- * Computes the legs of a route. Throws an `OperatorError` that lists the valid choices if a stop is
- * unknown.
+ * Computes the legs of a route. Throws an `OperatorError` that lists the valid choices if an
+ * intersection or signal group on the route is unknown.
  */
 export const resolveLegs = ({ members }: State, route: readonly Stop[], forS: number): Leg[] => {
   for (const { intersection, group } of route) requireGroup({ members }, intersection, group);

@@ -1,6 +1,7 @@
 /**
- * Changes the cluster configuration (`contract`) of a running district in two committed steps, and
- * measures when each node was ready and when it switched.
+ * Changes the cluster configuration (`contract`) of a running district in two phases, each
+ * committed to the log. Measures when each node became ready for the new configuration and when it
+ * switched.
  */
 
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
@@ -24,8 +25,8 @@ import {
 } from './observer.ts';
 
 /**
- * Time limits for the nodes to become ready, and then to announce themselves with the new
- * configuration. The second limit grows with the cluster size, so the constant is its minimum.
+ * Timeouts for the nodes to become ready, and then to announce the new configuration. The second
+ * timeout grows with the cluster size; the constant is its minimum.
  */
 const READY_TIMEOUT_MS = 60_000;
 const ANNOUNCE_TIMEOUT_MS_MIN = 10_000;
@@ -54,7 +55,7 @@ export interface ContractResult {
   readonly timing: Timing;
 }
 
-/** A progress step of a configuration change, reported as soon as it is observed. */
+/** A progress update for a cluster configuration change, reported as soon as it is observed. */
 export type ContractStep =
   | { readonly kind: 'validated'; readonly changes: ContractResult['changes'] }
   | { readonly kind: 'resumed' }
@@ -72,15 +73,19 @@ export const changeContract = (
 ): Promise<ContractResult> =>
   withActiveContract(proposed, joinOptions, (observer) => applyChange(observer, proposed, onStep));
 
-/** Joins the district and withdraws its pending change. Throws an `OperatorError` if there is none. */
+/**
+ * Joins the district and cancels its pending configuration change. Throws an `OperatorError` if no
+ * change is pending.
+ */
 export const withdrawContract = (
   proposed: ProposedContract,
   joinOptions: JoinOptions,
 ): Promise<ContractResult> => withActiveContract(proposed, joinOptions, withdraw);
 
 /**
- * Runs `action` as an observer. The operator's file may differ from the active configuration; in
- * that case this function takes the active timing from the district's rejection and joins again.
+ * Joins the district as an observer and runs `action`. If the nodes reject the observer because the
+ * operator's district file differs from the active configuration, retries with the timing
+ * parameters that the rejection contains.
  */
 const withActiveContract = async <T>(
   { district }: ProposedContract,

@@ -15,8 +15,8 @@ import { OperatorError } from '../files/operator-error.ts';
 type Problems = Parameters<ParsedFile['list']>[0];
 
 /**
- * A proposed cluster configuration, the district that it applies to, and a factory for errors that
- * point into the file.
+ * A proposed cluster configuration, the district that it applies to, and a function that creates
+ * errors with line and column numbers.
  */
 export interface ProposedContract {
   readonly district: District;

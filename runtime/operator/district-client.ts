@@ -30,7 +30,8 @@ export interface DistrictClient {
    */
   commit(command: Command): Promise<Committed>;
   /**
-   * Broadcasts a single acknowledgement of the alarms on `about`, in the name of the operator `by`.
+   * Broadcasts one alarm acknowledgement. `about` is the intersection, sensor or node that the
+   * alarms concern, and `by` is the operator's name.
    */
   acknowledge(about: string, by: string): void;
   /** Calls `listener` for each newly committed command, with the state before that command. */
@@ -38,8 +39,8 @@ export interface DistrictClient {
   /** Subscribes to the nodes' lamp status reports, and calls `listener` for each report. */
   onLampStatus(listener: (status: LampStatus) => void): void;
   /**
-   * Sends one request for the nodes' orders and lamp states. The nodes then report changes for
-   * `forMs`.
+   * Sends one request for the nodes' active overrides and lamp states. The nodes then report
+   * changes for `forMs` milliseconds.
    */
   survey(forMs: number): void;
   close(): void;

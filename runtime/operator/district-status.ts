@@ -1,6 +1,6 @@
 /**
  * Computes the status of a district from the messages of its nodes: clusters, roles, alarms,
- * orders and signal forecasts.
+ * operator overrides and signal forecasts.
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
@@ -40,7 +40,10 @@ export interface NodeForecast {
   readonly groups: readonly GroupForecast[];
 }
 
-/** The summary of one cluster. `group` is empty for the nodes that belong to none. */
+/**
+ * The summary of one cluster. The cluster id (`group`) is empty for nodes that belong to no
+ * cluster.
+ */
 export interface ClusterStatus {
   readonly group: string;
   readonly district: string | null;
@@ -103,8 +106,8 @@ const computeNodeStatuses = (
         expectedMs: beatMs,
         floorMs: beatMs / 8,
       });
-      // In a large district only leaders broadcast heartbeats, so fall back to the announcement for
-      // the other nodes.
+      // In a large district only leaders broadcast heartbeats, so use the discovery announcements
+      // of the other nodes instead.
       const message = beat ?? announce;
       const leader = message?.leader ?? null;
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
@@ -173,8 +176,8 @@ const collectForecasts = (
 };
 
 /**
- * Returns the active operator orders without duplicates. All nodes of a shared intersection report
- * the same orders.
+ * Returns the active operator overrides without duplicates. All nodes of a shared intersection
+ * report the same overrides.
  */
 const collectOrders = (reports: readonly { readonly orders?: readonly Order[] }[]): Order[] => [
   ...new Map(

@@ -10,7 +10,9 @@ import { facts, messages, withoutState } from '../../protocol/cluster/event.ts';
 import type { JournalLine, ObservedNodeStatus } from '../../protocol/journal/journal.ts';
 import { messageId, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 
-/** Number of heartbeat intervals from which the suspicion level φ is computed. */
+/**
+ * Number of heartbeat intervals from which the failure detector's suspicion level (φ) is computed.
+ */
 const ARRIVALS_MAX = 60;
 
 interface JournalOptions {
@@ -36,8 +38,8 @@ export class ObservedJournal {
   /** The most recently reported alarms of each node. */
   readonly #alarms = new Map<string, readonly Alarm[]>();
   /**
-   * The nodes in the observer's membership view. It prevents a delayed message from reviving a node
-   * that has left.
+   * The nodes that the observer considers cluster members. This set prevents a delayed message from
+   * re-adding a node that has left.
    */
   readonly #view = new Set<string>();
 
@@ -69,7 +71,7 @@ export class ObservedJournal {
     }
   };
 
-  /** Writes the suspicion level φ of each node. Call this periodically. */
+  /** Writes the failure detector's suspicion level (φ) for each node. Call this periodically. */
   writeSuspicions(): void {
     const { now, beatMs } = this.#options;
     for (const [node, { lastAt, intervalsMs }] of this.#records) {

@@ -1,9 +1,8 @@
 /**
  * Joins a running district as an observer, on behalf of operator commands. An observer replicates
  * the log like a node and proposes commands to the leader. It requests the nodes' lamp status every
- * two seconds, because a request can be lost and a node can restart. It does not vote, is in no
- * node's membership view, and leaves when the command ends.
- *
+ * two seconds, because a request can be lost and a node can restart. It does not vote, is not in
+ * any node's member list, and leaves when the command ends.
  * Rejected alternative: an operator port on each node, which every node would have to secure.
  */
 
@@ -49,8 +48,8 @@ const RETRY_INTERVAL_MS = 1_000;
 const COMMIT_TIMEOUT_MS = 20_000;
 /**
  * How long nodes report their lamp status after each request, and how often the request is
- * repeated. Repetition is needed because a request can be lost and a restarted node has forgotten
- * it.
+ * repeated. Repetition is needed because a request can be lost and subscriptions do not survive a
+ * node restart.
  */
 const SUBSCRIPTION_MS = 20_000;
 const REQUEST_INTERVAL_MS = 2_000;
@@ -139,7 +138,10 @@ interface ObserverDependencies {
   readonly watchers: ((event: Emitted & { at: number }) => void)[];
   /** A promise that rejects when the observer node fails. */
   readonly failed: Promise<never>;
-  /** The limits of the observer's key, or undefined if the key is unrestricted. */
+  /**
+   * The commands and intersections to which the observer's key is restricted, or undefined if the
+   * key is unrestricted.
+   */
   readonly limits: OperatorLimits | undefined;
 }
 
@@ -195,7 +197,8 @@ class JoinedObserver implements Observer {
   }
 
   async commit(command: Command): Promise<Committed> {
-    // Check the key's limits locally, because nodes drop a forbidden command without responding.
+    // Check the key's permissions locally, because nodes drop an unauthorised command without
+    // responding.
     const violation =
       this.#limits && isOperatorCommand(command)
         ? findLimitViolation(this.#limits, command)
@@ -318,9 +321,10 @@ export class RejectionReasons {
   };
 
   /**
-   * Text to append to an error message, or an empty string if nothing was rejected. If a remedy is
-   * known, the other reasons are omitted because they are only symptoms: without a key, for
-   * example, authenticated connections are rejected as `not JSON`.
+   * The rejection reasons as text to append to an error message, or an empty string if nothing was
+   * rejected. If one reason has a known remedy, the others are omitted because they are only side
+   * effects. For example, an observer without a key also rejects authenticated connections as `not
+   * JSON`.
    */
   get text(): string {
     return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons.values())].join('');
@@ -353,7 +357,7 @@ export class ContractMismatchError extends OperatorError {
 
 /**
  * Returns the cluster configuration from a `membership.contract` message, or undefined for other
- * events. A node's watchers receive messages as well as emitted events.
+ * events. A node's subscribers receive network messages as well as local events.
  */
 const extractContract = (event: { type: string }): Contract | undefined =>
   event.type === 'membership.contract'

@@ -1,6 +1,6 @@
 /**
- * Converts the arguments of `greenwave order` into log commands, and checks node reports to see
- * whether those commands have taken effect.
+ * Converts the arguments of `greenwave order` (an operator override) into commands for the
+ * replicated log. Also checks node reports to see whether those commands have taken effect.
  */
 
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
@@ -17,7 +17,7 @@ import type { OrderReports } from './order-reports.ts';
 /** Timeout for a node's report. */
 export const REPORT_TIMEOUT_MS = 10_000;
 
-/** An order as the operator specified it, before validation against the district's state. */
+/** An override as the operator specified it, before validation against the district's state. */
 export interface OrderSpec {
   readonly order: OrderKind | 'normal';
   readonly of?: string;
@@ -31,8 +31,8 @@ export interface OrderSession {
 }
 
 /**
- * Returns the active orders, sorted by intersection. Expired orders are filtered out, because they
- * stay in the replicated state until their node ends them.
+ * Returns the active overrides, sorted by intersection. Expired overrides are filtered out, because
+ * they stay in the replicated state until their node ends them.
  */
 export const activeOrders = ({ orders = [] }: State): Order[] =>
   orders
@@ -50,8 +50,8 @@ export const nodesAt = (state: State, intersectionId: string): string[] =>
   );
 
 /**
- * Resolves a `stage` order without a stage to the next stage in the sequence. Throws if a `sensor`
- * order refers to a sensor that the intersection does not have.
+ * Defaults the target of a `stage` override to the next stage in the sequence. Throws if a `sensor`
+ * override refers to a sensor that the intersection does not have.
  */
 export const resolveOrder = async (
   { observer, reports }: OrderSession,
@@ -93,8 +93,8 @@ export const resolveOrder = async (
 };
 
 /**
- * The orders that replace normal control. `normal` ends these, but leaves forced sensors, inputs
- * and outputs unchanged.
+ * The overrides that replace normal signal control. The `normal` command ends these, but leaves
+ * forced sensors, inputs and outputs unchanged.
  */
 const CONTROL_ORDERS: readonly string[] = ['flash', 'dark', 'stage', 'fixed'];
 
@@ -130,7 +130,7 @@ export const buildOrderCommands = (
   ];
 };
 
-/** Returns true if the orders that a node reports reflect `command`. */
+/** Returns true if the overrides that a node reports reflect `command`. */
 export const isApplied = (command: Command, orders: readonly Order[] = []): boolean => {
   if (command.kind === 'order.give') {
     const { kind: _, ...order } = command;
@@ -144,8 +144,9 @@ export const isApplied = (command: Command, orders: readonly Order[] = []): bool
 };
 
 /**
- * Returns true if the lamps are consistent with the order. An ordered flash includes flashing amber
- * unless the district file configures none; otherwise the lamps are flashing for another reason.
+ * Returns true if the lamps are consistent with the override. A `flash` override must show flashing
+ * amber if the district file configures any, which distinguishes it from flashing for another
+ * reason.
  */
 export const doLampsFollow = (
   { order, of }: OrderSpec,

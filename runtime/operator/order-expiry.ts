@@ -1,5 +1,6 @@
 /**
- * Computes when an operator order expires: after a duration, or at a local time of the district.
+ * Computes when an operator override expires: after a duration, or at a given time in the
+ * district's time zone.
  */
 import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { forcedMsMax } from '../../protocol/district/queries.ts';
@@ -10,7 +11,7 @@ import { formatTimeOfDay } from './timetable-rows.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;
-/** Maximum duration of an order, in days. */
+/** Maximum duration of an operator override, in days. */
 export const DAYS_MAX = 366;
 
 /** A local time: the minute of the day, and optionally a date. */
@@ -35,8 +36,8 @@ export const findNextOccurrence = (
     const local = localTime(ms);
     return local.minute === minute && (date === undefined || local.date === date);
   };
-  // The search covers one day plus the largest clock shift. Every local time occurs in that window
-  // unless a clock change skips it.
+  // The search covers one day plus the largest daylight saving shift. Every local time occurs in
+  // that window unless a daylight saving change skips it.
   const startMs = date === undefined ? firstMs : Math.max(firstMs, Date.parse(date) - DAY_MS);
   if (startMs - nowMs > DAYS_MAX * DAY_MS) {
     throw new OperatorError(`${label} is more than a year in the future`);
@@ -49,8 +50,8 @@ export const findNextOccurrence = (
 };
 
 /**
- * Returns the order's expiry time in milliseconds since the Unix epoch, or undefined if it lasts
- * until another order ends it.
+ * Returns the override's expiry time in milliseconds since the Unix epoch, or undefined if the
+ * override lasts until another operator command ends it.
  */
 export const computeOrderExpiry = (
   spec: OrderSpec,

@@ -1,7 +1,7 @@
 /**
- * Collects the nodes' reports of their active orders and lamp states. A committed order may not
- * have reached an intersection that is partitioned from the cluster, and anyone who is about to
- * work there must know that.
+ * Collects the nodes' reports of their active overrides and lamp states. A committed override may
+ * not have reached an intersection that is partitioned from the cluster. A technician who is about
+ * to work at that intersection must be warned of this.
  */
 import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { onStopSignal } from '../io/process-io.ts';
@@ -19,7 +19,10 @@ export class OrderReports {
   /** The stage that is currently green, keyed by intersection. */
   readonly stages = new Map<string, string>();
   readonly #watchers = new Set<() => void>();
-  /** The timer that repeats the status request. All waiters share it. */
+  /**
+   * The timer that repeats the status request. It is shared by all callers that are waiting for a
+   * report.
+   */
   #requestTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 

@@ -1,5 +1,5 @@
 /**
- * Commits an operator order for one or all intersections, and waits until their lamps follow it.
+ * Commits an operator override for one or all intersections, and waits until their lamps show it.
  */
 
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
@@ -17,8 +17,8 @@ import {
 } from './order-commands.ts';
 
 /**
- * Timeout for the lamps to follow an order. Minimum green, amber and red clearance times still
- * apply.
+ * Timeout for an override to take effect at the lamps. Minimum green, amber and red clearance times
+ * still apply.
  */
 const LAMPS_TIMEOUT_MS = 120_000;
 /** Number of intersections whose commands are proposed concurrently. */
@@ -31,21 +31,21 @@ interface OrderRequest {
   readonly untilMs: number | undefined;
 }
 
-/** The result of an order at one intersection, as printed with `--json`. */
+/** The result of an override at one intersection, as printed with `--json`. */
 export interface OrderResult extends OrderSpec {
   readonly intersection: string;
   readonly untilMs?: number;
   readonly index: number;
   readonly commitMs: number;
   /**
-   * The time from the command until all nodes of the intersection received the order (`knownMs`),
-   * and until the lamps followed it (`lampsMs`).
+   * The time from the command until all nodes of the intersection received the override
+   * (`knownMs`), and until it took effect at the lamps (`lampsMs`).
    */
   readonly knownMs: number | null;
   readonly lampsMs: number | null;
 }
 
-/** Commits the order for each intersection, and waits until their lamps follow. */
+/** Commits the override for each intersection, and waits until it takes effect at the lamps. */
 export const submitOrder = async (
   session: OrderSession,
   { intersection, spec, untilMs }: OrderRequest,
@@ -69,9 +69,9 @@ export const submitOrder = async (
     const description =
       spec.order === 'normal'
         ? 'is already under normal control'
-        : `has no active order for ${spec.order} ${spec.of}`;
+        : `has no active override for ${spec.order} ${spec.of}`;
     throw new OperatorError(
-      `${intersection ?? 'every intersection'} ${description}; run greenwave order to list the active orders`,
+      `${intersection ?? 'every intersection'} ${description}; run greenwave order to list the active overrides`,
     );
   }
   const committedTasks: CommittedTask[] = [];
@@ -82,7 +82,7 @@ export const submitOrder = async (
   return Promise.all(committedTasks.map((item) => waitForEffect(session, item, resolved)));
 };
 
-/** The commands that apply an order at one intersection. */
+/** The log commands that apply an override at one intersection. */
 interface OrderTask {
   readonly intersectionId: string;
   readonly commands: readonly Command[];

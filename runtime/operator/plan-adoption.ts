@@ -1,6 +1,6 @@
 /**
- * Commits an operator's plan, and measures when each node received it and when its lamps followed
- * it.
+ * Commits an operator's timing plan, and measures when each node received it and when it took
+ * effect at the node's lamps.
  */
 
 import type { State } from '../../protocol/cluster/log-commands.ts';
@@ -14,9 +14,9 @@ import type { Committed, DistrictClient } from './district-client.ts';
 import type { Problems } from './plan-file.ts';
 
 /**
- * The wait for the lamps lasts this many cycles plus a margin. A new plan applies from the next
- * decision, which a running green of the old plan can delay. At a shared intersection, greens that
- * are already granted can delay it too.
+ * The timeout for a new plan to take effect is this many signal cycles plus a margin. The new plan
+ * applies from the controller's next stage decision, so a green that is still running under the old
+ * plan can delay it. At a shared intersection, greens that are already granted can delay it too.
  */
 const WAIT_CYCLES = 2;
 const WAIT_MARGIN_MS = 60_000;
@@ -32,8 +32,8 @@ interface NodeResult {
   readonly litMs: number | null;
   readonly stage: string | null;
   /**
-   * True if all of the node's signal groups are served only on call, so it may show no green until
-   * there is demand.
+   * True if all of the node's signal groups are demand-actuated, so the node may show no green
+   * until there is a call.
    */
   readonly onCall: boolean;
 }
@@ -47,8 +47,8 @@ export interface PlanResult {
 }
 
 /**
- * Commits the plan. Waits until all lamps follow it, the timeout expires, or `onStop` invokes its
- * callback.
+ * Commits the plan. Waits until it has taken effect at all lamps, the timeout expires, or the
+ * caller cancels through `onStop`.
  */
 export const adoptPlan = async (
   observer: DistrictClient,
@@ -113,8 +113,9 @@ const intersectionsOf = ({ members }: State) =>
   );
 
 /**
- * Returns true if all of the node's signal groups are served only on call. Returns false if that
- * applies to the whole intersection, because its groups are then served in turn even without calls.
+ * Returns true if all of the node's signal groups are demand-actuated. Returns false if every
+ * signal group of the intersection is, because the groups are then served in rotation even without
+ * calls.
  */
 const isOnCall = (
   knownIntersections: readonly Intersection[],

@@ -1,6 +1,6 @@
 /**
- * Derives a plan with a different cycle, offset or split from the active plan. Also returns plan
- * selection to the district's leader.
+ * Derives a plan with a different cycle, offset or split from the active plan. Also restores
+ * automatic plan selection by the leader.
  */
 
 import { applyPlanChanges, type PlanChanges } from '../../machines/coordination/plan-changes.ts';
@@ -12,7 +12,10 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { DistrictClient } from './district-client.ts';
 
-/** Time within which the leader adopts its own plan after an operator's plan has been released. */
+/**
+ * Timeout for the leader to select a plan automatically after the operator's plan has been
+ * released.
+ */
 const SELECTION_TIMEOUT_MS = 2_000;
 
 const requireActivePlan = ({ plan }: State): Plan => {
@@ -71,7 +74,7 @@ export interface PlanReleaseResult {
   readonly plan: string;
 }
 
-/** Returns plan selection to the leader, and waits for the leader's choice. */
+/** Restores automatic plan selection, and waits until the leader has selected a plan. */
 export const releasePlan = async (observer: DistrictClient): Promise<PlanReleaseResult> => {
   const plan = requireActivePlan(observer.state());
   if (isAutomaticPlan(plan)) {

@@ -17,10 +17,13 @@ export type Problems = Parameters<ParsedFile['list']>[0];
 
 export interface PlanFile {
   readonly plan: Plan;
-  /** The hours during which the district file schedules the plan. They are removed from `plan`. */
+  /**
+   * The times of day at which the district file schedules the plan. This schedule is not included
+   * in `plan`.
+   */
   readonly hours?: District['plans'][number]['hours'];
   readonly district: District;
-  /** Formats problems of the plan with their positions in the file. */
+  /** Formats the plan's validation errors with their positions in the file. */
   readonly list: ParsedFile['list'];
 }
 

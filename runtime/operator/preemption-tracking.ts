@@ -87,8 +87,8 @@ const recordFirst = (timestamps: Map<string, number>, node: string, now: number)
 };
 
 /**
- * Commits a call for every leg. Waits until every call is green or cleared, the timeout expires, or
- * `onStop` invokes its callback.
+ * Commits a preemption call for every intersection on the route. Waits until every call is served
+ * or cleared, the timeout expires, or the caller cancels through `onStop`.
  */
 export const trackCalls = async (
   observer: DistrictClient,

@@ -10,7 +10,10 @@ import type { DistrictClient } from './district-client.ts';
 import { type JoinOptions, withObserver } from './observer.ts';
 import { GREEN_TIMEOUT_MS } from './preemption-tracking.ts';
 
-/** The result at one cabinet. `greenMs` is null if the lamps did not follow in time. */
+/**
+ * The result of a preemption at one cabinet. `greenMs` is null if the lamps did not change before
+ * the timeout.
+ */
 export interface LocalCall extends Stop {
   readonly greenMs: number | null;
 }
@@ -36,7 +39,7 @@ export interface ClearedCall extends Stop {
   readonly commitMs: number;
 }
 
-/** Clears the call of each leg, one at a time in route order. */
+/** Clears the preemption call at each intersection of a route, one at a time in route order. */
 export const clearCalls = async (
   client: DistrictClient,
   legs: readonly Leg[],
@@ -49,7 +52,7 @@ export const clearCalls = async (
   return cleared;
 };
 
-/** Commits the calls for a route without waiting for the lamps. */
+/** Commits the preemption calls for a route without waiting for the lamps to change. */
 export const preemptRoute = (
   district: District,
   joinOptions: JoinOptions,

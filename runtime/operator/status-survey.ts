@@ -59,8 +59,8 @@ export const surveyNodes = async (district: District, options: SurveyOptions): P
 };
 
 /**
- * Builds a request for all nodes to announce themselves immediately. The `observer` phase keeps the
- * sender out of their membership views.
+ * Builds a request for all nodes to announce themselves immediately. The sender identifies itself
+ * as an `observer`, so that nodes do not add it to their member lists.
  */
 const announcementRequest = (
   { name, timing, discovery }: District,

@@ -47,7 +47,7 @@ const parseRow = (text: string, plans: readonly string[]): Row => {
   return { days: parseDays(days.toLowerCase()), minute, ...(plan !== AUTOMATIC_PLAN && { plan }) };
 };
 
-/** Builds a timetable from rows. Days with identical plan changes share one table. */
+/** Builds a timetable from rows. Days with identical schedules share one day plan. */
 export const parseTimetable = (
   texts: readonly string[],
   { plans }: Pick<District, 'plans'>,

@@ -14,7 +14,7 @@ interface PriorityCall {
 export interface PriorityResult {
   readonly index: number;
   readonly commitMs: number;
-  /** The time until the green, or null if the call expired first. */
+  /** The time until the signal turned green, or null if the priority call expired first. */
   readonly greenMs: number | null;
 }
 

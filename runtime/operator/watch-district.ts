@@ -9,7 +9,7 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { ObservedJournal } from './observed-journal.ts';
 import { type JoinOptions, withObserver } from './observer.ts';
 
-/** Interval at which the suspicion level φ is updated. */
+/** Interval at which the failure detector's suspicion level (φ) is updated. */
 const PHI_INTERVAL_MS = 500;
 /**
  * How long nodes report their lamp status after each request, and how often the request is

@@ -56,8 +56,8 @@ export class LastConfirmed {
   }
 
   /**
-   * Allocates both slots and syncs the file and its directory entry, before any write relies on
-   * them.
+   * Allocates both slots of the file, and syncs the file and its directory entry before the first
+   * sequence number is recorded.
    */
   async initialise(directory: string, write: number): Promise<void> {
     for (const _ of SLOTS) await this.record(write);

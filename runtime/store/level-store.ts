@@ -1,17 +1,15 @@
 /**
  * Persists a node's vote, log and snapshot on disk with classic-level.
- *
  * Writes are numbered, checksummed and synced. Requests that arrive during a write go into the next
- * batch. A write is confirmed once LevelDB has synced it and its number is in the file of
- * `last-confirmed.ts`. A write that was interrupted by a crash was never confirmed, and LevelDB
- * drops it. Any other missing or altered data means that the store is corrupt. A corrupt store is
- * moved aside, never repaired by guessing, and the node restarts with a new store id as a new
- * voter.
- *
- * Rejected alternatives:
- * - Recording the number while LevelDB is still writing. A power cut would then look like data
- *   loss, and a district-wide outage would cost most of the voters.
- * - Confirming one write during the next. This is slower, because both wait for the same disk.
+ * batch. A write is confirmed once LevelDB has synced it and its sequence number is stored in a
+ * separate file (`last-confirmed.ts`). A write that was interrupted by a crash was never confirmed,
+ * and LevelDB drops it. Any other missing or altered data means that the store is corrupt. A
+ * corrupt store is moved aside rather than repaired, and the node restarts with a new store id as a
+ * new voter.
+ * Two alternatives were rejected. The first is to record the sequence number while LevelDB is still
+ * writing. A power cut would then look like data loss, and a district-wide outage would invalidate
+ * the stores of most voters. The second is to confirm one write while the next is in progress,
+ * which is slower because both wait for the same disk.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, renameSync } from 'node:fs';
@@ -275,7 +273,10 @@ class Writer {
     this.#lastWrite = lastWrite;
   }
 
-  /** Persists the new incarnation before the node can make any promise to its peers. */
+  /**
+   * Persists the new incarnation number before the node can send any vote or acknowledgement to its
+   * peers.
+   */
   begin(meta: { id: string; incarnation: number }): Promise<void> {
     return this.#put([{ puts: [{ key: 'meta', value: meta }], removes: [] }]);
   }
@@ -310,8 +311,8 @@ class Writer {
   }
 
   /**
-   * Stops all writing after a failure, so that nothing is acknowledged without being durable and
-   * nothing is written after a gap. Pending writes never complete, so the node stops voting and
+   * Stops all writing after a failure, so that nothing is acknowledged without being durable and no
+   * later write follows the failed one. Pending writes never complete, so the node stops voting and
    * acknowledging entries.
    */
   #fail(error: unknown): void {

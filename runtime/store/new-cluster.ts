@@ -67,11 +67,13 @@ export const summariseStore = (stored: Stored): StoreSummary => {
  */
 export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = false) => {
   const { index, term, state } = replayLog(stored);
-  // An accepted bootstrap ballot counts as a cluster, because it may have succeeded on other nodes.
+  // Treat a store that has accepted a cluster bootstrap proposal as a member of that cluster,
+  // because the bootstrap may have completed on other nodes.
   const previousCluster = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
   const generation = parseClusterRank(previousCluster).generation + 1;
   const group = createClusterName({ generation, founders: 1, ...self, round: index });
-  // Discard the old cluster's rights of way. The new cluster grants none until they have expired.
+  // Discard the old cluster's right-of-way grants. The new cluster issues no grants until the old
+  // ones have expired.
   const { timescales: _, entered: __, rights: ___, contract: committedContract, ...rest } = state;
   const retained: State = {
     ...rest,

@@ -1,7 +1,8 @@
 /**
- * Records next to the store which operator key its node last ran with, and requires that key to
- * recover the store. File permissions keep out other users. This check also prevents someone who
- * has only the node key from creating a cluster into which all others would merge.
+ * Records, in a file next to the store, which operator key the node last used. Recovering the store
+ * requires that key. File permissions already exclude other users. This check also prevents someone
+ * who has only the node key from creating a recovered cluster, into which all other clusters would
+ * merge.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,8 +62,8 @@ const readPinnedKey = (data: string): string | undefined => {
     return readFileSync(pinFilePath(data), 'utf8').trim();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Fail closed: a pin file that exists but cannot be read still means that an operator key is
-    // required.
+    // Fail closed: if the file with the operator key id exists but cannot be read, an operator key
+    // is still required.
     if (code !== 'ENOENT')
       throw new OperatorError(`${pinFilePath(data)} cannot be read: ${describeCause(error)}`);
     return undefined;

@@ -14,8 +14,8 @@ const SUM_MODULUS = 2 ** 48;
 export class RecordIndex {
   readonly #hashes = new Map<string, number>();
   /**
-   * The highest log key ever added. Most range removals start above it, and can return without a
-   * scan.
+   * The highest log key ever added. Most range deletions start above this key, so they can return
+   * without scanning the index.
    */
   #lastKey = '';
   #sum = 0;

@@ -6,7 +6,7 @@ import type { Log } from '../../machines/consensus/log.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 
-/** The view of one node incarnation that the invariant checker needs. */
+/** The state of one node incarnation that the invariant checker reads. */
 export interface ObservedNode {
   readonly id: string;
   readonly store: string;

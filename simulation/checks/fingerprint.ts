@@ -1,6 +1,6 @@
 /**
  * Computes fingerprints of plain values, to detect when two nodes hold different values. A
- * fingerprint consists of two 32-bit FNV-1a lanes. The protocol's 64-bit digest serves the same
+ * fingerprint consists of two 32-bit FNV-1a hashes. The protocol's 64-bit digest serves the same
  * purpose, but is far too slow to run on every simulated event. Fingerprints are cached per object,
  * because values in machines are immutable.
  */

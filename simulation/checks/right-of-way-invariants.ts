@@ -22,11 +22,11 @@ type GrantRecord = Pick<GrantRights, 'intersection' | 'term'> & {
 
 /** Tolerance for clock drift during a clearance interval, plus timer latency. */
 const TOLERANCE_MS = 10;
-/** How long a right of way is retained after it ends. */
+/** How long the checker retains the record of a right-of-way grant after the grant ends. */
 const RETENTION_MS = 120_000;
 /**
- * Maximum time for a committed right of way to reach its holder's lamps, even if the driver rejects
- * the first attempt.
+ * Maximum time for a committed right-of-way grant to take effect at the lamps of the node that
+ * holds it, even if the lamp driver rejects the first attempt.
  */
 const REACTION_MS = 1_500;
 
@@ -45,7 +45,10 @@ export type RightOfWayInvariant = keyof typeof rightOfWayInvariants;
 interface Timescale {
   readonly now: () => number;
   readonly keeper: string;
-  /** True if the leader's host was suspended, after which the timescale is undefined. */
+  /**
+   * True if the leader's host was suspended. The cluster time of that leader's term is undefined
+   * afterwards.
+   */
   isLost: boolean;
 }
 
@@ -55,8 +58,8 @@ interface Right {
   readonly fromMs: number;
   untilMs: number;
   /**
-   * The end of the grant as known to the holder. `knownMs` is the virtual time at which the holder
-   * learned of it.
+   * The end time of a right-of-way grant, as known to the node that holds it. `knownMs` is the
+   * virtual time at which that node learned of the grant.
    */
   knownUntilMs: number;
   knownMs: number;
@@ -76,7 +79,9 @@ interface SharedIntersection {
   readonly rights: Map<string, Right>;
 }
 
-/** Counts of grants, releases and greens at shared intersections. */
+/**
+ * Counts of right-of-way grants, right-of-way releases and green intervals at shared intersections.
+ */
 export interface RightOfWayCounts {
   grants: number;
   releases: number;
@@ -95,13 +100,19 @@ export class RightOfWayChecker {
   readonly #lastCounted = new Map<string, number>();
   readonly #now: () => number;
   readonly #onViolation: ViolationHandler;
-  /** Maps each node that is following its rights of way to the time at which it started. */
+  /** The time at which each node started to drive its lamps from its right-of-way grants. */
   readonly #followingSinceMs = new Map<string, number>();
-  /** The timescales that each node's current incarnation has synchronised with. */
+  /**
+   * The timescales (one per leader's clock) with which each node's current incarnation has
+   * synchronised.
+   */
   readonly #syncedTimescales = new Map<string, Set<Timescale>>();
   /** The time of the last preemption call or operator override at each intersection. */
   readonly #lastInterruptionMs = new Map<string, number>();
-  /** The time at which each node last lost cluster time. Such a node ends its greens early. */
+  /**
+   * The time at which each node last lost synchronisation with cluster time. An unsynchronised node
+   * ends its greens early.
+   */
   readonly #timeLostAtMs = new Map<string, number>();
   readonly #boundMs = lan().clockBoundMsMax;
 
@@ -129,14 +140,14 @@ export class RightOfWayChecker {
 
   /**
    * Records that a node's host was suspended. The lamp hardware has turned off the greens, and the
-   * node has lost cluster time.
+   * node is no longer synchronised with cluster time.
    */
   slept(id: string): void {
     this.#timeLostAtMs.set(id, this.#now());
     for (const scale of this.#timescales.values()) if (scale.keeper === id) scale.isLost = true;
   }
 
-  /** Checks the next event of a node that belongs to the cluster `group`. */
+  /** Checks the next event of a node. `group` is the id of the node's cluster. */
   heard(node: ObservedNode, group: string, event: Emitted): void {
     if (this.#intersections.size === 0) return;
     if (event.type === 'timekeeper.kept') {
@@ -197,8 +208,8 @@ export class RightOfWayChecker {
   }
 
   /**
-   * Records a committed grant, even though the machines may ignore it. Recording an ignored grant
-   * can hide a violation, but never causes a false positive.
+   * Records a committed right-of-way grant, even though the machines may ignore it. Recording an
+   * ignored grant can hide a violation, but never causes a false positive.
    */
   #observeGrant(node: ObservedNode, group: string, command: GrantRecord): void {
     const state = this.#intersections.get(command.intersection);

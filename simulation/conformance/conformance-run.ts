@@ -52,8 +52,8 @@ export interface ConformanceReport {
   /** The reason why the run was aborted, if it was. */
   readonly ended?: string;
   /**
-   * The longest interval between two heartbeats. Present only if it was long enough to make the
-   * node lose its leader.
+   * The longest interval between two heartbeats. Set only if the interval was long enough to
+   * trigger the node's leader timeout.
    */
   readonly pauseMs?: number;
   /** The ids and addresses of the other nodes that announced themselves. */

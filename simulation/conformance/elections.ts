@@ -114,7 +114,7 @@ export function* testLogComparison(session: Session): Script {
 }
 
 /**
- * Tests that the node drops a leader that stops sending heartbeats, and follows that leader again
+ * Tests that the node stops following a leader whose heartbeats stop, and follows that leader again
  * when the heartbeats resume.
  */
 export function* testLeaderTimeout(session: Session): Script {

@@ -27,9 +27,9 @@ const RESPONSE_TIMEOUT_MS = 2_000;
 export const GRACE_PERIOD_MS = 8_000;
 /** Time to wait before concluding that the node sends no response. */
 const QUIET_PERIOD_MS = 60;
-/** Number of consecutive unanswered barrier probes after which the run is aborted. */
+/** Number of consecutive unanswered probes after which the conformance run is aborted. */
 const UNANSWERED_BARRIERS_MAX = 2;
-/** Maximum number of times that one barrier probe is sent. */
+/** Maximum number of attempts to send the probe that serves as a synchronisation barrier. */
 const PROBE_ATTEMPTS_MAX = 3;
 const BARRIER_TOKEN_PREFIX = 'conform-fence-';
 
@@ -143,8 +143,8 @@ export function* waitForHeartbeat(
 }
 
 /**
- * Maximum number of heartbeats to examine on a busy host, where the node may lose its leader
- * temporarily.
+ * Maximum number of heartbeats to examine. On a busy host, the node's leader timeout may expire, so
+ * some heartbeats may report no leader.
  */
 const HEARTBEAT_ATTEMPTS_MAX = 3;
 

@@ -49,7 +49,7 @@ export class LeaderLog {
   }
 
   /**
-   * Builds a `replica.prepare` (AppendEntries) message from the leader of `term`, with `count`
+   * Builds a `replica.prepare` (Raft AppendEntries) message from the leader of `term`, with `count`
    * entries after `prevIndex`.
    */
   prepare(term: number, prevIndex: number, count: number): Only<Message, 'replica.prepare'> {

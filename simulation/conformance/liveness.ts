@@ -44,8 +44,8 @@ export function* testLeases(session: Session): Script {
 }
 
 /**
- * Tests that the node responds to an announcement with `asks` set, and to a challenge from another
- * node with the same id.
+ * Tests that the node responds to an announcement that requests a reply (`asks`), and to a
+ * duplicate-id challenge from another node with the same id.
  */
 export function* testAnnouncementsAndChallenges(session: Session): Script {
   const { cluster, nodeUnderTest, received, results } = session;

@@ -10,7 +10,8 @@ import type { RequirementId } from './requirements.ts';
 
 /**
  * Maximum ratio of a message timestamp to the current Unix time. Timestamps are informational and a
- * host's clock may be wrong, so this limit only detects a wrong unit.
+ * host's clock may be wrong, so this limit only detects a wrong unit, such as milliseconds instead
+ * of seconds.
  */
 const TIMESTAMP_RATIO_MAX = 20;
 /** Message types that carry the sender's current term. */
@@ -35,7 +36,10 @@ interface NumberedMessage {
 export class Monitor {
   readonly #options: MonitorOptions;
   readonly #counters = new Map<number, string>();
-  /** The last counter value received on each route: multicast, or unicast to a particular peer. */
+  /**
+   * The last message counter received for each destination: the multicast group or a particular
+   * peer.
+   */
   readonly #lastByRoute = new Map<string, NumberedMessage>();
   /** The candidate that the node voted for, by term. */
   readonly #votes = new Map<number, string>();

@@ -80,7 +80,7 @@ const generateMessage = (session: Session, rng: Random, history: readonly Envelo
     : electNewLeader(session, peer, rng);
 };
 
-/** Returns a random term within one of the cluster's current term. */
+/** Returns a random term that differs from the cluster's current term by at most 1. */
 const randomNearbyTerm = ({ cluster }: Session, rng: Random): number =>
   Math.max(0, cluster.term + rng.below(3) - 1);
 

@@ -23,7 +23,10 @@ export interface ReceivedMessage<M extends InboundMessage = InboundMessage> {
   /** The header's timestamp, which should be in Unix seconds. */
   readonly timestamp: number;
   readonly via: Origin['via'];
-  /** The peer that received the message. For a multicast message, this is the first peer. */
+  /**
+   * The fake peer that received the message. A multicast message is attributed to the first fake
+   * peer.
+   */
   readonly peer: FakePeer;
 }
 

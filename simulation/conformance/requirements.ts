@@ -47,9 +47,12 @@ export const requirements = {
   },
   joins: lifeCycleRequirement(
     1,
-    'The node announces the phase `joining` at least twice, then `member`, each with `asks` set',
+    'The node announces the phase `joining` at least twice, then `member`, each with a reply request (`asks`)',
   ),
-  asked: lifeCycleRequirement(1, 'The node responds to an announcement that has `asks` set'),
+  asked: lifeCycleRequirement(
+    1,
+    'The node responds to an announcement that requests a reply (`asks`)',
+  ),
   challenged: lifeCycleRequirement(
     1,
     'The node responds with its store id to a challenge from a node with the same id',
@@ -82,7 +85,7 @@ export const requirements = {
   resigned: lifeCycleRequirement(4, 'The node stops following a leader that has stepped down'),
   silence: lifeCycleRequirement(
     4,
-    'The node considers its leader lost after leaderSilenceMs without a message from it',
+    'The node stops following its leader after leaderSilenceMs without a message from it',
   ),
   fetches: lifeCycleRequirement(
     5,
@@ -130,7 +133,7 @@ export const requirements = {
   ),
   acknowledges: lifeCycleRequirement(
     8,
-    'The node acknowledges entries that fit its log, including entries that it already has',
+    'The node acknowledges entries that pass the consistency check, including entries that it already has',
   ),
   honest: lifeCycleRequirement(8, 'The node never acknowledges an index above its match index'),
   led: lifeCycleRequirement(9, 'The node grants no pre-vote while it has a leader'),

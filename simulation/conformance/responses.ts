@@ -1,6 +1,6 @@
 /**
- * Compares the responses of the node under test with those of the reference node. The comparison
- * permits the same choices as the protocol. An acknowledgement may carry a lower index than the
+ * Compares the responses of the node under test with those of the reference node, allowing the
+ * variations that the protocol permits. An acknowledgement may carry a lower index than the
  * reference node's, but must cover all entries of the message that it acknowledges. A node that has
  * just requested missing entries does not have to request them again.
  */
@@ -16,8 +16,8 @@ const RESPONSE_TYPES: ReadonlySet<MessageType> = new Set<MessageType>([
 ]);
 
 /**
- * True if the message is a response. A probe is a response only if it is sent on behalf of another
- * node.
+ * True if the message is a response. A probe counts as a response only if it is an indirect probe
+ * that another node requested.
  */
 export const isResponse = (message: { readonly type: MessageType; readonly for?: unknown }) =>
   RESPONSE_TYPES.has(message.type) ||

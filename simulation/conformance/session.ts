@@ -27,11 +27,11 @@ export class Session {
   reference: ReferenceNode | undefined;
   /** The reason for each lost connection to the node under test. */
   readonly connectionLosses: string[] = [];
-  /** Number of consecutive barrier probes that the node did not answer. */
+  /** Number of consecutive synchronisation probes that the node did not answer. */
   unansweredBarriers = 0;
   /**
-   * Counter and arrival time of the node's response to the last barrier probe. That response proves
-   * that the node had received all earlier messages.
+   * Message counter and arrival time of the node's response to the last synchronisation probe. That
+   * response proves that the node had received all earlier messages.
    */
   lastBarrier = { counter: 0, at: 0 };
   readonly options: SessionOptions;
@@ -151,15 +151,15 @@ export class Session {
   }
 
   /**
-   * True if the host delayed heartbeats for so long that the node may have considered its leader
-   * lost.
+   * True if the host delayed heartbeats for so long that the node's leader timeout may have
+   * expired.
    */
   get isHostBusy(): boolean {
     const { beatMs, acceptablePauseMs } = this.cluster.timing;
     return this.longestHeartbeatGapMs > beatMs + acceptablePauseMs / 2;
   }
 
-  /** True if the node sent the message after its response to the last barrier probe. */
+  /** True if the node sent the message after its response to the last synchronisation probe. */
   isAfterBarrier({ counter, message: { at } }: ReceivedMessage): boolean {
     const { lastBarrier, cluster } = this;
     // Fall back to the arrival time in case the node's counter does not increase as required.
@@ -192,9 +192,9 @@ export class Session {
   }
 
   /**
-   * Checks that the node follows the same leader as the reference node. If the node has lost its
-   * leader despite regular heartbeats, the reference node is made to lose it too, so that the two
-   * stay comparable.
+   * Checks that the node follows the same leader as the reference node. If the node's leader
+   * timeout expired despite regular heartbeats, the same timeout is injected into the reference
+   * node, so that the two stay comparable.
    */
   #compareLeader(leader: string | undefined): void {
     const { reference, cluster } = this;

@@ -67,18 +67,18 @@ export function* testUnusualMessages(session: Session): Script {
   const late = (behind: number): MessageOverride => ({ counter: b.counter - behind });
   const insideWindow = {
     override: late(REPLAY_WINDOW - 9),
-    description: 'a counter 1015 behind the latest',
+    description: 'a message whose counter is 1015 below the latest',
   };
   yield* checkProbe(session, 'window', { peer: b, ...insideWindow, expected: 1 });
   yield* checkProbe(session, 'window', {
     peer: b,
     ...insideWindow,
     expected: 0,
-    description: 'a duplicate of the counter 1015 behind',
+    description: 'a duplicate of the message whose counter is 1015 below the latest',
   });
   const outsideWindow = {
     override: late(REPLAY_WINDOW + 9),
-    description: 'a counter 1033 behind the latest',
+    description: 'a message whose counter is 1033 below the latest',
   };
   yield* checkProbe(session, 'window', { peer: b, ...outsideWindow, expected: 0 });
   const oldDuplicate = {

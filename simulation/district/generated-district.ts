@@ -1,6 +1,7 @@
 /**
  * Generates a district of any size for simulations: simple crossroads on a grid or along a line,
- * with a pedestrian crossing at every third one. Greens are short, so that stages change often.
+ * with a pedestrian crossing at every third one. Green times are short, so that stages change
+ * often.
  */
 
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';

@@ -1,11 +1,10 @@
 /**
  * Generates a district of shared intersections for simulations: a line of crossroads, each
  * controlled by two, three or four nodes.
- *
- * With two nodes, each controls one street. Two is the minimum number that can disagree, and the
- * least available layout, because both nodes must be running. With three nodes, one controls one
- * street and two share the other. With four, each controls one approach. Four nodes cost twice as
- * much to simulate as two, and retain a majority when one fails.
+ * With two nodes, each controls one street. This is the smallest layout in which nodes can
+ * disagree. It also has the lowest availability, because both nodes must be running. With three
+ * nodes, one controls one street and two share the other. With four, each controls one approach.
+ * Four nodes take twice as long to simulate as two, and retain a majority when one fails.
  */
 
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -31,8 +30,8 @@ const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Ap
   };
 
 /**
- * Returns the node count of each intersection for a district in which every intersection has
- * `sharers` nodes. The total is at least `nodes`.
+ * Returns the node count of each intersection, which is `sharers` for all of them. The list is long
+ * enough for the counts to sum to at least `nodes`.
  */
 export const createUniformNodeCounts = (
   nodes: number,
@@ -40,14 +39,14 @@ export const createUniformNodeCounts = (
 ): NodesPerIntersection[] => Array.from({ length: Math.ceil(nodes / nodeCount) }, () => nodeCount);
 
 /**
- * The node counts to sample from. Two is listed twice, because it costs half as much to simulate as
- * four.
+ * The node counts per intersection to sample from. The value 2 is listed twice, because two nodes
+ * take half as long to simulate as four.
  */
 const WEIGHTED_COUNTS: readonly NodesPerIntersection[] = [2, 2, 3, 4];
 
 /**
- * Generates a random node count for each intersection. The counts sum to `nodes`, with a minimum of
- * two.
+ * Generates a random node count for each intersection. Each count is at least 2, and the counts sum
+ * to `nodes`.
  */
 export const generateNodeCounts = (seed: number, nodes: number): NodesPerIntersection[] => {
   const rng = createRandom(seed, 'sharers');

@@ -18,7 +18,7 @@ const LATENCY_MS = 0.2;
 /** The time that the driver needs to accept a node's connection and synchronise clocks with it. */
 const HANDSHAKE_MS = 5;
 
-/** The cause of a lamp state that does not come from a node's sequence. */
+/** The cause of a lamp state that no node commanded. */
 export interface LampChangeCause {
   /** True if the lamp hardware set the state while the driver was suspended. */
   readonly byHardware: boolean;
@@ -49,8 +49,8 @@ export class Cabinet {
   readonly #onLampsChanged: CabinetOptions['onLampsChanged'];
   #isHardwareFlashing = false;
   /**
-   * True while the driver resumes from a suspension. It may then flash immediately, as the hardware
-   * would have done.
+   * True while the driver resumes after a host suspension. The driver may then switch to flashing
+   * immediately, as the hardware watchdog would have done.
    */
   #isResuming = false;
   readonly #connections = new Set<Connection>();
@@ -170,8 +170,8 @@ export class Cabinet {
   }
 
   /**
-   * Applies the driver's output, unless the hardware is flashing. The hardware follows the driver
-   * again once the driver shows only red or dark lamps.
+   * Applies the driver's output, unless the hardware watchdog has switched the lamps to flashing.
+   * The hardware returns control to the driver once the driver outputs only red or dark lamps.
    */
   #applyUnlessFlashing(lamps: Lamps, byOrder: boolean): void {
     if (Object.values(lamps).every((lamp) => UNLIT.has(lamp))) this.#isHardwareFlashing = false;

@@ -22,7 +22,8 @@ const SPIKE_MS_MAX = 80;
 interface PendingWrite {
   readonly batch: Batch;
   /**
-   * If set, the write replaces the store with a new one that contains only the returned entries.
+   * If set, the write replaces the whole store with a new one that contains only the entries that
+   * this function returns.
    */
   readonly newStore?: (id: string) => Batch['puts'];
   readonly done: () => void;
@@ -41,7 +42,10 @@ export interface DiskLoss {
   readonly wipe?: boolean;
 }
 
-/** The inputs that determine the next incarnation number, in addition to the stored one. */
+/**
+ * The inputs that determine the next incarnation number, in addition to the incarnation number on
+ * disk.
+ */
 export interface StartConditions {
   /** The host's wall-clock time in milliseconds since the Unix epoch. */
   readonly wallMs: number;
@@ -122,8 +126,7 @@ export class Disk {
   }
 
   /**
-   * Records a process crash. Unconfirmed writes are neither durable nor lost until `settle` is
-   * called.
+   * Records a process crash. Whether the unconfirmed writes survive is decided later, by `settle`.
    */
   crash(): void {
     this.#unfinished = [...this.#stopWriting(), ...this.#pending];

@@ -74,7 +74,7 @@ export class SimulatedNode {
   #node: GreenwaveNode | undefined;
   /** Delivers sensor readings to the current incarnation. */
   #deliverReadings: SensorListener | undefined;
-  /** The invariant checker's view of the current incarnation. */
+  /** The state of the current incarnation that the invariant checker reads. */
   observed: ObservedNode;
   /**
    * The offset of the host's wall clock in milliseconds. Correctness must not depend on the wall

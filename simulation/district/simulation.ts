@@ -49,8 +49,8 @@ export interface SimulationOptions {
   /** Called with the lamp states of an intersection whenever they change. */
   readonly shown?: (observation: LampObservation) => void;
   /**
-   * Runs the machines on XState's own interpreter instead of compiling them. This is slower and
-   * gives the same results.
+   * Runs the machines on XState's own interpreter instead of the faster compiled transition
+   * function. The results are the same.
    */
   readonly reference?: boolean | undefined;
 }
@@ -130,7 +130,7 @@ export class Simulation {
   readonly #seed: number;
   readonly #nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #journal: ((line: JournalLine) => void) | undefined;
-  /** Hosts that are down and therefore unreachable, in addition to any partition. */
+  /** Hosts that are down. They are unreachable regardless of any network partition. */
   readonly #isolated = new Set<string>();
   #sides: readonly (readonly string[])[] = [];
   #isOpening = false;
@@ -303,7 +303,7 @@ export class Simulation {
     this.network.cut(from, to);
   }
 
-  /** Restores a link that `cut` has cut. */
+  /** Restores a network link that was disconnected by `cut`. */
   mend(from: string, to: string): void {
     this.#recordFault(faultNotes.mend(from, to));
     this.network.mend(from, to);

@@ -6,8 +6,8 @@
 import { assert } from '../../protocol/assert.ts';
 
 /**
- * Maximum number of timers that may fire at the same timestamp. More indicates an infinite loop in
- * which time does not advance.
+ * Maximum number of timers that may fire at the same timestamp. Exceeding this limit indicates an
+ * infinite loop in which time does not advance.
  */
 const SAME_INSTANT_MAX = 100_000;
 
@@ -64,7 +64,7 @@ export class VirtualClock {
   /** Fires all timers that are due at or before `untilMs`, and advances the clock to `untilMs`. */
   run(untilMs: number): void {
     while (this.step(untilMs)) {
-      // Each step fires one timer.
+      // Each loop iteration fires one timer.
     }
   }
 

@@ -16,11 +16,13 @@ import type { NodeView } from './node-model.ts';
 export interface LogOutcome {
   /** The resulting log, as plain data. */
   readonly log: unknown;
-  /** The kind of fault that this outcome charges to the fault budget, or null. */
+  /**
+   * The kind of fault that this outcome counts as in the fault budget, or null if it is fault-free.
+   */
   readonly fault: FaultKind | null;
 }
 
-/** Maximum number of outcomes per transition that the move encoding supports. */
+/** Maximum number of outcomes per transition that the numeric encoding of transitions supports. */
 export const OUTCOMES_MAX = 3;
 
 /** An event that the abstract log can deliver to a node in the current state. */
@@ -39,14 +41,14 @@ export interface AbstractLog {
    */
   readonly outcomes: (log: unknown, transition: Transition) => readonly LogOutcome[];
   /**
-   * Returns the outcomes of the log's own transitions, in each of which one in-flight request
-   * arrives.
+   * Returns the outcomes of the abstract log's own transitions. In each of them, one in-flight
+   * request reaches the log.
    */
   readonly arrivals: (log: unknown) => readonly LogOutcome[];
   readonly offers: (log: unknown, view: NodeView) => readonly LogOffer[];
   /**
-   * Returns a key for the node's position in the log. Nodes at equal positions are offered the same
-   * events.
+   * Returns a key for the node's position in the log. The log can deliver the same events to all
+   * nodes with equal keys.
    */
   readonly positionOf: (view: NodeView) => string;
 }

@@ -18,7 +18,10 @@ export type SuccessorVisitor = (
   violation: string | undefined,
 ) => void;
 
-/** A transition system that the search can explore. Its move numbers are opaque to the search. */
+/**
+ * A transition system that the search can explore. Transitions are labelled with numbers (moves)
+ * that the search does not interpret.
+ */
 export interface TransitionSystem {
   /** Length of the state vector, in 32-bit words. */
   readonly width: number;
@@ -47,10 +50,10 @@ export interface SearchResult extends Progress {
    * state limit.
    */
   readonly verdict: 'exhausted' | 'violated' | 'capped';
-  /** Number of transitions that the bounds pruned. */
+  /** Number of transitions that were pruned because they exceed the model's bounds. */
   readonly cut: number;
   readonly wrong?: string;
-  /** The counterexample: the moves from the initial state to the violation. */
+  /** The counterexample: the sequence of transitions from the initial state to the violation. */
   readonly moves: readonly number[];
 }
 
@@ -129,7 +132,7 @@ class Search {
     if (text !== undefined && !this.#violation) this.#violation = { text, from: id };
   }
 
-  /** Reconstructs the moves of a counterexample by expanding the states on its path again. */
+  /** Reconstructs the transitions of a counterexample by expanding the states on its path again. */
   #reconstructTrace({ from, move }: { readonly from: number; readonly move?: number }): number[] {
     const path: number[] = [];
     for (let id = from; id > 0; id = this.#parents[id] as number) path.unshift(id);

@@ -66,17 +66,20 @@ export interface Move {
   /** The result of the node's local transition. */
   readonly result: TransitionResult;
   /**
-   * The amount by which each clock advances in a tick. For a tick, the other fields describe the
-   * first node.
+   * The amount by which each clock advances in a tick. A tick involves all nodes, but the other
+   * fields describe only the first node.
    */
   readonly advances: readonly number[];
 }
 
-/** The interned id of the history, or of the abstract log, after a transition. */
+/** The interned id of the history variables, or of the abstract log, after a transition. */
 interface InternedOutcome {
   readonly number: number;
   readonly violation: string | undefined;
-  /** Index of the fault kind that this outcome charges to the fault budget, or -1. */
+  /**
+   * Index of the fault kind that this outcome consumes from the fault budget, or -1 if it is
+   * fault-free.
+   */
   readonly fault: number;
 }
 
@@ -103,7 +106,8 @@ export class StateSpace implements TransitionSystem {
   readonly #next: Int32Array;
   readonly #budget: FaultBudget;
   /**
-   * For each fault budget, a bit mask of the remaining fault kinds that affect message relevance.
+   * For each fault budget, a bit mask that shows whether crashes and timeouts can still occur. Both
+   * affect which in-flight messages can still have an effect.
    */
   readonly #faultsLeft: Int32Array;
   readonly #relevance: MessageRelevance | undefined;
@@ -175,12 +179,15 @@ export class StateSpace implements TransitionSystem {
     return violation;
   }
 
-  /** Returns a view of each node in a global state, for inspection. */
+  /** Returns a read-only accessor for each node's local state within a global state. */
   views(state: Int32Array): NodeView[] {
     return [...state.subarray(0, this.#layout.nodes)].map((local) => this.transitions.view(local));
   }
 
-  /** Decodes a move from a state, and returns its details and the successor state. */
+  /**
+   * Decodes a transition label for a given state, and returns the transition's details and the
+   * successor state.
+   */
   describe(state: Int32Array, move: number): { readonly details: Move; readonly next: Int32Array } {
     const node = move % NODES_MAX;
     const stimulus = Math.floor(move / NODES_MAX / MOVE_KINDS_MAX);
@@ -203,12 +210,14 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Merges equivalent local states and computes message relevance. Both reductions are skipped if
-   * the reachability analysis exceeds its step limit.
+   * Prepares two state-space reductions: merging equivalent local states, and dropping messages
+   * that can no longer have an effect. Both are skipped if the reachability analysis exceeds its
+   * step limit.
    */
   #reduce({ locals, envelopes }: SearchStart): MessageRelevance | undefined {
     const { reachabilityStepsMax = REACHABILITY_STEPS_MAX, abstractLog } = this.model;
-    // The reductions do not account for the events that an abstract log delivers to the nodes.
+    // The state-space reductions do not account for the events that an abstract log delivers to the
+    // nodes.
     if (abstractLog) return undefined;
     const reachability = findReachable(
       this.transitions,
@@ -332,8 +341,8 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Returns, for each node, whether it has a pending message or log event. With absolute clocks, a
-   * tick counts as a stall for such a node.
+   * Returns, for each node, whether it has a pending message or log event. In models with absolute
+   * clocks, a node that still has pending input at a tick counts as stalled.
    */
   #findStalledNodes(state: Int32Array): readonly boolean[] {
     const { setup } = this.model;
@@ -419,8 +428,8 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Builds and visits one successor state. Returns false if it is pruned because the message bag
-   * overflows.
+   * Builds and visits one successor state. Returns false if the state is pruned because it has too
+   * many in-flight messages.
    */
   #visitSuccessor(
     state: Int32Array,
@@ -441,7 +450,7 @@ export class StateSpace implements TransitionSystem {
     this.#next[node] = result.next;
     if (outcome) this.#next[this.#layout.history] = outcome.number;
     const violation = result.violation ?? outcome?.violation;
-    // A violation is reported even if the message bag overflows.
+    // Report a violation even if the successor state has too many in-flight messages.
     const hasRoom = this.#writeBudgetAndBag(state, {
       budget,
       out: consumedIndex,
@@ -453,8 +462,8 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Writes the fault budget and all still relevant messages into the successor state. Returns false
-   * if the message bag overflows.
+   * Writes the fault budget, and all messages that can still have an effect, into the successor
+   * state. Returns false if there are too many in-flight messages.
    */
   #writeBudgetAndBag(
     state: Int32Array,

@@ -1,27 +1,35 @@
 /**
  * Normalises machine contexts by resetting dead variables, which cannot affect behaviour, so that
- * equivalent states become equal. Each reset is sound for these reasons:
+ * equivalent states become equal. Each reset is sound for the following reasons.
  *
- * - Timestamps are already zero, because untimed models stamp every event with zero.
- * - A ticket (request number) is compared only with pending tickets of the same owner. All tickets
- *   of an owner can therefore be reduced by the number of completed ones. Subtracting the same
- *   number on both sides affects neither `===` nor `<=`, nor the offset of the next ticket.
- * - The election's count of failed attempts and its last lost leader only determine how long a node
- *   waits before it becomes a candidate. In an untimed model, every timer may fire at any time.
- * - The election's `followers` records which followers responded recently. In an untimed model, the
- *   leader's quorum timer may fire at any time. Only leadership transfer needs more, and no model
- *   includes it.
- * - A rejected pre-vote for a term that has already started is never granted later. The list of
- *   granted votes is reset at the start of every pre-vote and vote round.
- * - A new leader resets its follower progress before anything reads it. The `sent` index of a
- *   former leader is never read while another node leads.
- * - Discovery rounds record how long ago a peer was seen. The models assume that nodes keep seeing
- *   each other.
- * - Promises are reset for every ballot. The tally of a ballot below the accepted one is never read
- *   again, and a node that has joined a cluster reads none of the ballot state.
- * - `nackedAt` and `ledAt` are only compared with a timestamp to check whether an interval has
- *   elapsed. In an untimed model it may always have elapsed, so they are set to "never" and "long
- *   ago".
+ * Timestamps are already zero, because untimed models stamp every event with zero.
+ *
+ * A ticket (request number) is compared only with pending tickets of the same machine. The number
+ * of completed requests can therefore be subtracted from all of that machine's tickets. This
+ * affects neither `===` nor `<=`, nor the offset of the next ticket.
+ *
+ * The election machine's count of failed attempts and its previous leader only determine how long a
+ * node waits before it becomes a candidate. In an untimed model, every timer may fire at any time.
+ *
+ * The election machine's `followers` records which followers responded recently. In an untimed
+ * model, the leader's quorum timer may fire at any time. Only leadership transfer depends on the
+ * field otherwise, and no model includes leadership transfer.
+ *
+ * A rejected pre-vote for a term that has already started is never granted later. The list of
+ * granted votes is reset at the start of every pre-vote and vote round.
+ *
+ * A new leader resets its follower progress before anything reads it. The `sent` index of a former
+ * leader is never read while another node leads.
+ *
+ * Discovery rounds record how long ago a peer was seen. The models assume that all nodes remain
+ * visible to each other.
+ *
+ * In the Paxos-based cluster bootstrap, promises are reset for every ballot. The vote count of a
+ * ballot below the accepted one is never read again, and a node that has joined a cluster reads
+ * none of the ballot state.
+ *
+ * `nackedAt` and `ledAt` are only used to check whether an interval has elapsed. In an untimed
+ * model any interval may have elapsed, so they are set to "never" and to the distant past.
  */
 import type { Context as Election } from '../../machines/consensus/election.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
@@ -33,7 +41,7 @@ export type Normalise = (context: unknown, options: NormaliseOptions) => object;
 
 /** Inputs to normalisation other than the context itself. */
 export interface NormaliseOptions {
-  /** The number to subtract from every ticket. */
+  /** The number to subtract from every ticket (request number). */
   readonly ticketOffset: number;
   /** The machine's state, as a dotted path. */
   readonly state: string;
@@ -88,22 +96,22 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
       ...(replica.leader !== replica.id && { sent: 0 }),
     };
   },
-  // The electorate's tickets are never compared, so they can be reset.
+  // The `electorate` machine never compares its request numbers (`ticket`), so they can be reset.
   electorate: (context) => ({ ...(context as object), ticket: 0, electedAt: 0 }),
 };
 
-/** Machines that compare the tickets of their storage writes. */
+/** Machines that compare the request numbers (`ticket`) of their storage writes. */
 const MACHINES_WITH_TICKETS = ['genesis', 'election', 'replica'];
 
-/** Returns the number that can be subtracted from all tickets of a machine. */
+/** Returns the offset that can be subtracted from all request numbers (`ticket`) of a machine. */
 export const computeTicketOffset = (
   machineId: string,
   context: unknown,
   writes: readonly Write[],
 ): number => {
   if (!MACHINES_WITH_TICKETS.includes(machineId)) return 0;
-  // The tickets of forwarded requests also appear in in-flight messages, so they must not be
-  // renumbered.
+  // The numbers of forwarded requests also appear in in-flight messages, so these requests must not
+  // be renumbered.
   if (machineId === 'replica' && (context as Replica).asked.length > 0) return 0;
   const pending = writes.filter(({ owner }) => owner === machineId);
   return (pending[0]?.ticket ?? (context as { ticket: number }).ticket + 1) - 1;

@@ -66,9 +66,9 @@ export const advanceDeadlines = (
   );
 
 /**
- * Returns true if a tick makes a timer later than allowed, which means that the node is stalled.
- * With absolute clocks, a tick is longer than the gaps between most deadlines, so the lateness
- * before the tick is used.
+ * Returns true if a tick delays a timer by more than `latenessMax`, which means that the node is
+ * stalled. Models with absolute clocks use the timer's lateness before the tick, because their
+ * ticks are longer than the gaps between most deadlines.
  */
 export const isLate = (
   deadlines: Deadlines,
@@ -108,11 +108,14 @@ export const shifts: Readonly<Record<string, ShiftTimestamps>> = {
   },
 };
 
-/** Context normal forms for timed machines. See `context-normal-form.ts`. */
+/**
+ * Functions that normalise the contexts of timed machines by resetting dead variables. See
+ * `context-normal-form.ts`.
+ */
 export const timedNormalForms: Readonly<Record<string, Normalise>> = {
-  // `leader` appears only in replies to clients that query a non-leader. An expired lease is
-  // equivalent to no lease. `sentAt` is read only during a renewal round. A new leader always
-  // starts a new waiting period.
+  // These fields can be reset. `leader` appears only in replies to clients that query a non-leader.
+  // An expired lease is equivalent to no lease. `sentAt` is read only during a lease renewal round.
+  // A new leader always restarts the wait for the previous lease to expire.
   lease: (context, { state }) => {
     const { blockedUntilMs, untilMs, sentAt, ...rest } = context as Lease;
     return {
@@ -133,9 +136,9 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
     const best = [...samples].sort((a, b) => bound(a) - bound(b)).slice(0, 1);
     return { ...rest, samples: best };
   },
-  // The models never reply to requests, so tickets are irrelevant. A request that is old enough to
-  // be retried is dropped. A timescale's offset bounds to earlier timescales are read only until it
-  // is opened.
+  // The models never reply to proposals, so request numbers (`ticket`) can be reset. A proposal
+  // that is old enough to be retried is dropped. The offsets from a new leader's clock to earlier
+  // leaders' clocks are read only until the log records the new timescale.
   schedule: (context, { nowMs = 0 }) => {
     const { pendingProposals: asked, timescale, present, ...rest } = context as Schedule;
     const oldestMs = nowMs - 2 * rest.timing.retryMs;
@@ -151,8 +154,9 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
       timescale: isOpen ? { ...timescale, startedAtMs: 0, related: [] } : timescale,
     };
   },
-  // An expired lamp sequence is never compared with one that lights a lamp. The modelled lamp
-  // driver replies immediately, so no ticket is ever pending.
+  // A lamp sequence whose lit intervals have ended can be dropped, because it is never compared
+  // with one that lights a lamp. The modelled lamp driver replies immediately, so no request is
+  // ever pending.
   holder: (context, { nowMs = 0 }) => {
     const { sentTimelines: shown, litUntilMs, ...rest } = context as Holder;
     const isLit = litUntilMs > nowMs;

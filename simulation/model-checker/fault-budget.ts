@@ -22,7 +22,10 @@ const BUDGETS_MAX = 1 << 20;
 export class FaultBudget {
   /** The initial budget, before any fault has occurred. */
   readonly initial: number;
-  /** Lookup table, by fault kind and budget: the budget after one more fault, or -1. */
+  /**
+   * Lookup table indexed by fault kind and budget. Each entry is the budget after one more fault,
+   * or -1 if the budget allows no such fault.
+   */
   readonly #after: readonly Int32Array[];
 
   constructor(bounds: Bounds) {

@@ -39,7 +39,10 @@ export const affectsHistory = (event: BusEvent, node: string): boolean =>
   (event.type === 'lease.answered' && event.index !== undefined) ||
   (event.type === 'election.elected' && event.leader === node);
 
-/** Returns a key that is equal for transitions that extend every history in the same way. */
+/**
+ * Returns a key that is equal for two transitions if they update the history variables in the same
+ * way.
+ */
 export const historyKey = (view: NodeView, events: readonly BusEvent[]): string => {
   const { node, group } = view.local;
   const replica = view.contextOf('replica') as Replica | undefined;
@@ -47,7 +50,10 @@ export const historyKey = (view: NodeView, events: readonly BusEvent[]): string 
   return canonicalText([group, recorded, replica && [replica.term, replica.log]]);
 };
 
-/** Extends a history with the events of one node's transition, and reports the first violation. */
+/**
+ * Updates the history variables with the events of one node's transition, and reports the first
+ * violation.
+ */
 export const extendHistory = (
   history: History,
   view: NodeView,

@@ -1,21 +1,24 @@
 /**
- * Determines which in-flight messages are still relevant. A message can be removed from the bag if
- * it has no effect in any state that its receiver can still reach, and if all replies to it are
- * irrelevant too. Global states that differ only in such messages have the same future behaviour.
- *
- * This is a dead-data reduction. It is computed from the machines themselves, so it is as sound for
- * a machine with an injected bug as for a correct one.
- *
- * Fewer states are reachable once the budget for crashes or timeouts is used up, so there is one
- * table for each combination of the two.
+ * Determines which in-flight messages are still relevant. A message can be discarded if it has no
+ * effect in any state that its receiver can still reach, and if all replies to it are irrelevant
+ * too. Global states that differ only in such messages have the same future behaviour.
+ * This reduction is analogous to dead-variable elimination. It is computed from the machines
+ * themselves, so it is as sound for a machine with an injected bug as for a correct one.
+ * Fewer states are reachable once the fault budget allows no more crashes or no more timeouts, so
+ * there is one table for each combination of these two conditions.
  */
 
 import type { NodeTransitions } from './node-transitions.ts';
 import type { NodeGraph, Reachability } from './reachable-node-states.ts';
 
-/** A bit set of envelope ids. The tables hold one for each local state. */
+/**
+ * A bit set of message ids. The relevance tables hold one bit set for each local state of a node.
+ */
 type BitSet = Uint32Array;
-/** A boolean if a message's relevance is known, or the ids of the replies on which it depends. */
+/**
+ * Whether a message can still have an effect: a boolean if this is known, or otherwise the ids of
+ * the replies that determine it.
+ */
 type Relevance = readonly number[] | boolean;
 interface Table {
   /** For each local state, the messages that can still change the node's state. */
@@ -24,7 +27,7 @@ interface Table {
    * For each local state, the messages that can still change the node's state or trigger a reply.
    */
   readonly reacts: ReadonlyMap<number, BitSet>;
-  /** Cached relevance, indexed by local state and envelope id. */
+  /** Caches whether a message can still have an effect, indexed by local state and message id. */
   readonly cache: Relevance[][];
 }
 
@@ -45,7 +48,7 @@ export class MessageRelevance {
     this.#tables = [0, 1, 2, 3].map((left) => this.#buildTable(left));
   }
 
-  /** Returns true if an in-flight message is still relevant in a global state. */
+  /** Returns true if an in-flight message can still have an effect in a global state. */
   isRelevant(state: Int32Array, envelope: number, faultsLeft: number): boolean {
     const table = this.#tables[faultsLeft] as Table;
     const local = state[this.#transitions.receivers[envelope] as number] as number;

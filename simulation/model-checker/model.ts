@@ -16,8 +16,8 @@ import type { NodeSetup, NodeView, Stimulus, Timer } from './node-model.ts';
 export interface Bounds {
   readonly crashes: number;
   /**
-   * Maximum number of explicit message drops. Messages that are simply never delivered do not
-   * count.
+   * Maximum number of transitions that explicitly drop a message. A message that stays in flight
+   * forever does not count.
    */
   readonly drops: number;
   /** Maximum number of duplications, in which a message is delivered and also stays in flight. */
@@ -31,7 +31,8 @@ export interface Bounds {
   /** Maximum number of messages in flight at the same time. */
   readonly letters: number;
   /**
-   * Maximum number of stalls in a timed model, counted per stalled node and tick. Defaults to 0.
+   * Maximum number of process stalls in a timed model. Each tick counts once for every node that is
+   * stalled during it. Defaults to 0.
    */
   readonly stalls?: number;
   /** Maximum number of ticks in a timed model. Unbounded by default. */
@@ -70,7 +71,7 @@ export interface Model {
   readonly counts?: StateSpaceSize;
   /**
    * Maximum number of steps for the reachability analysis of local states. If the analysis exceeds
-   * it, the search runs without the reductions that depend on the analysis.
+   * this limit, the search runs without the state-space reductions that depend on it.
    */
   readonly reachabilityStepsMax?: number;
   /** Returns the initial contents of a node's disk. */
@@ -96,13 +97,13 @@ export interface Model {
    */
   readonly stepProperties: readonly ((transition: Transition) => string | undefined)[];
   /**
-   * Projects a node's state onto the part that the invariant reads. The result must be small, plain
-   * data, because summaries are compared.
+   * Returns a summary of a node's state that contains only what the invariant reads. The summary
+   * must be small, plain data, because the model checker compares summaries.
    */
   readonly summary: (view: NodeView) => unknown;
   /**
-   * Checks the summaries of all nodes, in node order, and returns a description of the violation,
-   * if any.
+   * Checks the invariant on the state summaries of all nodes, given in node order. Returns a
+   * description of the violation, if any.
    */
   readonly invariant?: (summaries: readonly unknown[]) => string | undefined;
   /**
@@ -122,13 +123,13 @@ export type InitStep =
    */
   | { readonly node: string; readonly begins: Emitted }
   /**
-   * Partitions this node from all nodes that are not cut off, for the remaining initialisation
-   * steps.
+   * Isolates this node from the main partition for the remaining initialisation steps. Isolated
+   * nodes can still reach each other.
    */
   | { readonly cutsOff: string }
   /**
-   * Holds back all later messages of this type to this node, from any sender, so that they are in
-   * flight in the initial state.
+   * Withholds all later messages of this type to this node, from any sender, so that they are still
+   * in flight in the initial state.
    */
   | { readonly delays: string; readonly to: string };
 

@@ -43,8 +43,8 @@ export interface Timer {
 }
 
 /**
- * The complete local state of one node. When a node is down, only its disk and environment are
- * retained.
+ * The complete local state of one node. When a node is down, only its disk and its external
+ * components, such as lamps, are retained.
  */
 export interface NodeState {
   readonly node: string;
@@ -53,7 +53,10 @@ export interface NodeState {
   readonly snapshots: readonly number[];
   readonly timers: readonly Timer[];
   readonly clockTimers: readonly string[];
-  /** Deadlines of the `clock.wake` timers that have one. Present only in timed models. */
+  /**
+   * The deadlines of the pending `clock.wake` timers, for those timers that have a deadline. Set
+   * only in timed models.
+   */
   readonly deadlines?: Deadlines;
   /** Pending writes, which are not yet durable. */
   readonly writes: readonly Write[];
@@ -62,7 +65,9 @@ export interface NodeState {
   readonly group: string;
   /** The node's clock reading, in models with absolute clocks. */
   readonly nowMs?: number;
-  /** The state of the environment, which survives a crash of the node. */
+  /**
+   * The state of the node's external components, such as lamps, which survive a crash of the node.
+   */
   readonly environment?: unknown;
 }
 
@@ -73,7 +78,10 @@ export interface NodeState {
 export interface Environment {
   readonly receives: readonly string[];
   readonly initial: unknown;
-  /** Returns the next state of the environment and the events that it emits on the node's bus. */
+  /**
+   * Returns the next state of the external component and the events that it emits on the node's
+   * bus.
+   */
   readonly handle: (
     environment: unknown,
     event: BusEvent,
@@ -434,8 +442,8 @@ class NodeStep {
   }
 
   /**
-   * Applies the effects of a step. Timers are handled first, because XState arms them during the
-   * step and emits events after it.
+   * Applies the side effects of a machine's transition. Timers are handled first, because XState
+   * starts timers during the transition and emits events after it.
    */
   #applyEffects(actorId: string, effects: readonly Effect[]): void {
     for (const effect of effects) {
@@ -472,8 +480,8 @@ class NodeStep {
   }
 
   /**
-   * Applies the same admission check as `actors/wire/wire.ts`, except that messages from every
-   * incarnation of a peer are accepted.
+   * Filters incoming messages in the same way as `actors/wire/wire.ts`, except that messages from
+   * every incarnation of a peer are accepted.
    */
   #isAdmitted({ message }: Envelope): boolean {
     return hasOpenScope(message.type) || (this.#group !== '' && message.group === this.#group);

@@ -17,7 +17,10 @@ import type { Representatives } from './state-merging.ts';
 /** A local step that a node can take without receiving a message. */
 export interface LocalStep {
   readonly stimulus: number;
-  /** Index of the fault kind that the step charges to the fault budget, or -1. */
+  /**
+   * Index of the fault kind that the step consumes from the fault budget, or -1 if it is
+   * fault-free.
+   */
   readonly fault: number;
 }
 
@@ -27,7 +30,7 @@ export interface Tick {
   readonly stimulus: number;
   /** Id of the local state after the tick. */
   next: number;
-  /** True if the tick makes one of the node's timers later than allowed. */
+  /** True if the tick delays one of the node's timers by more than the model allows. */
   readonly isStalled: boolean;
 }
 
@@ -37,7 +40,7 @@ export interface TransitionResult {
   readonly stimulus: number;
   next: number;
   readonly envelopes: readonly number[];
-  /** True if the transition extends the history or affects the abstract log. */
+  /** True if the transition updates the history variables or affects the abstract log. */
   readonly affectsHistory: boolean;
   readonly isWithinBounds: boolean;
   isStuttering: boolean;
@@ -55,8 +58,8 @@ export class NodeTransitions {
   readonly stimuli = new Interner<Stimulus>();
   readonly envelopes = new Interner<Envelope>();
   /**
-   * For each envelope id, the id of the stimulus that delivers it. `receivers` holds the index of
-   * its receiver.
+   * Maps the id of each in-flight message to the id of the input that delivers it. `receivers` maps
+   * it to the index of the receiving node.
    */
   readonly deliveries: number[] = [];
   readonly receivers: number[] = [];
@@ -165,8 +168,8 @@ export class NodeTransitions {
   }
 
   /**
-   * Returns the possible advances of a node's clock. The clock does not advance in untimed models,
-   * or on a node that is down and has no environment.
+   * Returns the amounts by which a node's clock can advance. The clock does not advance in untimed
+   * models, or on a node that is down and has no external components such as lamps.
    */
   ticksOf(local: number): readonly Tick[] {
     const cached = this.#ticks[local];
@@ -184,7 +187,10 @@ export class NodeTransitions {
     return ticks;
   }
 
-  /** Enables state merging: from now on, each local state is replaced by its representative. */
+  /**
+   * Enables state merging: from now on, each local state is replaced by the representative of its
+   * equivalence class.
+   */
   merge(representatives: Representatives): void {
     this.#representatives = representatives;
     for (const ticks of this.#ticks) {
@@ -228,8 +234,8 @@ export class NodeTransitions {
   }
 
   /**
-   * Returns the full transition for a result. It is recomputed rather than cached, because it is
-   * rarely needed.
+   * Returns the full transition for a cached result. The transition is recomputed rather than
+   * cached, because it is rarely needed.
    */
   transitionOf({ local, stimulus }: Pick<TransitionResult, 'local' | 'stimulus'>): Transition {
     const before = this.view(local);

@@ -95,7 +95,7 @@ export class PureMachine {
 
   /**
    * Returns the id of the snapshot with a normalised context, in which `ticketOffset` is subtracted
-   * from every ticket.
+   * from every request number.
    */
   normalise(snapshot: number, ticketOffset: number, nowMs = 0): number {
     if (!this.#normalise) return snapshot;

@@ -22,7 +22,7 @@ export interface NodeGraph {
 
 export interface Reachability {
   readonly graphs: readonly NodeGraph[];
-  /** Ids of all envelopes that could be sent. */
+  /** Ids of all messages that could be sent. */
   readonly envelopes: readonly number[];
   /**
    * Returns the effect of a message on a local state of its receiver, or undefined if it has no
@@ -59,8 +59,8 @@ class ReachabilitySearch implements Reachability {
   readonly #seenEnvelopes = new Set<number>();
   readonly #envelopesTo: readonly number[][];
   /**
-   * Work list of [node, local state, envelope id]. An envelope id of -1 means the node's local
-   * steps.
+   * Work list of [node, local state, message id]. A message id of -1 selects the transitions that
+   * the node can take without receiving a message.
    */
   readonly #worklist: [number, number, number][] = [];
 

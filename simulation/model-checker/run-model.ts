@@ -31,7 +31,7 @@ export interface ModelResult {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
-  /** Number of transitions that the bounds pruned. */
+  /** Number of transitions that were pruned because they exceed the model's bounds. */
   readonly cut: number;
   readonly cpuSeconds: number;
   readonly statesPerCpuSecond: number;

@@ -1,13 +1,13 @@
 /**
- * Encodes a global state as a state vector of 32-bit words: the local states, the history, the
- * fault budget, and the in-flight envelopes in ascending order. An envelope is stored as its id
+ * Encodes a global state as a vector of 32-bit words: the local states, the history variables, the
+ * fault budget, and the in-flight messages in ascending order of id. A message is stored as its id
  * plus one, because 0 marks an empty slot.
  */
 export interface StateVectorLayout {
   readonly nodes: number;
   readonly history: number;
   readonly budget: number;
-  /** Index of the first envelope in the state vector. */
+  /** Index of the first in-flight message in the state vector. */
   readonly bag: number;
   readonly width: number;
 }
@@ -20,7 +20,7 @@ export const computeLayout = (nodes: number, envelopes: number): StateVectorLayo
   width: nodes + 2 + envelopes,
 });
 
-/** Writes the message bag of a state vector, inserting envelopes in ascending order. */
+/** Writes the in-flight messages into a state vector, in ascending order of id. */
 export class MessageBagWriter {
   readonly #layout: StateVectorLayout;
   #state: Int32Array = new Int32Array(0);
@@ -51,7 +51,9 @@ export class MessageBagWriter {
     this.#count += 1;
   }
 
-  /** Clears the unused slots. Returns false if the envelopes did not fit. */
+  /**
+   * Clears the unused message slots of the state vector. Returns false if the messages did not fit.
+   */
   end(): boolean {
     this.#state.fill(0, this.#layout.bag + this.#count);
     return !this.#isFull;

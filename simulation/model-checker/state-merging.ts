@@ -44,9 +44,9 @@ export const findRepresentatives = (
 };
 
 interface Behaviour {
-  /** Interned id of everything that is observable in this state and in one step from it. */
+  /** Interned id of the observable behaviour of this state and of its outgoing transitions. */
   readonly observable: number;
-  /** Indices of the successor states, in the order of the stimuli. */
+  /** Indices of the successor states, one for each possible input. */
   readonly next: readonly number[];
 }
 

@@ -1,15 +1,15 @@
 /**
- * Checks whether a simulation has converged: all running nodes have the same membership view,
- * follow the same leader and have committed a new entry. A simulation must converge within
+ * Checks whether a simulation has converged: all running nodes have the same member list, follow
+ * the same leader and have committed a new entry. A simulation must converge within
  * `CONVERGENCE_MS_MAX` of the last fault.
  */
 import { type Pairs, valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Simulation } from '../district/simulation.ts';
 
 /**
- * The convergence deadline, which every seed must meet. It covers the failure timeout (3 s), two
- * elections (5 s each), an announcement (5 s), the enrolment and snapshot transfer for a node with
- * an empty disk, and a margin.
+ * The time within which every simulation must converge after the last fault. It covers the failure
+ * timeout (3 s), two elections (5 s each), an announcement (5 s), the admission and snapshot
+ * transfer for a node with an empty disk, and a margin.
  */
 export const CONVERGENCE_MS_MAX = 30_000;
 

@@ -7,7 +7,10 @@ import type { Faults as NetworkConditions } from '../../transport/memory.ts';
 import { createRandom, type Random } from '../district/random.ts';
 import type { Fault, FaultAction } from './faults.ts';
 
-/** Long enough for each side of the partition to bootstrap a cluster and elect a leader. */
+/**
+ * Duration of a start-up partition. It is long enough for each side to bootstrap a cluster and
+ * elect a leader.
+ */
 const INITIAL_PARTITION_MS = 12_000;
 
 export const faultLevels = ['none', 'light', 'heavy'] as const;
@@ -146,7 +149,7 @@ const generateFault = (
 ): FaultAction & { forMs: number } => {
   const kind = sampleKind(rng, severity.weights);
   const node = rng.pick(nodes);
-  // Squaring makes most faults short and a few long.
+  // Square the random value, so that most faults are short and a few are long.
   const forMs = severity.forMsMax * rng.next() ** 2;
   switch (kind) {
     case 'crash': {

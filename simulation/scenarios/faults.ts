@@ -60,8 +60,8 @@ const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
       simulation.kill(node);
       // Set the wall clock back, so that the node cannot derive a newer incarnation number from it.
       simulation.setWall(node, simulation.place(node).wallAheadMs - SET_BACK_MS);
-      // Decide at restart whether to wipe the disk, because the cluster's ability to survive the
-      // loss changes over time.
+      // Decide only at restart whether to wipe the disk, because the cluster's ability to tolerate
+      // a lost disk changes over time.
       return () =>
         simulation.whenAwake(node, () =>
           simulation.restart(node, { wipe: canLoseDisk(simulation, node) }),

@@ -1,6 +1,6 @@
 /**
- * Runs one seed: a simulation with the seed's faults, followed by a fault-free period in which the
- * cluster must converge. The same options always produce the same run.
+ * Runs the simulation for one random seed: a period of fault injection, followed by a fault-free
+ * period in which the cluster must converge. The same options always produce the same run.
  */
 
 import { isShared } from '../../protocol/district/queries.ts';
@@ -57,8 +57,8 @@ export interface SimulateOptions {
   /** The indices of the scheduled faults to inject. Defaults to all of them. */
   readonly only?: readonly number[];
   /**
-   * Runs the machines on XState's own interpreter instead of compiling them. This is slower and
-   * gives the same results.
+   * Runs the machines on XState's own interpreter instead of the faster compiled transition
+   * function. The results are the same.
    */
   readonly reference?: boolean | undefined;
   /** Receives the journal lines of all nodes, and a line for each injected fault. */
@@ -102,7 +102,7 @@ export interface Outcome {
   readonly grants: number;
   /** The number of committed right-of-way releases at shared intersections. */
   readonly releases: number;
-  /** The number of greens shown at shared intersections. */
+  /** The number of green intervals shown at shared intersections. */
   readonly greens: number;
   /**
    * The time from the last fault to convergence in virtual seconds, or null if the run did not
@@ -211,7 +211,7 @@ const awaitConvergence = async (simulation: Simulation): Promise<number | null> 
   while (simulation.now() - healedMs < CONVERGENCE_MS_MAX && simulation.violations.length === 0) {
     await simulation.run(simulation.now() + CONVERGENCE_CHECK_INTERVAL_MS);
     problem = findConvergenceProblem(simulation, since);
-    // Convergence only counts if it lasts until the deadline.
+    // The cluster counts as converged only if it stays converged until the deadline.
     if (problem !== undefined) settledMs = null;
     else settledMs ??= simulation.now() - healedMs;
   }

@@ -20,12 +20,13 @@ export const canLoseDisk = (simulation: Simulation, id: string): boolean => {
   );
   // Ignore clusters that no disk refers to any more, because they have no data to lose.
   const clusters = [...simulation.invariants.groups].filter(([name]) => storedClusterIds.has(name));
-  // Before a cluster exists, any disk may hold the ballot that decides the bootstrap.
+  // Before a cluster exists, any disk may hold the accepted Paxos ballot that decides the cluster
+  // bootstrap.
   if (clusters.length === 0) return false;
   return clusters.every(([, { configurations }]) => {
     const isSafe = [...configurations.values()].every(({ voters }) => {
-      // Count a non-voter as an additional lost voter: a leader that has not yet noticed the loss
-      // may be about to promote it.
+      // Count a non-voter that loses its disk as a lost voter, because a leader that has not yet
+      // detected the loss may be about to promote it.
       const isVoter = voters.some(({ node }) => node === id);
       const lost = voters.filter(isLost).length + (isVoter ? 0 : 1);
       return lost * 2 < voters.length + (isVoter ? 0 : 1);

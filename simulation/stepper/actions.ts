@@ -48,7 +48,10 @@ export interface Step {
   active: ActiveStates;
 }
 
-/** A compiled action. It updates the step's snapshot without changing the active states. */
+/**
+ * A compiled action. It updates the snapshot of the current macrostep without changing the active
+ * states.
+ */
 export type Action = (step: Step, params?: unknown) => void;
 
 type ActionCallback = (actionArgs: object, params: unknown) => unknown;

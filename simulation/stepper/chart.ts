@@ -1,6 +1,7 @@
 /**
- * Types for the parts of XState machines that the stepper reads. XState documents these parts, but
- * omits some of them from its type declarations.
+ * Types for the parts of XState machines that the stepper (a faster implementation of XState's
+ * `transition`) reads. XState documents these parts, but omits some of them from its type
+ * declarations.
  */
 import type { EventObject } from 'xstate';
 

@@ -49,7 +49,10 @@ export interface MachineLike {
 const originals = new WeakMap<MachineLike, TransitionFunction>();
 let hasWarned = false;
 
-/** Returns true if the machine runs on the stepper instead of XState's interpreter. */
+/**
+ * Returns true if the machine uses the compiled transition function instead of XState's
+ * interpreter.
+ */
 export const isCompiled = (machine: MachineLike): boolean => originals.has(machine);
 
 /**
@@ -99,7 +102,7 @@ export const interpreted = <Machine extends MachineLike>(machine: Machine): Mach
   return transition ? Object.assign(machine, { transition }) : machine;
 };
 
-/** Lists the features of a machine that the stepper does not support. */
+/** Lists the features of a machine that prevent it from being compiled. */
 const findUnsupportedFeatures = ({ idMap }: Chart): string[] => {
   const states = [...idMap.values()];
   const findFeature = (feature: string, predicate: (state: ChartState) => boolean) => {
@@ -152,8 +155,8 @@ class Stepper {
         selected = selectTransitions(step);
       }
       runMicrostep(selected, step);
-      // Skip eventless transitions after one that changed nothing; otherwise the loop would never
-      // end.
+      // Stop evaluating eventless transitions once one of them has changed nothing; otherwise the
+      // loop would never end.
       shouldSelectEventless = step.snapshot !== last;
     }
   }

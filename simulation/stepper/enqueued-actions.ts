@@ -1,7 +1,7 @@
 /**
- * Collects the actions that an `enqueueActions` callback enqueues. XState creates the `enqueue`
- * functions on every call, and an action with its own closures for every request. This module
- * creates `enqueue` once and represents the frequent requests as plain objects.
+ * Collects the actions that an `enqueueActions` callback enqueues. XState creates new `enqueue`
+ * functions on every call, and new closures for every enqueued action. This module creates
+ * `enqueue` once and represents the most frequent actions as plain objects.
  */
 import { cancel, raise, sendParent, sendTo, spawnChild, stopChild } from 'xstate';
 import type { Reference } from './chart.ts';

@@ -1,9 +1,9 @@
 /**
- * Selects the explored steps that become rows of the generated tests. It selects one step for each
- * distinguishable behaviour: each statechart element and, for each transition, each distinct
- * combination of emitted events, of changed context fields and of entered states. Steps with a
- * shorter path from the start are preferred. Steps from the same run state form one table.
- *
+ * Selects the explored transitions that become rows of the generated tests. One row is selected for
+ * each statechart element. For each statechart transition, one more is selected for each distinct
+ * combination of emitted events, of changed context fields and of entered states. Rows with a
+ * shorter path from the initial state are preferred. Rows that start from the same snapshot and
+ * pending timers form one table.
  * Rejected alternative: testing every path up to a maximum length, which produces too many
  * redundant cases.
  */
@@ -38,8 +38,8 @@ const classifyEvent = (event: MachineEvent): string => {
 };
 
 /**
- * Lists the behaviours that a step exercises. A step is selected if it exercises at least one
- * behaviour that no earlier step does.
+ * Lists the behaviours that an explored transition exercises. A transition becomes a test row if it
+ * exercises at least one behaviour that no earlier row does.
  */
 const listBehaviours = (
   exploration: Exploration,
@@ -65,8 +65,8 @@ const listBehaviours = (
     ...[`emits ${emittedKinds}`, `changes ${changedFields}`, `enters ${entered}`].map(
       (effect) => `${transitions.join()} ${effect}`,
     ),
-    // Treat each varied event field as its own behaviour, so that each condition of a composite
-    // guard gets a test case.
+    // Count each event field that differs from its default as a separate behaviour, so that each
+    // condition of a composite guard gets a test case.
     ...(varies.length === 1 && guardOutcomes.length > 0
       ? [`${guardOutcomes.join()} by ${varies}`]
       : []),
@@ -74,7 +74,8 @@ const listBehaviours = (
 };
 
 /**
- * Selects the steps that exercise new behaviour, starting with those closest to the initial state.
+ * Selects the explored transitions that exercise new behaviour, starting with those closest to the
+ * initial state.
  */
 const selectSteps = (exploration: Exploration): ExploredStep[] => {
   const covered = new Set(

@@ -1,7 +1,7 @@
 /**
- * Computes the statechart coverage of an exploration: every state, every transition and both
- * outcomes of every guard. Each uncovered element is listed, with a reason if the event domain
- * declares it unreachable.
+ * Computes the statechart coverage of the generated tests: every state, every transition and both
+ * outcomes of every guard. Each uncovered element is listed, with a reason if it is declared in
+ * `unreachable`.
  */
 import type { AnyStateMachine } from 'xstate';
 import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
@@ -18,7 +18,10 @@ export interface ChartElement {
 }
 
 export interface Uncovered extends ChartElement {
-  /** The reason why the element is unreachable. Absent if the event domain specifies none. */
+  /**
+   * The reason why the statechart element is unreachable. Undefined if `unreachable` does not list
+   * the element.
+   */
   readonly reason?: string;
 }
 
@@ -29,13 +32,13 @@ export interface Coverage {
   readonly uncovered: readonly Uncovered[];
   /** Stale keys of `unreachable`: their element is covered or does not exist. */
   readonly needless: readonly string[];
-  /** Number of run states that the exploration expanded. */
+  /** Number of states that the search expanded. */
   readonly moments: number;
-  /** Number of steps that the exploration executed. */
+  /** Number of transitions that the search executed. */
   readonly steps: number;
-  /** Length of the longest path to an expanded run state. */
+  /** Length of the longest path to a state that the search expanded. */
   readonly depth: number;
-  /** True if the exploration skipped no distinct run state. */
+  /** True if the search was exhaustive: it skipped only duplicate states. */
   readonly isExhausted: boolean;
 }
 
@@ -49,8 +52,8 @@ const withAncestors = (path: string): string[] => {
 };
 
 /**
- * Returns the statechart elements that a run state and the step leading to it cover, including
- * transient states.
+ * Returns the statechart elements that an explored transition and its resulting snapshot cover,
+ * including transient states.
  */
 export const visitedElements = (
   { instrumented }: Pick<Exploration, 'instrumented'>,

@@ -1,9 +1,9 @@
 /**
- * Generates the events that the exploration sends to a machine in each state. For every event type
- * that the machine accepts, examples are built from the schema of the message or local event. Field
- * values are relative to the machine's current context, such as its own term, the next term and the
- * previous term. A machine's event domain adds the values and events that are specific to that
- * machine.
+ * Generates the events that the test generator sends to a machine in each state. For every event
+ * type that the machine accepts, examples are built from the schema of the message or local event.
+ * Field values are relative to the machine's current context, such as its own term, the next term
+ * and the previous term. Each machine also has an event domain: a list of additional test inputs,
+ * field values and events that are specific to that machine.
  */
 import type { AnyStateMachine } from 'xstate';
 import { facts, messages } from '../../protocol/cluster/event.ts';
@@ -58,9 +58,9 @@ export interface EventDomain {
   /** Event types for which no examples are generated, so that only those in `events` are sent. */
   readonly leaves?: readonly string[];
   /**
-   * Event sequences that lead to states far from the initial state. Each sequence is applied to the
-   * first input, and the exploration continues from its result. The last step of each sequence
-   * always becomes a test row.
+   * Event sequences that lead to states far from the initial state. Each sequence is sent to a
+   * machine started with the first input, and the search continues from the resulting state. The
+   * last event of each sequence always becomes a test row.
    */
   readonly openings?: readonly (readonly Move[])[];
   /**
@@ -82,7 +82,10 @@ const SCHEMAS: Readonly<Record<string, Schema>> = Object.fromEntries([
   ...Object.entries(facts).map(([type, schema]) => [type, schema as Schema]),
 ]);
 
-/** Schema for event types that the protocol does not define. Their examples have only a `type`. */
+/**
+ * Fallback schema for event types that the protocol does not define. Example events of these types
+ * have only a `type` field.
+ */
 const NO_FIELDS: Schema = { type: 'object', properties: {} };
 
 /**
@@ -125,7 +128,7 @@ const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
   store: (_, { from, peer }) => [`s${from ?? peer ?? 'a'}`, 'other'],
   node: ['a', 'c'],
   voters: (context) => [[...PEERS, ownIdOf(context)].sort().map(voter), [voter('a')]],
-  // Codes are omitted because no machine reads them; only alarms and the journal use them.
+  // Omit the `code` field, because no machine reads it. Only alarms and the journal use it.
   code: [undefined],
   former: [undefined],
   next: [undefined],
@@ -146,8 +149,8 @@ const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
 export const voter = (node: string) => ({ node, store: `s${node}` });
 
 /**
- * Returns a function that lists the possible moves in a run state: the example events and, if a
- * timer is pending, a wait and the stalls.
+ * Returns a function that lists the test inputs for a given state. These are the example events
+ * and, if a timer is pending, firing that timer and simulating a process stall.
  */
 export const createMoveGenerator = (
   name: string,
@@ -182,7 +185,8 @@ export const createMoveGenerator = (
             }),
           ),
         ),
-        // Each explicit example was written for a purpose, so each counts as a separate variation.
+        // Count each hand-written example event as a separate variation, because each one targets a
+        // specific case.
         ...(typeof events === 'function' ? events(context) : events).map(
           (event, k): EventMove => ({ type: 'hear', event, varies: [`example ${k}`] }),
         ),
@@ -194,8 +198,8 @@ export const createMoveGenerator = (
 };
 
 /**
- * Returns values for the fields that address a reply to the requesting machine. The non-matching
- * value simulates a reply to another machine or to an outdated request.
+ * Returns candidate values for the fields that match a reply to its request. The non-matching value
+ * simulates a reply to another machine or to an outdated request.
  */
 const replyAddressValues = (name: string, type: string, field: string): Values | undefined => {
   if (type === 'clock.due' && field === 'id') return [`${name}:stranger`];

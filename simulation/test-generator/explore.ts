@@ -1,7 +1,7 @@
 /**
- * Explores the state space of a machine within its event domain, using `xstate/graph`. The search
- * is breadth-first, and `state-selection.ts` decides which of the reached run states are expanded.
- *
+ * Explores the state space of a machine with its configured inputs and events, using
+ * `xstate/graph`. The search is breadth-first, and `state-selection.ts` decides which of the
+ * reached states are expanded.
  * XState's `createTestModel` is unsuitable: it rejects delayed transitions, and it follows guarded
  * transitions without evaluating the guards.
  */
@@ -13,30 +13,36 @@ import type { InstrumentedMachine } from './instrumented-machine.ts';
 import { MachineRun, type Move, type RunState, serialiseRunState } from './machine-run.ts';
 import { StateSelection } from './state-selection.ts';
 
-/** An explored step: a move applied to a run state, and the resulting run state. */
+/**
+ * An explored transition: a state, the input applied to it (an event, a timer or a stall), and the
+ * resulting state.
+ */
 export interface ExploredStep {
   readonly start: string;
-  /** The moves that lead from the initial state to `before`. */
+  /** The sequence of inputs that leads from the initial state to `before`. */
   readonly given: readonly Move[];
   readonly before: RunState;
   readonly when: Move;
   readonly after: RunState;
-  /** True for the last step of a sequence in `openings`. That step always becomes a test row. */
+  /**
+   * True for the last event of a hand-written sequence in `openings`. That event always becomes a
+   * test row.
+   */
   readonly isEndOfOpening?: true;
 }
 
 export interface Exploration {
   readonly instrumented: InstrumentedMachine;
-  /** The initial run state for each named input. */
+  /** The initial snapshot and timers for each named machine input. */
   readonly initialStates: readonly { readonly start: string; readonly first: RunState }[];
-  /** All explored steps, in breadth-first order. */
+  /** All explored transitions, in breadth-first order. */
   readonly steps: readonly ExploredStep[];
-  /** Number of run states that were expanded. */
+  /** Number of states that the search expanded. */
   readonly expandedCount: number;
   readonly depth: number;
   /**
-   * True if the search skipped no distinct run state, which proves that the event domain cannot
-   * reach the uncovered elements.
+   * True if the search was exhaustive, which proves that the configured inputs and events cannot
+   * reach the uncovered statechart elements.
    */
   readonly isExhausted: boolean;
 }
@@ -102,7 +108,10 @@ class Explorer {
     return this.#selection.isComplete;
   }
 
-  /** Applies a sequence from `openings`, records each step, and returns the final run state. */
+  /**
+   * Applies a hand-written event sequence from `openings`, records each transition, and returns the
+   * final state.
+   */
   applyOpening(first: RunState, opening: readonly Move[]): RunState {
     const { run, start } = this.#options;
     return opening.reduce((before, when, k) => {
@@ -137,8 +146,8 @@ class Explorer {
       this.depth = Math.max(this.depth, reached.get(runState)?.given.length ?? 0);
       return false;
     };
-    // `getAdjacencyMap` expects actor snapshots and events. Run states and moves are passed
-    // instead, which requires the casts.
+    // `getAdjacencyMap` expects actor snapshots and events. The casts are needed because it
+    // receives the test generator's own state and input types instead.
     getAdjacencyMap({ transition, getInitialSnapshot: () => first } as unknown as Logic, {
       events: (runState) =>
         this.#options.moves(runState as unknown as RunState) as readonly EventObject[],

@@ -1,8 +1,7 @@
 /**
  * Entry point of `greenwave/generate`. Generates tests from a machine definition: explores the
- * machine within its event domain, selects a test case for each distinguishable behaviour, and
- * computes the statechart coverage.
- *
+ * machine with the given inputs and events, selects a test case for each distinguishable behaviour,
+ * and computes the statechart coverage.
  * The tests are written to files and committed, because tests generated at run time would pass for
  * any machine. A change in behaviour then appears as a diff of table rows that a reviewer can read.
  */

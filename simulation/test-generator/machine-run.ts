@@ -53,8 +53,8 @@ export interface RunState {
 }
 
 /**
- * Converts an emitted `clock.wake` event to a timer, because the run replaces the node's clock.
- * Returns undefined for other events.
+ * Converts an emitted `clock.wake` event to a virtual timer, because tests run without the node's
+ * clock. Returns undefined for other events.
  */
 const toWakeTimer = (event: MachineEvent): Timer | undefined => {
   if (event.type !== 'clock.wake') return undefined;
@@ -154,8 +154,8 @@ export const nextTimer = ({ timers }: Pick<RunState, 'timers'>): Timer | undefin
   timers.reduce<Timer | undefined>((a, b) => (a && a.atMs <= b.atMs ? a : b), undefined);
 
 /**
- * Serialises a run state for comparison. The key ignores the absolute time and what the last step
- * emitted and visited.
+ * Serialises a snapshot and its pending timers for comparison. The key ignores the absolute time,
+ * and the emitted events and coverage of the last transition.
  */
 export const serialiseRunState = ({ snapshot, nowMs, timers, throws }: RunState): string => {
   const { timing: _, ...context } = snapshot.context as Record<string, unknown>;

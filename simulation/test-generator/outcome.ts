@@ -1,6 +1,7 @@
 /**
- * Computes the observable outcome of a step: the states entered, the events emitted, the context
- * changes, and the delays that started or ended. Each row of a generated test asserts one outcome.
+ * Computes the observable outcome of a transition: the states entered, the events emitted, the
+ * context changes, and the timers that started or ended. Each row of a generated test asserts one
+ * outcome.
  */
 import { canonicalText } from '../canonical-text.ts';
 import { toStatePaths } from './chart-elements.ts';
@@ -16,8 +17,8 @@ export interface Outcome {
    */
   readonly contextChanges: Readonly<Record<string, unknown>>;
   /**
-   * Changed delays by name: the time remaining in milliseconds for a delay that started, or null
-   * for a delay that ended.
+   * The changed timers by name: the remaining time in milliseconds for a timer that started, or
+   * null for a timer that ended.
    */
   readonly delayChanges: Readonly<Record<string, number | null>>;
   readonly throws?: string;

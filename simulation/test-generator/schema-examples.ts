@@ -1,7 +1,7 @@
 /**
- * Generates example values for a JSON Schema. The values are deterministic and chosen where
- * behaviour is likely to change. The first value of each list is the default; the others are
- * boundary values or alternatives.
+ * Generates example values for a JSON Schema. The values are deterministic and lie near the
+ * boundaries at which behaviour is likely to change. The first value of each list is the default;
+ * the others are boundary values or alternatives.
  */
 
 /** The subset of JSON Schema keywords that the protocol uses. */

@@ -1,23 +1,27 @@
 /**
- * Selects the run states that the exploration expands. The number of possible contexts is
- * unbounded, so each state is expanded only for a limited number of distinct context shapes. A few
- * more contexts of known shapes are also expanded, because a guard may depend on a counter. Two run
- * states have the same shape if their contexts have the same shape and the same timers are pending.
+ * Selects the states that the test generator expands. The number of possible contexts is unbounded,
+ * so contexts are classified by shape: their structure, ignoring the magnitudes of values. Each
+ * statechart state is expanded only for a limited number of distinct shapes. A few more contexts of
+ * known shapes are also expanded, because a guard may depend on a counter. The set of pending
+ * timers counts as part of the shape.
  */
 import { canonicalText } from '../canonical-text.ts';
 import { toStatePaths } from './chart-elements.ts';
 import { type RunState, serialiseRunState } from './machine-run.ts';
 
 /**
- * Default limit on the number of distinct context shapes to expand in each state. An event domain
- * can override it with `contextsMax`.
+ * Default limit on the number of structurally distinct contexts to expand in each state. The
+ * `contextsMax` option overrides it.
  */
 const NEW_SHAPES_MAX = 8;
-/** Maximum number of additional contexts with an already known shape to expand in each state. */
+/**
+ * Maximum number of additional contexts to expand in each state that have the same structure as a
+ * context already expanded.
+ */
 const SAME_SHAPE_MAX = 4;
 
 export class StateSelection {
-  /** True while only duplicate run states have been rejected. */
+  /** True as long as the search is exhaustive: it has skipped only duplicate states. */
   isComplete = true;
   readonly #contextsMax: number;
   readonly #seen = new Set<string>();
@@ -28,8 +32,7 @@ export class StateSelection {
   }
 
   /**
-   * Returns true if the exploration should expand the run state. Must be called only once for each
-   * run state.
+   * Returns true if the search should expand this state. Must be called only once for each state.
    */
   accepts(runState: RunState): boolean {
     const key = serialiseRunState(runState);

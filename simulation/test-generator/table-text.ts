@@ -1,6 +1,7 @@
 /**
- * Formats outcomes as human-readable table rows, such as `open; says motor.up; paid = 0`. Tests
- * compare rows as text; only the move names are ever parsed.
+ * Formats outcomes as human-readable table rows, such as `open; says motor.up; paid = 0`, where
+ * `says` marks an emitted event. Tests compare rows as text; only the input name at the start of a
+ * row is ever parsed.
  */
 import { digestOf } from '../../protocol/digest.ts';
 import type { Outcome } from './outcome.ts';
@@ -91,7 +92,10 @@ export const formatOutcomeRow = (when: string, outcome: Outcome): string => {
   return formatRow(`${when}${ARROW}${target}`, outcomeParts(outcome));
 };
 
-/** Extracts the move name from each row of a table, in order. */
+/**
+ * Extracts the name of the input (an event, `wait` or `stall N`) from each row of a table, in
+ * order.
+ */
 export const parseMoveNames = (table: string): string[] =>
   table.split('\n').flatMap((line) => {
     const isRow =

@@ -1,7 +1,8 @@
 /**
- * Renders and replays the tables of generated tests. A table describes one run state by the moves
- * that lead to it, and lists the outcome of several alternative moves from that state. A test
- * replays the table on the machine, renders it again, and expects identical text.
+ * Renders and replays the tables of generated tests. A table identifies one machine state by the
+ * sequence of moves (events, timer firings and stalls) that leads to it, and lists the outcome of
+ * several alternative moves from that state. A test replays the table on the machine, renders it
+ * again, and expects identical text.
  */
 import type { AnyStateMachine } from 'xstate';
 import { type MachineEvent, MachineRun, type Move, type RunState } from './machine-run.ts';
@@ -19,11 +20,14 @@ export interface Words {
 /** One generated test case: a state under test and the expected outcomes in that state. */
 export interface Situation {
   /**
-   * The name of the input, followed by the moves that lead to the state under test, for example `a
-   * node; timekeeper.synced; wait × 2`.
+   * The name of the machine input, followed by the events and timer firings that lead to the state
+   * under test, for example `a node; timekeeper.synced; wait × 2`.
    */
   readonly given: string;
-  /** The expected outcomes as text, with one row for each move from the state under test. */
+  /**
+   * The expected outcomes as text, with one row for each event, timer firing or stall applied to
+   * the state under test.
+   */
   readonly table: string;
 }
 
@@ -31,8 +35,8 @@ const SEPARATOR = '; ';
 const REPEATED_MOVE_PATTERN = /^(.*) × (\d+)$/;
 
 /**
- * Joins the input name and the move names into a test title. Consecutive identical moves are
- * collapsed to `name × count`.
+ * Joins the name of the machine input and the event names into a test title. Consecutive identical
+ * names are collapsed to `name × count`.
  */
 export const abbreviateMoves = (start: string, moves: readonly string[]): string => {
   const runs: { name: string; count: number }[] = [];

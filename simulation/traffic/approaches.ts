@@ -1,8 +1,8 @@
 /**
  * Finds the approach directions of an intersection, as unit vectors from its centre with north up.
  * District files rarely specify directions, so they are derived from links, movements and signal
- * group names. The map and the queue model share this code, so that vehicles wait where their
- * signal is drawn.
+ * group names. The map in the web UI and the queue model share this code, so that vehicles stop
+ * where the map draws their signal.
  */
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 

@@ -1,8 +1,8 @@
 /**
  * Estimates a baseline demand: the traffic that a district's green times can serve without growing
- * queues. Green times come from the plan, from imported programs or, failing those, from stages of
- * equal length. Every district can therefore show flowing traffic, although district files specify
- * no demand.
+ * queues. Green times come from the plan, from imported signal programs or, if there are neither,
+ * from stages of equal length. Any district can therefore be simulated with uncongested traffic,
+ * although district files specify no demand.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';

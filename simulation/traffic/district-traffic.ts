@@ -51,8 +51,8 @@ export const stampTrafficLine = (line: TrafficLine, t: number): JournalLine => (
 });
 
 /**
- * Each multiple of this number of vehicles on the roads adds one second to the interval at which
- * vehicle positions are written.
+ * Vehicle positions are written less often in heavy traffic: the interval grows by one second for
+ * every multiple of this vehicle count.
  */
 const VEHICLES_PER_INTERVAL_STEP = 1000;
 /**

@@ -1,7 +1,7 @@
 /**
- * Computes signal timing strips: the lamp states that a set of signal groups showed over a period,
- * or the states that the plan prescribes. Planned strips use the same arithmetic as the nodes. All
- * times are journal times.
+ * Computes the bars of a signal timing diagram (strips): the lamp states that a set of signal
+ * groups showed over a period, or the states that the plan prescribes. Planned strips use the same
+ * timing calculation as the nodes. All times are on the clock of the journal's timestamps.
  */
 import {
   changeMs,
@@ -32,8 +32,8 @@ export interface LampChange {
 }
 
 /**
- * Lamp states from most to least permissive. A strip for several signal groups shows the most
- * permissive state among them.
+ * Lamp states from most to least permissive. A timing diagram bar for several signal groups shows
+ * the most permissive state among them.
  */
 const MOST_PERMISSIVE_FIRST: readonly Lamp[] = [
   ...(['green', 'greenPermissive', 'amber', 'redAmber', 'flashingAmber'] as const),
@@ -44,7 +44,8 @@ const mostPermissive = (lamps: readonly (Lamp | undefined)[]): Lamp | undefined 
   MOST_PERMISSIVE_FIRST.find((lamp) => lamps.includes(lamp));
 
 /**
- * Builds the strip of lamp states that were actually shown, from changes in chronological order.
+ * Builds the timeline of the lamp states that were actually shown, from changes in chronological
+ * order.
  */
 export const buildShownStrip = (
   changes: readonly LampChange[],
@@ -61,13 +62,13 @@ export const buildShownStrip = (
 
 export interface Timetable {
   readonly plan: Plan;
-  /** Cluster time minus journal time. */
+  /** The offset of cluster time from the journal's timestamps (cluster time minus journal time). */
   readonly aheadMs: number;
 }
 
 /**
- * Builds the strip of lamp states that the plan prescribes. Returns an empty strip if the plan does
- * not include the intersection.
+ * Builds the timeline of the lamp states that the plan prescribes. Returns an empty timeline if the
+ * plan does not include the intersection.
  */
 export const buildPlannedStrip = (
   intersection: Intersection,
@@ -167,7 +168,7 @@ const mergeIntervals = (intervals: readonly LampInterval[]): LampInterval[] => {
   return result;
 };
 
-/** Returns the periods of protected or permissive green in a strip. */
+/** Returns the periods of protected or permissive green in a timeline of lamp states. */
 export const findGreenPeriods = (strip: readonly LampInterval[]): TimeRange[] => {
   const greens = strip.filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
   return mergeIntervals(greens.map((interval) => ({ ...interval, lamp: 'green' as const }))).map(

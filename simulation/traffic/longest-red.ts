@@ -22,7 +22,10 @@ export interface RoadUser {
 interface Wait {
   readonly signalKey: string;
   readonly sinceS: number;
-  /** Number of greens that the signal group had shown when the road user last waited at its red. */
+  /**
+   * Number of green intervals that the signal group had shown when the road user last waited there
+   * at a red light.
+   */
   readonly greens: number;
   readonly reds: number;
 }
@@ -32,7 +35,7 @@ interface Signal {
   readonly group: string;
   readonly isGreen: boolean;
   readonly greens: number;
-  /** Duration of the current red for which at least one road user has been waiting. */
+  /** How long at least one road user has been waiting during the current red interval. */
   readonly waitedS: number;
 }
 

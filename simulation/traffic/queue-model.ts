@@ -1,21 +1,19 @@
 /**
- * Simulates traffic on the roads of any district without SUMO. Vehicles drive at the speed of their
- * road, obey the lamps that are actually shown, discharge from stop lines at the saturation flow,
- * and stop if there is no space ahead (spillback). The model is a pure function of the seed, the
- * demand and the lamp states. One step is one second.
- *
+ * Simulates traffic on the roads of any district without SUMO. Vehicles drive at the speed limit,
+ * obey the lamps that are actually shown, discharge from stop lines at the saturation flow, and
+ * stop if there is no space ahead (spillback). The model is a pure function of the seed, the demand
+ * and the lamp states. One step is one second.
  * Vehicles follow Newell's simplified car-following theory (2002): a vehicle advances at most to
  * the previous position of the vehicle ahead, minus the jam spacing. Free-flow travel times,
- * horizontal queues, spillback and the speed at which a queue dissolves all follow from this rule;
- * stop lines add the saturation flow. Lamp states are sampled at the start of each step. No vehicle
- * crosses later than the time at which a green ending at that point would have turned red.
- *
+ * horizontal queues, spillback and the queue discharge wave all follow from this rule; stop lines
+ * add the saturation flow. Lamp states are sampled at the start of each step. A green may end right
+ * after it is sampled, so no vehicle crosses later than one amber interval after the start of the
+ * step.
  * The model is meant for illustration, not for traffic studies. All vehicles have the same length,
  * change speed instantly, do not overtake or change lanes between stop lines, and cross an
  * intersection at the speed of the next road. Turn pockets are as long as their road, and
  * pedestrians are assumed to be present during every walk interval. Use SUMO for quantitative
  * results.
- *
  * Rejected alternatives: vertical queues, which cannot be drawn on a map and cannot spill back; and
  * a car-following model with acceleration, which would be an inferior copy of SUMO.
  */

@@ -59,8 +59,8 @@ export interface Road {
   /** The intersection at which the road ends. Undefined for a road that leaves the district. */
   readonly to?: string;
   /**
-   * The direction of a boundary road from its only intersection. Undefined for roads between two
-   * intersections.
+   * For a road that enters or leaves the district, its direction as seen from the intersection that
+   * it connects to. Undefined for roads between two intersections.
    */
   readonly towards?: Vector;
   readonly lengthM: number;
@@ -85,7 +85,10 @@ export interface StreetLayout {
   readonly links: readonly Link[];
 }
 
-/** Length and speed (50 km/h) of the boundary roads, which the district file does not describe. */
+/**
+ * Length and speed (50 km/h) of the roads that enter or leave the district, which the district file
+ * does not describe.
+ */
 export const BOUNDARY_ROAD_LENGTH_M = 100;
 const BOUNDARY_ROAD_SPEED_MPS = 13.9;
 

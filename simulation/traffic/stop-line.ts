@@ -29,9 +29,12 @@ interface Signal {
 
 /** The traffic that has priority over a turn. */
 interface Priority {
-  /** Turns to yield to during a permissive green, or if the district file lists no movements. */
+  /**
+   * The conflicting movements to yield to during a permissive green, or if the district file lists
+   * no movements.
+   */
   readonly priorityTurns: readonly Turn[];
-  /** Turns to yield to while the signal is flashing or dark. */
+  /** The conflicting movements to yield to while the signal is flashing or dark. */
   readonly conflicting: readonly Turn[];
   /**
    * Pedestrian signal groups that the turn crosses. Vehicles discharge at half the saturation flow
@@ -178,7 +181,9 @@ export class StopLine {
     return this.#signals.get(group)?.lamp;
   }
 
-  /** True if a vehicle is approaching on green for any of the given priority turns. */
+  /**
+   * True if a vehicle with a green signal is approaching on any of the given priority movements.
+   */
   #hasPriorityTraffic(turns: readonly Turn[]): boolean {
     return turns.some((turn) => isGreen(this.#lampOf(turn)) && this.#hasApproachingVehicle(turn));
   }

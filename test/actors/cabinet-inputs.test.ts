@@ -82,7 +82,8 @@ test('after a reconnect, the physical inputs are unknown and the forced inputs r
   inputs.clearPhysicalInputs();
   inputs.resendForced();
   expect(takeChanges()).toEqual(['preempt q on']);
-  // The physical input is unknown after the reconnect, so forcing it off emits no change.
+  // The state of the physical input is unknown after the reconnection, so forcing the input off
+  // emits no change event.
   order(['preempt:q', true], ['preempt:p', false]);
   expect(takeChanges()).toEqual([]);
 });

@@ -1,8 +1,8 @@
 /**
- * Sends random sequences to a lamp driver whose timers fire late and which is occasionally
+ * Sends random lamp sequences to a lamp driver whose timers fire late and which is occasionally
  * suspended, alone or together with its host. Neither the driver's own safety checker nor a second,
  * independent one may report a violation. The test also checks its own coverage: many sequences
- * must be accepted, many rejected, and every kind of green must be shown.
+ * must be accepted, many must be rejected, and every kind of green must be shown.
  */
 import { describe, expect, test } from 'vitest';
 import { type Driver, SUSPENSION_THRESHOLD_MS } from '../../cabinet/driver.ts';
@@ -82,7 +82,8 @@ interface Tally {
   sleeps: number;
   lamps: Set<Lamp>;
   /**
-   * Times at which the driver was suspended. At a shared intersection, a suspension skips amber.
+   * Times at which the driver was suspended. At a shared intersection, the driver skips amber after
+   * a suspension.
    */
   slept: number[];
 }

@@ -1,7 +1,7 @@
 /**
- * Spells out the conflict table for all lamp states: for each relation between two signal groups,
- * which pairs of states may be shown together. The driver, the safety checker and `isLit` each have
- * their own table, and none of them may accept a pair that is marked as unsafe here.
+ * Specifies which pairs of lamp states two signal groups may show together, for each relation
+ * between the groups. The lamp driver, the safety checker and `isLit` each have their own conflict
+ * table, and none of them may accept a pair that is marked as unsafe here.
  */
 import { describe, expect, test } from 'vitest';
 import { type Claim, claimOf, createConflictTable } from '../../cabinet/conflict-table.ts';

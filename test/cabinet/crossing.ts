@@ -67,7 +67,8 @@ export const timeline = (short: CompactTimeline): Timeline =>
   );
 
 /**
- * Builds timelines for `groups`. Groups missing from `shorts` stay red until the longest one ends.
+ * Builds a lamp timeline for each of `groups`. A signal group that has no entry in `shorts` stays
+ * red until the longest timeline ends.
  */
 export const timelines = (
   shorts: Record<string, CompactTimeline>,
@@ -93,8 +94,8 @@ export interface DriverFixtureOptions {
 }
 
 /**
- * An interval in which `lamps` were certainly lit: from the end of one bulb change to the start of
- * the next.
+ * An interval in which `lamps` are known to have been lit: from the end of one bulb change to the
+ * start of the next.
  */
 export interface LitInterval {
   readonly lamps: Lamps;
@@ -137,7 +138,10 @@ export const setUpDriver = ({
     latch,
     reports,
     lit,
-    /** Sends a sequence with the next counter value. Unlisted groups stay red. */
+    /**
+     * Sends a lamp sequence with the next sequence number. Signal groups that are not listed stay
+     * red.
+     */
     send: (shorts: Record<string, CompactTimeline>, groups?: readonly string[]) =>
       driver.accept({
         incarnation: 1,
@@ -145,7 +149,7 @@ export const setUpDriver = ({
         notAfterMs: Number.MAX_VALUE,
         timelines: timelines(shorts, groups),
       }).refused,
-    /** Sends an override for flashing or dark lamps that expires at `untilS`. */
+    /** Sends an operator override that makes the lamps flash or go dark until `untilS`. */
     order: (lamps: 'amber' | 'dark', untilS: number, node = 'n1') =>
       driver.flash(node, {
         incarnation: 1,

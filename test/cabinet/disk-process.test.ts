@@ -1,4 +1,4 @@
-/** Tests that a lamp driver never blocks on disk I/O for latches, crash reports or keys. */
+/** Tests that a lamp driver never blocks on disk I/O for latched faults, crash reports or keys. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,10 @@ import { createKeyFile, newDistrictKey, replaceKeyFiles } from '../../runtime/ke
 import { temporaryFolder } from './quick-district.ts';
 import { childrenOf, crashAfter, SOON, send, startLamps } from './start-lamps.ts';
 
-/** Simulates a hung disk: the latch's temporary file is a named pipe, so opening it blocks. */
+/**
+ * Simulates a hung disk: the temporary file for a latched fault is a named pipe, so opening it
+ * blocks.
+ */
 const simulateHungDisk = (home: string) => {
   mkdirSync(join(home, 'latch'));
   execFileSync('mkfifo', [join(home, 'latch', 'crossing.latch.draft')]);

@@ -10,7 +10,7 @@ import {
   timelines,
 } from './crossing.ts';
 
-/** A green from second 6 to 16, followed by amber and red clearance. */
+/** A green from 6 s to 16 s, followed by amber and red clearance. */
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
 /** Signal groups that n1 serves at the shared intersection. */
@@ -299,7 +299,10 @@ describe('the driver’s built-in safety checker', () => {
     let reads = 0;
     const inconsistent = {
       ...rest,
-      /** Returns all conflicts to the fixture's and the driver's safety checkers, then none. */
+      /**
+       * The first two reads, by the fixture's and the driver's safety checkers, return all
+       * conflicts. Later reads return an empty list.
+       */
       get conflicts() {
         reads += 1;
         return reads <= 2 ? all : [];

@@ -1,4 +1,4 @@
-/** Tests that the latch file is durable and that no disk fault clears a latch. */
+/** Tests that a latched fault is stored durably and that no disk failure clears it. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

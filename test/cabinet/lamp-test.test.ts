@@ -37,7 +37,7 @@ test.each([
   expect(Object.values(hardware.sense())).toEqual(groups.map(() => ['red']));
 });
 
-/** Creates hardware whose sensed state is altered by `change`. */
+/** Creates hardware whose bulb read-back is altered by `change`. */
 const faulty = (change: (shining: Bulbs) => Bulbs): Hardware => {
   const good = memoryHardware(withWalk);
   return { light: good.light, sense: () => change(good.sense()) };

@@ -1,4 +1,4 @@
-/** Computes from recorded bulb changes how long each lamp state was certainly lit. */
+/** Uses recorded bulb changes to compute a lower bound on how long each lamp state was lit. */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { LitInterval } from './crossing.ts';
 

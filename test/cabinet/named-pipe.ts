@@ -23,8 +23,8 @@ export class NamedPipe {
 
   /**
    * Makes writes to a full pipe block, even if the child process has chosen non-blocking mode. Call
-   * it once the child is running. It works because Node.js sets the mode of every descriptor that a
-   * new child inherits, which affects all processes that share it.
+   * it once the child is running. This relies on Node.js setting the blocking mode of every
+   * descriptor that a new child inherits, which affects all processes that share the descriptor.
    */
   share(): void {
     spawnSync('true', { stdio: ['ignore', this.fd, 'ignore'] });

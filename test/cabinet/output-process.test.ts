@@ -138,7 +138,7 @@ test('a node keeps running while its output is not read', { tags: 'long' }, asyn
   await once(client, 'data');
   pipe.share();
   pipe.pause();
-  // The paused reader still consumes a few bytes.
+  // Fill the pipe repeatedly, because the reader consumes a few more bytes after it is paused.
   await vi.waitFor(() => expect(pipe.fill()).toBe(0), SOON);
   node.kill('SIGTERM');
   expect(await exit).toEqual([0, null]);

@@ -1,6 +1,6 @@
 /**
- * Tests how the lamp driver handles a protected turn that becomes permissive as oncoming traffic
- * starts. Older nodes send such sequences without an amber in between.
+ * Tests how the lamp driver handles a protected turn that becomes permissive when oncoming traffic
+ * gets green. Nodes of earlier releases send such sequences without an amber in between.
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -8,8 +8,8 @@ import type { Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { type CompactTimeline, crossing, setUpDriver, timelines } from './crossing.ts';
 
 /**
- * North and the protected left turn are green from second 6 to 16. Then south turns green too, and
- * the turn yields to it.
+ * North and the protected left turn are green from 6 s to 16 s. Then south also turns green, and
+ * the left turn yields to it.
  */
 const turn = (untilS: number): Record<string, CompactTimeline> => ({
   north: ['red', 6, 'green', untilS, 'amber', untilS + 3, 'red', untilS + 8],
@@ -90,8 +90,9 @@ test('oncoming traffic waits for vehicles that entered during the protected turn
 });
 
 /**
- * Simulates the cycle of an older node: the protected turn, then the permissive turn with oncoming
- * traffic, then the side road. Each stage lasts its minimum of 5 s plus 200 ms.
+ * Simulates the signal cycle of a node from an earlier release: the protected turn, then the
+ * permissive turn with oncoming traffic, then the side road. Each stage lasts its minimum green of
+ * 5 s plus 200 ms.
  */
 test('a node that is unaware of the inserted amber still serves every group over many cycles', () => {
   const intersection = crossing();

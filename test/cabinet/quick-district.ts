@@ -19,7 +19,7 @@ const quick = (intersection: Intersection): Intersection => ({
 export const quickCrossing = (): Intersection => quick(crossing());
 export const quickSharedCrossing = (): Intersection => quick(sharedCrossing());
 
-/** Duration of start-up red at the quick intersections. */
+/** Duration of the start-up all-red at the test intersections with sub-second timings. */
 export const START_UP_MS = 400;
 
 /** Creates a temporary directory that is removed after the test. */
@@ -29,7 +29,10 @@ export const temporaryFolder = (): string => {
   return folder;
 };
 
-/** Writes a district file with the quick intersection and a shared one, and returns its path. */
+/**
+ * Writes a district file with two fast-cycling intersections, one of them shared, and returns its
+ * path.
+ */
 export const quickDistrictFile = (folder: string): string => {
   const district: DistrictFile = {
     name: 'quick',

@@ -1,8 +1,11 @@
-/** Tests which sequences a lamp driver rejects. Each reason states the group, lamps and times. */
+/**
+ * Tests which lamp sequences a lamp driver rejects. Each rejection message names the signal group,
+ * the lamp states and the times.
+ */
 import { describe, expect, test } from 'vitest';
 import { type CompactTimeline, setUpDriver, timelines } from './crossing.ts';
 
-/** A green from second 6 to 16, followed by amber and red clearance. */
+/** A green from 6 s to 16 s, followed by amber and red clearance. */
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
 describe('sequence validation', () => {

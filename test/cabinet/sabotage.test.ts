@@ -1,7 +1,7 @@
 /**
  * Runs the lamp driver with every combination of late timers and slow bulbs, then repeats the
- * search with injected bugs, each of which it must detect. The sequences are those of an older
- * node: a protected turn becomes permissive and yields to oncoming traffic that starts.
+ * search with injected bugs, each of which must be detected. The lamp sequences are those of an
+ * earlier release: a protected turn becomes permissive when oncoming traffic gets green.
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import type * as Drivers from '../../cabinet/driver.ts';
@@ -16,7 +16,8 @@ import { type CompactTimeline, setUpDriver } from './crossing.ts';
 import { litIntervals, shortest } from './lit-intervals.ts';
 
 /**
- * Number of slow-or-fast choices that are tried in every combination. Later choices repeat them.
+ * Number of timer and bulb operations for which every combination of slow and fast is tried. Later
+ * operations repeat the same pattern.
  */
 const CHOICES = 9;
 const SLOW_MS = 240;
@@ -24,7 +25,8 @@ const SLOW_MS = 240;
 type Create = typeof Drivers.createDriver;
 
 /**
- * Runs one combination of choices and returns its first violation, or undefined if there is none.
+ * Runs one combination of slow and fast operations. Returns the first safety violation, or
+ * undefined if there is none.
  */
 const findViolation = (create: Create, choices: number): string | undefined => {
   let made = 0;
@@ -46,7 +48,7 @@ const findViolation = (create: Create, choices: number): string | undefined => {
     left: ['red', 6, 'green', 11.2, 'greenPermissive', ...end(25)],
   });
   run(12_000);
-  // Oncoming traffic starts shortly after the turn becomes permissive.
+  // Oncoming traffic gets green shortly after the turn becomes permissive.
   submit({
     north: ['green', ...end(25)],
     left: ['greenPermissive', ...end(25)],

@@ -259,7 +259,8 @@ test('the line being processed is discarded if reading the clock reveals a host 
   send(sequence(['east']));
   await vi.waitFor(() => expect(socket.closed).toBe(true));
   expect(received.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
-  // If the sequence had been accepted, its counter could not be reused.
+  // If the driver had accepted the lamp sequence, it would reject a second one with the same
+  // sequence number.
   const reconnected = connectClient(address);
   reconnected.send(enter);
   reconnected.send(sequence(['east']));
@@ -376,7 +377,8 @@ test('the stale socket of a dead driver is replaced', async () => {
   const address = { path: join(temporaryFolder(), 's') };
   const dead = createServer().listen(address.path);
   await vi.waitFor(() => expect(dead.listening).toBe(true));
-  // Moving the socket file aside while the server closes leaves a stale file, as a kill would.
+  // Move the socket file aside while the server closes, to leave a stale socket file as a killed
+  // process would.
   renameSync(address.path, `${address.path}.kept`);
   await new Promise((resolve) => dead.close(resolve));
   renameSync(`${address.path}.kept`, address.path);

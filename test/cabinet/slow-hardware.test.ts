@@ -1,6 +1,6 @@
 /**
- * Tests that minimum greens, ambers and red clearances last their full duration from the time at
- * which the bulbs are actually lit, however long the driver takes between reading its clock and
+ * Tests that minimum greens, ambers and red clearances last their full duration, measured from when
+ * the bulbs actually switch. This must hold for any delay between the driver reading its clock and
  * switching a bulb.
  */
 import { describe, expect, test } from 'vitest';

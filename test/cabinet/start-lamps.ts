@@ -10,7 +10,9 @@ import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
 
 export const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
 
-/** Returns Node.js flags that make the driver crash one second after it sends `at`. */
+/**
+ * Returns Node.js flags that make the lamp driver crash one second after it outputs the text `at`.
+ */
 export const crashAfter = (at: string): string[] => {
   const thrower = new URL('../e2e/uncaught-error.mjs', import.meta.url);
   return ['--import', `${thrower}?how=throw&afterMs=1000&at=${at}&in=lamps`];
@@ -68,8 +70,8 @@ export const startLamps = ({
 const BATCH = 100;
 
 /**
- * Sends `lines` registrations for an unknown node, each of which produces one line of output.
- * Resolves when the driver has responded to all of them.
+ * Makes the lamp driver print `lines` lines of output by sending that many registrations for an
+ * unknown node. Resolves when the driver has responded to all of them.
  */
 export const send = (path: string, lines: number, node = 'x'.repeat(64)): Promise<void> =>
   vi.waitFor(

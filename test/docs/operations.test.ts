@@ -1,8 +1,7 @@
 /**
  * Checks that `docs/alarms.md` documents every error and warning message of nodes, lamp drivers and
- * `greenwave status`, and that the commands, ports and unit settings in `docs/operations.md` match
- * the code.
- *
+ * `greenwave status`. Also checks that the commands, ports and systemd settings in
+ * `docs/operations.md` match the code.
  * The messages are extracted from the source code. A registry of numbered alarms would need manual
  * maintenance, and a number means nothing to a technician on site.
  */
@@ -74,10 +73,13 @@ const REPORTING_FUNCTIONS = [
   'troubled',
 ];
 const REPORTING_CALL = new RegExp(`\\b(?:${REPORTING_FUNCTIONS.join('|')})\\(`, 'g');
-/** Matches the start of a reason: an assignment, a property or a returned string literal. */
+/**
+ * Matches the code that introduces an error reason: an assignment, a property or a `return` of a
+ * string literal.
+ */
 const REASON_START =
   /(?<!['.])\b(?:(?:reason|refused)(?::| =)|detail = \(\) =>)(?=\s)|\breturn(?= [`'])/g;
-/** Files in which every returned string literal is a reason. */
+/** Files in which every returned string literal is an error reason that must be documented. */
 const FILES_RETURNING_REASONS =
   /^(cabinet\/(driver|check-sequence|command-fence|connected-client|inputs)|machines\/membership\/suspicion)\.ts$/;
 
@@ -148,7 +150,7 @@ describe('rejected network messages', () => {
 });
 
 describe('docs/operations.md', () => {
-  // Matches command lines in the units (`ExecStart=greenwave …`), code blocks and code spans.
+  // Matches command lines in systemd units (`ExecStart=greenwave …`), code blocks and code spans.
   const commandLines = [
     ...[operationsPage, ...units]
       .join('\n')

@@ -46,7 +46,8 @@ test('a seventh node joins six running nodes, and all seven appear in one member
   const running = sandbox.start(...up, '--no-page', '--no-traffic', '--json');
   await running.fact('election.elected');
   const seventh = sandbox.start(...node, '--json');
-  // Wait on the existing nodes, because the new node may receive its own admission in a snapshot.
+  // Watch the journals of the existing nodes, because the new node may learn of its admission from
+  // a snapshot instead of a log entry.
   await running.fact(
     'replica.committed',
     ({ command }) => command.kind === 'district.admit' && command.node === 'n7',

@@ -15,7 +15,7 @@ export interface RunningDistrict {
 }
 
 /**
- * Starts each node as a process with its own store, and one lamp driver process for all
+ * Starts each node as a process with its own store, and starts one lamp driver process for all
  * intersections.
  */
 export const startDistrict = async (

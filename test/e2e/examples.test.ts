@@ -17,8 +17,8 @@ import { discoveryPort, Sandbox } from './processes.ts';
 /** Timeout for every wait. It is generous because test hosts are often busy. */
 const WAIT_MS = 120_000;
 /**
- * Commands that need a node to start after them or to have failed. They are covered by
- * `conform.test.ts` and `metrics/metrics.test.ts`.
+ * Commands that need special setup: `conform` must start before the node, and `acknowledge` needs
+ * an active alarm. They are covered by `conform.test.ts` and `metrics/metrics.test.ts`.
  */
 const TESTED_ELSEWHERE = ['conform', 'acknowledge'];
 /** Operator commands that do not need a running district. */
@@ -81,8 +81,8 @@ const checkExample = async ({ run, prints, isEndless }: Example) => {
   }
   const [code] = await shell.ended;
   expect(shell.out).toMatch(expected);
-  // A command that is interrupted during startup may exit with 1, because it has checked nothing
-  // yet, or be terminated by the signal (null).
+  // A command that is interrupted during startup may exit with code 1, because it has checked
+  // nothing yet. It may also be terminated by the signal, in which case the exit code is null.
   expect(isEndless ? [0, 1, null] : [0]).toContain(code);
 };
 

@@ -1,7 +1,7 @@
 /**
- * Floods real nodes, with and without keys, with 20,000 datagrams per second (alternating noise,
- * well-formed messages and replays) or with hundreds of connections. No node may be suspected, no
- * election may occur, and no lamp change may be late.
+ * Floods real nodes, with and without keys, with hundreds of connections or with 20,000 datagrams
+ * per second (random bytes, well-formed messages and replays in turn). The failure detector must
+ * suspect no node, no election may occur, and no lamp change may be late.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,8 @@
 /**
- * For ten minutes, a lamp driver's output is alternately paused, closed and full. Its lamps must
- * change as punctually as those of an unobstructed driver that receives the same commands at the
- * same time, so that a busy host delays both equally. Set HELD_OUTPUT_S for a shorter run.
+ * Tests that blocked output does not delay lamp changes. For ten minutes, a lamp driver's output is
+ * in turn paused, closed and full. A second driver with unobstructed output receives the same
+ * commands at the same time and serves as the baseline, because a busy host delays both equally.
+ * Set HELD_OUTPUT_S for a shorter run.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -33,14 +34,14 @@ const CYCLE = [
   ['red', 900],
 ] as const;
 const CYCLE_MS = 1_200;
-/** Number of cycles in one command. A command is sent every `COMMAND_MS`. */
+/** Number of signal cycles in one lamp command. A command is sent every `COMMAND_MS`. */
 const CYCLES = 20;
 const COMMAND_MS = 5_000;
 /** Number of invalid lines sent with each command. The driver must log an error for each line. */
 const INVALID_LINES = 100;
 /**
- * Allowed difference in lateness between two unobstructed drivers on a busy host, which is larger
- * for higher percentiles. A driver that blocks on its output is late by seconds.
+ * Tolerance for the difference in lamp change latency between two drivers on a busy host. It is
+ * larger for higher percentiles. A driver that blocks on its output would be seconds late.
  */
 const SLACK_MS = [
   ['median', 5],
@@ -97,7 +98,7 @@ const connectAsNode = async (path: string) => {
   return { seen, command };
 };
 
-/** Returns a timeline of cycles that starts at `fromMs`. */
+/** Returns a lamp timeline of repeated signal cycles that starts at `fromMs`. */
 const cyclesFrom = (fromMs: number): Timeline => {
   const steps: Timeline = [{ lamp: 'red', untilMs: fromMs }];
   for (let startMs = fromMs; steps.length < 3 * CYCLES; startMs += CYCLE_MS) {

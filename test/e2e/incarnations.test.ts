@@ -71,8 +71,8 @@ test('a duplicate of a running node exits without sending lamp commands', async 
   const copy = node('copy');
   expect(await copy.ended()).toBe(3);
   expect(copy.stderr).toMatch(/another node with the id n1 is running/);
-  // The duplicate has a newer incarnation, so a single command from it would have fenced the
-  // running node off from its lamps.
+  // The duplicate has a newer incarnation. Had it sent a single command, the lamp driver would have
+  // rejected all further commands from the original node.
   await greenAt(lamps, lamps.lines.length);
   expect(fencedOff(lamps)).toEqual([]);
   expect(original.code).toBeUndefined();

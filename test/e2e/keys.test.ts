@@ -1,7 +1,7 @@
 /**
- * Tests authentication with real processes. Messages without a key, with the wrong key or from a
- * replay are rejected and logged in a single line. Operator commands require a separate operator
- * key. Keys can be rotated while the nodes are running.
+ * Tests authentication with real processes. Unauthenticated messages, messages with the wrong key
+ * and replays are rejected and logged in a single line. Operator commands require a separate
+ * operator key. Keys can be rotated while the nodes are running.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
  * Tests `greenwave lamps` with file-backed bulbs, and `greenwave clear`. Checks the output that an
- * operator sees when a bulb does not match its switch, with and without a running driver.
+ * operator sees when a bulb's sensed state differs from its commanded state, with and without a
+ * running driver.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,7 +70,7 @@ test('a latch cannot be cleared while the fault is present, but can be cleared a
     refused: `the fault is still present: ${REASON}`,
   });
   set('north/green', false);
-  // Retry, because a fault is considered present for one full flash period after it was last seen.
+  // Retry, because a bulb fault stays active for one full flash period after it was last detected.
   const cleared = await vi.waitFor(async () => {
     const attempt = clear();
     expect(await attempt.ended()).toBe(0);

@@ -1,7 +1,7 @@
 /**
  * Tests cluster merging and recovery with real processes. A node that bootstrapped its own cluster
- * joins the larger cluster without restarting its process or losing its lamps. A district that lost
- * its voters is recovered from a single store.
+ * joins the larger cluster without restarting its process or losing control of its lamps. A
+ * district that lost its voters is recovered from a single store.
  */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads } from './crossroads.ts';

@@ -1,6 +1,6 @@
 /**
  * Tests operator commands on a running district of real processes. The output of each command
- * matches the lamps, and an invalid command is rejected with a list of valid values.
+ * matches the actual lamp states, and an invalid command is rejected with a list of valid values.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
@@ -52,7 +52,7 @@ describe('greenwave preempt', () => {
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
       const [call] = json().calls;
       expect(call).toMatchObject({ intersection: 'x2', group, afterS: 0, forS: 60 });
-      // The limit covers two greens of 2 s and two transitions of 1.5 s.
+      // The time limit allows for two greens of 2 s and two stage changes of 1.5 s.
       expect(call.greenMs).toBeLessThan(9_000);
       const t = Date.now();
       await run.lamps.until('five seconds to pass', () => Date.now() > t + 5_000);
@@ -69,8 +69,8 @@ describe('greenwave preempt', () => {
     const { code, json } = await greenwave('preempt', '--route', stops, run.file, '--json');
     expect(code).toBe(0);
     const { calls } = json();
-    // Each link takes 300 m at 14 m/s. A call starts earlier by twice the sum of minimum green,
-    // amber and red clearance.
+    // Each link is 300 m long and is travelled at 14 m/s. A preemption call starts before the
+    // vehicle arrives, by twice the sum of minimum green, amber and red clearance.
     expect(calls.map((call: { arrivalS: number }) => Math.round(call.arrivalS))).toEqual([
       0, 21, 43,
     ]);

@@ -212,8 +212,8 @@ test("the README's example prints one leader and two followers", async () => {
 });
 
 /**
- * Programs from the example project that must be running for an example in docs/library.md, keyed
- * by the example's title.
+ * Helper programs from the example project that must run alongside an example from docs/library.md,
+ * keyed by the example's title.
  */
 const PREREQUISITES: Readonly<Record<string, readonly string[]>> = {
   'Run a node': ['lamps'],

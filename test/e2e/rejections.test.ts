@@ -58,7 +58,7 @@ test('a node with a different description of its intersection is rejected, and b
   const leader = run.nodes.get(run.leader) as Process;
   await waitForRejection(leader, /groups\.0\.amberS: 1 here, 4 there/);
   // The node may be rejected before it has announced itself to all peers, in which case it never
-  // enters the view.
+  // enters their membership views.
   const from = marks.get(run.leader);
   const joined = leader.findFact('membership.joined', ({ peer }) => peer === id, from);
   if (joined) await leader.fact('membership.left', ({ how }) => how === 'refused', from);

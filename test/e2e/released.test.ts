@@ -23,8 +23,8 @@ const unpackStores = (release: string) =>
   execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', sandbox.path('.')]);
 
 /**
- * Runs a district from a release's stores until `count` nodes have started a green, and returns its
- * journal.
+ * Runs a district from the stores of an earlier release until `count` nodes have started a green,
+ * and returns its journal.
  */
 const resume = async (release: string, count: number) => {
   unpackStores(release);

@@ -1,6 +1,7 @@
 /**
  * Tests operator commands at an intersection that three real node processes share. The output
- * matches the lamps, and identifies any unreachable node that holds a conflicting green.
+ * matches the actual lamp states, and identifies any unreachable node that has been granted a
+ * conflicting green.
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -20,7 +21,7 @@ const described = createLampDistrict({
   shared: 1,
   singleNode: 0,
 });
-/** Signal group `c`, which shares a stage with `a`, is served only on call. */
+/** Signal group `c` is in the same stage as `a`, but gets green only on demand. */
 const district = {
   ...described,
   intersections: described.intersections.map((intersection) => ({
@@ -83,8 +84,7 @@ test('greenwave plan waits for the lamps of all nodes that share an intersection
   const plan = { id: 'rush', cycleS: 11, intersections: [{ id: 's1', offsetS: 0, splits }] };
   const { code, json, stderr } = await greenwave('plan', sandbox.file('rush.json', plan), file);
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-  // An on-call signal group may never turn green without a call, so the command does not wait for
-  // it.
+  // An on-demand signal group might never turn green, so the command does not wait for it.
   const followed: PlanRow[] = json().nodes;
   expect(followed).toMatchObject([
     { node: 's1a', onCall: false },

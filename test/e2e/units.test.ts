@@ -199,7 +199,8 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
           ' greenwave clear x1 /etc/greenwave',
           ` "$0" "$1" clear crossing ${sandbox.folder}`,
         );
-      // Retry, because the driver rejects the request for one flash period after the repair.
+      // Retry, because the lamp driver refuses to clear the fault for one flash period after the
+      // repair.
       await vi.waitFor(() => {
         const args = ['-c', command, process.execPath, program];
         const output = execFileSync('sh', args, { cwd: sandbox.folder, encoding: 'utf8' });

@@ -1,6 +1,6 @@
 /**
- * Tests that any failure of a machine or an effect puts the node into fail-safe. A missing effect
- * is a start-up failure and is never silently ignored.
+ * Tests that any failure of a machine or an effect actor puts the node into fail-safe. A missing
+ * effect actor is a start-up failure and is never silently ignored.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
@@ -29,7 +29,10 @@ const input: NodeInput = {
   stored: emptyStoredState,
 };
 
-/** A stub effect that does nothing, but throws when it receives a poisoned event. */
+/**
+ * A stub effect actor that does nothing, except throw when it receives an event crafted to make it
+ * fail.
+ */
 const stubEffect = fromCallback<BusEvent>(({ receive }) => {
   receive((event) => {
     if (Object.keys(event).length > 100) throw new Error('never');

@@ -1,7 +1,7 @@
 /**
- * An action or guard that handles particular event types calls `assertEvent`, and a failed assertion
- * sends a node to fail-safe. These tests prove that no statechart can trigger such an assertion,
- * including on transitions that no other test takes.
+ * An action or guard that handles particular event types calls `assertEvent`, and a failed
+ * assertion puts a node into fail-safe. These tests prove that no statechart can make such an
+ * assertion fail, even on transitions that no other test takes.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ const rewire = (
 
 /** Runs one action or guard of a machine with an empty context and an event without a payload. */
 const run = (original: AnyStateMachine, { kind, name, eventType }: Use): void => {
-  // XState selects no transition for `xstate.init`, and no assertion accepts it.
+  // XState selects no transition for `xstate.init`, and no `assertEvent` call accepts that event.
   const type = [ANY_EVENT, 'xstate.init'].includes(eventType) ? UNKNOWN_EVENT : eventType;
   const wired = kind === 'guards' ? { guard: name, actions: [] } : { actions: name };
   const machine = rewire(original, { on: { [type]: wired } });
@@ -77,7 +77,8 @@ describe.each(MACHINES)('$file', ({ file, machine }) => {
     expect(findMiswired(machine)).toEqual([]);
   });
 
-  // An assertion that is inline or not the first statement would escape the test above.
+  // The previous test would miss an `assertEvent` call that is in an inline function or is not the
+  // first statement.
   test('has assertions only in named actions and guards, which throw on any other event', () => {
     const asserting = listUses(machine)
       .filter((use) => isRejected(machine, { ...use, eventType: UNKNOWN_EVENT }))

@@ -16,8 +16,8 @@ const isAccepted = (line: JournalLine): boolean =>
 /**
  * Waits until the lamp driver accepts a command from the surviving instance, because the current
  * green may have been commanded by the other instance. Returns immediately if the intersection is
- * not shared: such a node gets no acknowledgement to wait for, and sends at most a few greens in
- * advance.
+ * not shared, because its node gets no acknowledgement to wait for and sends at most a few greens
+ * in advance.
  */
 const waitForLampControl = async (cluster: HostCluster, node: string): Promise<void> => {
   if (!cluster.kind.isShared) return;

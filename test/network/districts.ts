@@ -80,7 +80,7 @@ const fiveRoads: Intersection = {
 const contract = {
   discovery: { port: PORT },
   // Use the lowest values that the cluster configuration allows, because a node that has lost its
-  // disk must wait for `rightHorizonMs`.
+  // disk must wait for `rightHorizonMs` before it shows a green.
   timing: { electionTimeoutMs: 2500, rightHorizonMs: 16_000 },
 };
 

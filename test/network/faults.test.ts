@@ -58,7 +58,8 @@ scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
     await testbed.expectRecovery('leader suspended', others, sinceMs);
     await pass(STOPPED_MS - (machineMs() - sinceMs));
     pipe.release();
-    // A previously accepted sequence runs to completion, and the recorder checks it as usual.
+    // The lamp driver completes a previously accepted sequence, and the lamp safety checks apply to
+    // it as usual.
     const refusal = () =>
       cluster
         .driverLines(leader)

@@ -25,7 +25,7 @@ const wallClock = fileURLToPath(new URL('./wall-clock.mjs', import.meta.url));
  * soon as its condition is met.
  */
 const WAIT_MS_MAX = 90_000;
-/** Kinds of committed command that the recorder needs as input. */
+/** Kinds of committed command that the independent lamp checker (`recorder.py`) needs as input. */
 const RECORDED_COMMANDS = ['timescale.open', 'right.grant', 'right.release'];
 /** Name of the host that runs no node and is used to observe the cluster. */
 const OBSERVER = 'observer';
@@ -173,7 +173,7 @@ export class HostCluster {
     for (const node of this.nodes) {
       const host = this.#host(node);
       host.driver.signal('SIGKILL');
-      // Record the driver's lamps as off from now, even if its exit is detected later.
+      // Record the driver's lamps as off from the current time, even if its exit is detected later.
       this.#recordDriver(host, machineMs());
     }
     await this.end(this.nodes);

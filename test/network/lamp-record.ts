@@ -1,7 +1,7 @@
 /**
- * Collects the recorder's input: which lamp driver wrote which file, and which nodes' lamps must
- * keep cycling. The checks themselves are in `recorder.py`, which shares no code with the system
- * under test.
+ * Collects the input for `recorder.py`: which lamp driver wrote which file, and which nodes' lamps
+ * must keep cycling. `recorder.py` is an independent lamp checker that shares no code with the
+ * system under test.
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,8 @@ export interface RecorderResult {
   /** Number of granted greens that were compared with the recorded lamp states. */
   readonly agreed: number;
   /**
-   * Number of signal groups whose node was killed, in total and by the colour shown at that time.
+   * Number of signal groups whose node was killed, in total and broken down by the colour shown at
+   * the time of the kill.
    */
   readonly deaths: { readonly all: number; readonly green: number; readonly amber: number };
   readonly conflicts: readonly Finding[];
@@ -53,7 +54,7 @@ export interface Death {
   readonly atMs: number;
 }
 
-/** The recorder's input file. Timestamps are on the test machine's monotonic clock. */
+/** The input file of `recorder.py`. Timestamps are on the test machine's monotonic clock. */
 export interface RecordFile {
   readonly district: string;
   readonly drivers: readonly DriverRecord[];
@@ -72,7 +73,9 @@ const SETTLED_MS = 1000;
  */
 export const machineMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
-/** Runs the recorder as a child process and returns its findings. */
+/**
+ * Runs the independent lamp checker (`recorder.py`) as a child process and returns its findings.
+ */
 export const runRecorder = (file: string): Promise<RecorderResult> =>
   new Promise((resolve, reject) => {
     execFile(python, ['-B', recorder, file], { maxBuffer: 1 << 26 }, (error, stdout, stderr) => {

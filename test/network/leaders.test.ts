@@ -22,7 +22,7 @@ scenarios('leader failures', ['four', 'own'], ({ scenario, rounds }) => {
       await testbed.expectRecovery('leader killed', others, sinceMs);
       await testbed.heal('… and restarted');
     }
-    // An empty list of findings is meaningful only if the recorder has actually checked node
+    // An empty list of violations is meaningful only if `recorder.py` has actually checked node
     // failures and granted greens.
     const { deaths, agreed } = await cluster.record.check(0);
     expect(deaths.all).toBeGreaterThanOrEqual(rounds);

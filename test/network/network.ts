@@ -1,8 +1,8 @@
 /**
  * A virtual network of isolated hosts, connected by a switch with fault injection. Each host is a
  * network namespace with one veth link to the switch. The switch is also a namespace, so no traffic
- * reaches the test machine's own network. A guard process cleans up when this process exits, even
- * after a crash.
+ * reaches the test machine's own network. A separate cleanup process removes the namespaces when
+ * this process exits, even after a crash.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -58,14 +58,14 @@ export class Network {
     this.hosts = hosts;
     this.#seed = seed;
     this.#prefix = `${PREFIX}${networkCount}-`;
-    // Run the guard in a separate session, so that Ctrl-C does not terminate it.
+    // Run the cleanup process in a separate session, so that Ctrl-C does not terminate it.
     this.#guard = spawn(python, [script('guard.py'), this.#prefix, folder], {
       detached: true,
       stdio: ['pipe', 'pipe', 'inherit'],
     });
   }
 
-  /** Waits until the guard process is ready. No namespace may be created before then. */
+  /** Waits until the cleanup process is ready. No namespace may be created before then. */
   async #waitForGuard(): Promise<void> {
     if (this.#guard.stdout) await once(this.#guard.stdout, 'data');
   }

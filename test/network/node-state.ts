@@ -13,7 +13,10 @@ export class NodeState {
   commitTerm = 0;
   group = '';
   isEnrolled = false;
-  /** The node's mode as a right-of-way holder: `settling`, `entering` or `following`. */
+  /**
+   * The node's right-of-way state: `settling` (waiting after joining a cluster), `entering`
+   * (registering) or `following` (using its grants).
+   */
   mode = '';
   /** Event counts since the process started. */
   elections = 0;

@@ -65,7 +65,7 @@ const findMissing = (): string[] => {
   return missing;
 };
 
-/** Missing prerequisites of the recorder's tests. */
+/** Missing prerequisites for the tests of `recorder.py`. */
 export const missingForRecorder: readonly string[] = hasPython
   ? []
   : ['python3 (apt-get install python3)'];

@@ -1,6 +1,6 @@
 /**
- * Tests the recorder with synthetic lamp records. It must detect the violation in each faulty
- * record and report nothing for a correct record.
+ * Tests the independent lamp checker (`recorder.py`) with synthetic lamp records. It must detect
+ * the violation in each faulty record and report nothing for a correct record.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

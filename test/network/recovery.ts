@@ -40,8 +40,8 @@ const hasOneView = (
   });
 
 /**
- * Returns true if all given nodes are enrolled and have committed the same last entry in the
- * current term.
+ * Returns true if all given nodes are registered in the replicated state and have committed the
+ * same last entry in the current term.
  */
 const hasCaughtUp = (cluster: HostCluster, nodes: readonly string[]): boolean => {
   const [first] = nodes.map((node) => cluster.watch(node));

@@ -1,6 +1,6 @@
 /**
  * Runs fault scenarios on a cluster. The cluster is healthy before each scenario and must recover
- * afterwards. The recorder checks the lamp states shown during the scenario.
+ * afterwards. `recorder.py` checks the lamp states shown during the scenario.
  */
 import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
@@ -140,10 +140,9 @@ export class Testbed {
   }
 
   /**
-   * Waits until every node has shown a green, then requires all lamps to keep cycling. The green
-   * must come from the node's current incarnation: a node that has lost its disk must wait before
-   * it can use rights of way, and greens granted to its previous incarnation run out during that
-   * wait.
+   * Waits until every node has shown a green, then requires all lamps to keep cycling. Only greens
+   * of a node's current incarnation count. A node that has lost its disk must wait before it can
+   * use rights of way, and the grants of its previous incarnation expire during that wait.
    */
   async waitForGreens(): Promise<void> {
     const { cluster } = this;
@@ -209,7 +208,7 @@ export class Testbed {
   }
 
   /**
-   * Summarises how much the recorder has checked, to show that an empty list of findings is
+   * Summarises how much `recorder.py` has checked, to show that an empty list of violations is
    * meaningful.
    */
   #summary(): string {

@@ -19,7 +19,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** An incarnation one hour in the future, as if the clock had been set back since it started. */
+/**
+ * An incarnation number (a timestamp) that is one hour in the future, as if the wall clock had been
+ * set back after that incarnation started.
+ */
 const FUTURE_INCARNATION = Date.now() + 3_600_000;
 
 /** Starts a node whose lamp driver has already seen the incarnation that `known` returns. */
@@ -75,7 +78,8 @@ test('a node with a store keeps the store and persists the higher incarnation', 
   await end();
   expect(reports).toEqual([]);
   const third = await createStoreOpener(folder, expect.fail)();
-  // The wall clock is an hour behind, so only the store can supply the second incarnation.
+  // The wall clock is an hour behind, so the second incarnation number can only be derived from the
+  // store.
   expect(third.incarnation).toBeGreaterThan(second.incarnation);
   await third.close();
 });

@@ -12,7 +12,10 @@ import { lampsAt } from '../../runtime/lamp-driver-client.ts';
 import { quickCrossing, temporaryFolder } from '../cabinet/quick-district.ts';
 
 interface SandboxOptions {
-  /** An incarnation that the driver has already seen, and whether it has left. */
+  /**
+   * An incarnation of the node that the lamp driver has already seen, and whether that incarnation
+   * has left.
+   */
   readonly former?: { readonly incarnation: number; readonly hasLeft?: boolean };
   /** Amount by which the node's clock advances on each read, until the first event is reported. */
   readonly slowMs?: number;

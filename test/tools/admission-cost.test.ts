@@ -12,7 +12,8 @@ import { summariseSamples } from '../../tools/bench/statistics.ts';
  */
 const ROUNDS = 300;
 
-// Retrying is safe because machine load or JIT deoptimisation can only make a ratio worse.
+// Retrying cannot hide a regression, because machine load or JIT deoptimisation can only increase
+// the measured cost ratio.
 test('rejecting a message costs less than twice as much as accepting one, or six times if unparsable', {
   retry: 2,
 }, () => {

@@ -16,7 +16,7 @@ import { listSurvivors, survivors } from '../../tools/mutation/survivors.ts';
 
 /** The generated tests run against every nth mutant. */
 const MUTANT_SAMPLE_INTERVAL = 25;
-/** The independent (hand-written) tests run against every nth listed survivor. */
+/** The hand-written tests run against every nth mutant in the list of surviving mutants. */
 const SURVIVOR_SAMPLE_INTERVAL = 12;
 
 describe.each(SUBJECTS)('the %s machine', (machine) => {

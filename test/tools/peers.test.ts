@@ -1,6 +1,7 @@
 /**
- * Tests how `npm run bench` parses the statistics of Linux and of the systems it compares with, and
- * how it reports systems that are not installed. None of those systems is started.
+ * Tests how `npm run bench` parses statistics from Linux and from the third-party systems that it
+ * benchmarks against, and how it reports systems that are not installed. None of those systems is
+ * started.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

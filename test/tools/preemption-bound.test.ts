@@ -1,5 +1,6 @@
 /**
- * Tests the preemption bound of `docs/traffic-control.md` against a simulation of the shipped district.
+ * Tests the maximum preemption delay stated in `docs/traffic-control.md` against a simulation of
+ * the bundled example district.
  *
  * @module-tag long
  */

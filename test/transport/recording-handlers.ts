@@ -1,5 +1,5 @@
 /**
- * Records the events that a port reports to its node, and lets a test wait for them. Waits are
+ * Records the events that a transport reports to its node, and lets a test wait for them. Waits are
  * event-driven instead of using fixed delays.
  */
 import type { Address, Handlers, Loss, Origin } from '../../transport/transport.ts';

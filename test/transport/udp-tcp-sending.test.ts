@@ -1,4 +1,7 @@
-/** Tests how datagrams are handled while the kernel accepts none. The socket's `send` is mocked. */
+/**
+ * Tests how outgoing datagrams are handled while the kernel does not accept any more of them. The
+ * socket's `send` is mocked.
+ */
 import { Socket } from 'node:dgram';
 import { afterEach, expect, test, vi } from 'vitest';
 import { PENDING_DATAGRAMS_MAX, PENDING_DROPPABLE_DATAGRAMS_MAX } from '../../transport/limits.ts';

@@ -30,7 +30,10 @@ export const simulateJournal = async (
   return { city, lines, opening: { name, streets: { intersections, links } } };
 };
 
-/** Computes the view at a given time by applying all lines from the start, without keyframes. */
+/**
+ * Computes the displayed state at a given time by applying all journal lines from the start,
+ * without using state snapshots (keyframes).
+ */
 export const viewAt = ({ opening, lines }: SimulatedJournal, untilMs: number): DistrictView => {
   const district = createEmptyView(opening.name, opening.streets);
   for (const line of lines) if (line.t <= untilMs) applyLine(district, line);

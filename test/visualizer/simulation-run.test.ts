@@ -1,6 +1,6 @@
 /**
- * Tests the in-browser simulation, which runs the real node code and can share any point in time as
- * a link.
+ * Tests the in-browser simulation, which runs the real node code and can create a link to any point
+ * in time.
  */
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../simulation/district/generated-district.ts';

@@ -1,7 +1,7 @@
 /**
- * Measures the time that message admission takes for accepted and rejected datagrams, with and
+ * Measures the time that a node takes to validate and then accept or reject a datagram, with and
  * without authentication keys. All kinds of datagram are interleaved within one run, so that their
- * ratios are comparable. The rejection log reports at most once per second.
+ * timings are comparable. Rejections are logged at most once per second.
  */
 
 import { emptyStoredState } from '../../actors/storage.ts';
@@ -16,8 +16,8 @@ import { Keyring, type KeySet, SECRET_BYTES } from '../../transport/keyring.ts';
 import type { Origin } from '../../transport/transport.ts';
 
 /**
- * Number of datagrams per batch. Batches are small because a busy host preempts the process within
- * milliseconds.
+ * Number of datagrams per timed batch. Batches are small because the OS scheduler on a busy host
+ * interrupts the process within milliseconds.
  */
 const BATCH_SIZE = 50;
 const ROUNDS = 600;
@@ -27,7 +27,8 @@ const WARM_UP_ROUNDS = 150;
 /** Maximum cost of a rejected datagram, as a multiple of the cost of an accepted one. */
 const RATIO_MAX = 2;
 /**
- * Maximum cost ratio for a datagram that makes the JSON parser throw or build deeply nested arrays.
+ * Maximum cost of rejecting invalid or deeply nested JSON, as a multiple of the cost of an accepted
+ * datagram.
  */
 const UNPARSABLE_RATIO_MAX = 6;
 
@@ -70,7 +71,8 @@ let counter = 0;
 const encodeAck = (payload: object = {}): Uint8Array => {
   counter += 1;
   const sender = { id: 'n2', group: 'g', incarnation: 1, counter, timestamp: 1 };
-  // Uses an acknowledgement because it is not rate-limited: other nodes wait for acknowledgements.
+  // The test datagram is an acknowledgement, because acknowledgements are exempt from rate
+  // limiting: other nodes wait for them.
   const ack: Message = { type: 'replica.ack', term: 1, store: 's2', index: 0 };
   return encode({ ...ack, ...payload } as Message, sender);
 };

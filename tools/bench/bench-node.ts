@@ -64,7 +64,7 @@ interface InspectorOptions {
   readonly node: string;
 }
 
-/** Creates a feed that streams to an inspector, like `greenwave node --inspect`. */
+/** Creates an event stream to the Stately inspector, like `greenwave node --inspect`. */
 const createInspectorFeed = ({ url, district, node }: InspectorOptions): InspectorFeed => {
   const onError = (message: string) => void process.stderr.write(`${message}\n`);
   const stream = new InspectorStream({ url, name: `${district}/${node}`, report: onError });
@@ -111,7 +111,7 @@ const pendingSinceMs = new Map<string, number>();
 let onLoadCommit: (() => void) | undefined;
 let loadCount = 0;
 const latenciesMs: number[] = [];
-/** Term and plan size of the last reported commit. */
+/** The term and the plan's number of intersections in the last reported commit. */
 let lastReportKey = '';
 
 /**

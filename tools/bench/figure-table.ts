@@ -14,7 +14,7 @@ export const mapSamples = <T>(
 export interface Measurement {
   readonly label: string;
   readonly unit: string;
-  /** A limit that the documentation states for this measurement. */
+  /** The documented limit for this measurement. */
   readonly limit?: string | undefined;
 }
 

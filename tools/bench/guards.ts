@@ -1,7 +1,7 @@
 /**
- * The performance guards: limits on how much worse the current revision may be than a baseline
- * revision that is measured in the same run. Guards compare medians. They are relative because
- * absolute figures depend on the host and its load.
+ * Performance regression checks ("guards"). Each limits how much worse the median of the current
+ * revision may be than that of a baseline revision measured in the same run. The limits are
+ * relative because absolute figures depend on the host and its load.
  */
 import { createTable } from './figure-table.ts';
 import { summariseSamples } from './statistics.ts';
@@ -9,7 +9,10 @@ import { summariseSamples } from './statistics.ts';
 export interface Guard {
   readonly label: string;
   readonly unit: string;
-  /** `maxRatio` and `minRatio` limit current ÷ baseline; `maxIncrease` limits current − baseline. */
+  /**
+   * `maxRatio` and `minRatio` limit the current value divided by the baseline. `maxIncrease` limits
+   * the current value minus the baseline.
+   */
   readonly kind: 'maxRatio' | 'minRatio' | 'maxIncrease';
   readonly limit: number;
 }
@@ -18,7 +21,7 @@ export const GUARDS = {
   failover: { label: 'failover time', unit: 'ms', kind: 'maxRatio', limit: 2 },
   idleCpu: { label: 'CPU time of an idle follower', unit: 'ms/s', kind: 'maxRatio', limit: 2 },
   memory: { label: 'resident memory of a node', unit: 'MB', kind: 'maxRatio', limit: 1.3 },
-  up: { label: 'greenwave up to a leader', unit: 'ms', kind: 'maxIncrease', limit: 1000 },
+  up: { label: 'greenwave up, time to first leader', unit: 'ms', kind: 'maxIncrease', limit: 1000 },
   memoryCommits: {
     label: 'throughput in memory',
     unit: 'commits/s',
@@ -35,7 +38,10 @@ export interface GuardResult {
   readonly hasPassed: boolean;
 }
 
-/** Compares the medians of both revisions with the guard's limit. A guard without samples fails. */
+/**
+ * Checks the medians of both revisions against a regression limit. The check fails if there are no
+ * samples.
+ */
 export const checkGuard = (
   guard: Guard,
   samples: { readonly current: readonly number[]; readonly baseline: readonly number[] },

@@ -1,14 +1,15 @@
 /**
  * Generates the district for the lamp latency benchmark, with single-node intersections and
- * intersections shared by three nodes. Green times and cluster timeouts are short, which shortens
- * the start-up delay and the wait for an unresponsive holder's right of way to expire.
+ * intersections shared by three nodes. Green times and cluster timeouts are short. This reduces the
+ * start-up delay, and the wait for an unresponsive node's right of way (its time-limited grant of
+ * green) to expire.
  */
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { lan, type Timing } from '../../protocol/district/timing.ts';
 
 /**
- * Cluster timing that tolerates process pauses, because all nodes share one host. The other
- * timeouts are as short as that tolerance allows.
+ * Cluster timing parameters that tolerate the process pauses caused by running all nodes on one
+ * host. The other timeouts are as short as this tolerance allows.
  */
 export const fastTiming: Timing = {
   ...lan(),

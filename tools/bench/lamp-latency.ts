@@ -20,8 +20,8 @@ import { LampProcesses } from './lamp-processes.ts';
 import { callSamples, chooseVictim, type LatencySample, planSamples } from './lamp-samples.ts';
 
 /**
- * Number of single-node intersections, and also of shared intersections. Every command applies to
- * all of them.
+ * Number of intersections of each kind (single-node and shared). Every command applies to all
+ * intersections.
  */
 const INTERSECTIONS_PER_KIND = 3;
 const START_TIMEOUT_MS = 180_000;
@@ -117,7 +117,7 @@ class LatencyRounds {
   }
 
   /**
-   * Adopts a plan for all intersections and measures when each intersection starts to follow it.
+   * Applies a plan to all intersections and measures when each intersection starts to follow it.
    */
   private async plan(): Promise<LatencySample[]> {
     const { observer, district } = this.#environment;
@@ -138,8 +138,8 @@ class LatencyRounds {
   }
 
   /**
-   * Kills a right-of-way holder at every shared intersection, then requests a preemption for a
-   * conflicting signal group.
+   * At every shared intersection, kills a node that holds the right of way, then requests a
+   * preemption for a conflicting signal group.
    */
   private async callWithKilledHolder(): Promise<LatencySample[]> {
     const { processes } = this.#environment;
@@ -190,8 +190,8 @@ class LatencyRounds {
 
   async #followCalls(stops: readonly Stop[]) {
     const { observer } = this.#environment;
-    // Submits each stop as a separate call instead of as a route, so that all intersections are
-    // preempted at the same time.
+    // Submits a separate preemption call for each intersection instead of a route, so that all
+    // intersections are preempted at the same time.
     const legs = stops.flatMap((stop) =>
       resolveLegs(observer.state(), [stop], PREEMPTION_DURATION_S),
     );

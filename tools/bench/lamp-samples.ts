@@ -1,8 +1,8 @@
 /**
  * Converts the results of operator commands into latency samples: the time until the last lamp of
- * an intersection follows a plan, and the time until a preemption gets its green. Samples are
- * classified by single-node or shared intersection, and by whether the holder of the conflicting
- * green was reachable.
+ * an intersection follows a plan, and the time from a preemption call to its green. Samples are
+ * classified by intersection kind (single-node or shared), and by whether the node with the
+ * conflicting green was reachable.
  */
 
 export const LATENCY_KINDS = [
@@ -50,8 +50,8 @@ interface CallResult {
 }
 
 /**
- * Returns one sample per preemption call. If holders were killed, a call at a shared intersection
- * counts only if it waited for a killed holder or timed out.
+ * Returns one sample per preemption call. In runs that kill nodes, a call at a shared intersection
+ * counts only if it timed out or had to wait for a killed node's right of way to expire.
  */
 export const callSamples = (
   calls: readonly CallResult[],
@@ -73,8 +73,8 @@ export const selectLatencies = (samples: readonly LatencySample[], kind: Latency
 };
 
 /**
- * Chooses the signal group whose node is killed: the green one of a and b, or the other if that
- * node is protected.
+ * Chooses whether to kill the node of signal group `a` or `b`. Prefers the signal group that is
+ * green, unless `isProtected` excludes it.
  */
 export const chooseVictim = (
   lamps: Readonly<Record<string, string>>,

@@ -1,10 +1,11 @@
 /**
  * Measures the memory of the web UI and of `greenwave up` while a live district with real processes
- * and traffic is streamed to the browser for several minutes. Each view is opened in turn.
+ * and traffic is streamed to the browser for several minutes. Each tab of the web UI is opened in
+ * turn.
  *
- * The web UI retains journal lines up to a fixed limit, which a small district does not reach in
- * that time, so this test measures the memory per line. `page-soak.ts` verifies that memory is
- * bounded, using the stream volume of 200 nodes.
+ * The web UI retains journal lines up to a fixed limit. A small district does not reach that limit
+ * during the test, so this test measures the memory per line. `page-soak.ts` verifies that memory
+ * is bounded, using the stream volume of 200 nodes.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,7 +19,10 @@ import { readDistrict, shippedDistrict } from '../../runtime/files/district-file
 import { launchBrowser } from './browser.ts';
 import { createHeapReader, cycleViews } from './page-soak.ts';
 
-/** Maximum memory per journal line, which holds only a few short strings and numbers. */
+/**
+ * Maximum memory that the web UI may use per journal line. A line holds only a few short strings
+ * and numbers.
+ */
 const LINE_BYTES_MAX = 600;
 
 const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));

@@ -21,12 +21,12 @@ import { summariseSamples } from './statistics.ts';
 /** Duration of each frame rate measurement. */
 const FRAME_SAMPLE_MS = 20_000;
 const FRAME_ROUNDS = 3;
-/** Number of views that are opened in turn while memory is measured. */
+/** Number of web UI tabs that are opened in turn while memory is measured. */
 const VIEW_COUNT = 5;
 /** Relative increase in memory that is tolerated as noise. */
 const MEMORY_TOLERANCE = 0.15;
 const NODES = 25;
-/** Duration of the recording, and the offset at which each repetition starts. */
+/** Duration of the recorded journal, and the time within it from which each replay loop starts. */
 const RECORDED_MS = 30_000;
 const LOOP_START_MS = 10_000;
 /**
@@ -147,7 +147,9 @@ const recordJournal = async (district: District): Promise<JournalLine[]> => {
   return lines;
 };
 
-/** Streams the recording once, then repeats the part after the cluster bootstrap indefinitely. */
+/**
+ * Streams the whole recording once, then loops over the part that follows the cluster bootstrap.
+ */
 const createReplayLoop = (recording: readonly JournalLine[], stream: PageStream) => {
   const repeatedPart = recording.filter(({ t }) => t >= LOOP_START_MS);
   const startMs = Date.now();
@@ -182,7 +184,7 @@ const withRoundIds = (line: JournalLine, round: number): JournalLine => ({
   ...('cause' in line && { cause: `${line.cause}${round}` }),
 });
 
-/** Opens each view in turn, over a total of one minute. */
+/** Opens each tab of the web UI in turn, over a total of one minute. */
 export const cycleViews = async (page: Page): Promise<void> => {
   for (let view = 1; view <= VIEW_COUNT; view += 1) {
     await page.keyboard.press(`${view}`);
@@ -209,8 +211,8 @@ const readOwnHeapMb = (): number => {
 };
 
 /**
- * True if the peak memory in the last third of the samples exceeds the peak in the previous third
- * by more than the tolerance.
+ * True if the peak memory in the last third of the samples exceeds the peak in the middle third by
+ * more than the tolerance.
  */
 export const hasGrown = (samples: readonly Pick<MemorySample, 'pageMb'>[]): boolean => {
   const third = Math.max(1, Math.floor(samples.length / 3));

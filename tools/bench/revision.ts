@@ -8,7 +8,7 @@ import { createTempFolder } from './processes/scratch.ts';
 /** The repository root, relative to `dist/tools/bench/`. */
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** The name of the working tree's revision in results. */
+/** The label for the working tree in benchmark results. */
 export const CURRENT = 'current';
 
 /** A built checkout, with the absolute paths of its entry points. */
@@ -20,7 +20,10 @@ export interface Revision {
   readonly benchNode: string;
 }
 
-/** Entry points in `dist`: the current layout, then the layout of version 0.1. */
+/**
+ * Paths of the entry points in `dist`, for the current directory layout and for that of version
+ * 0.1.
+ */
 const LAYOUTS = [
   { library: 'index.js', benchNode: 'tools/bench/bench-node.js' },
   { library: 'library/greenwave.js', benchNode: 'bench/bench-node.js' },

@@ -2,10 +2,10 @@
  * `npm run soak`: long-running tests that are not part of `npm test`. It first simulates districts
  * with fault injection: many short runs, a few long runs, shared intersections and one large
  * district. It then measures the heap over a virtual week, and tests the web UI in a browser with a
- * recorded and a live district. It exits with 1 if an invariant is violated, memory grows or the
- * frame rate is too low.
+ * recorded and a live district. It exits with code 1 if an invariant is violated, memory grows or
+ * the frame rate is too low.
  *
- * Each simulated part runs `greenwave simulate` and prints the command line, so that it can be
+ * Each simulation test runs `greenwave simulate` and prints the command line, so that it can be
  * reproduced.
  */
 import { spawn } from 'node:child_process';
@@ -58,22 +58,32 @@ interface Options {
 
 const options = new Command('soak')
   .description('Runs soak tests of the simulation and the web UI. Use the options to shorten them.')
-  .option('--seeds <n>', 'many: number of nine-node runs', parsePositiveInteger, 200)
-  .option('--minutes <n>', 'many: virtual minutes per run', parsePositiveNumber, 10)
-  .option('--long-seeds <n>', 'long: number of nine-node runs', parsePositiveInteger, 4)
-  .option('--hours <n>', 'long: virtual hours per run', parsePositiveNumber, 1)
+  .option('--seeds <n>', 'number of nine-node runs in the "many" test', parsePositiveInteger, 200)
+  .option('--minutes <n>', 'virtual minutes per run in the "many" test', parsePositiveNumber, 10)
+  .option(
+    '--long-seeds <n>',
+    'number of nine-node runs in the "long" test',
+    parsePositiveInteger,
+    4,
+  )
+  .option('--hours <n>', 'virtual hours per run in the "long" test', parsePositiveNumber, 1)
   .option(
     '--shared-hours <n>',
-    'shared: approximate total of intersection-hours',
+    'approximate virtual hours in the "shared" test, summed over all intersections',
     parsePositiveNumber,
     1_000,
   )
-  .option('--large-nodes <n>', 'large: number of nodes', parsePositiveInteger, 500)
-  .option('--large-hours <n>', 'large: virtual hours', parsePositiveNumber, 1)
-  .option('--heap-hours <n>', 'heap: virtual hours, with six nodes', parsePositiveInteger, 168)
+  .option('--large-nodes <n>', 'number of nodes in the "large" test', parsePositiveInteger, 500)
+  .option('--large-hours <n>', 'virtual hours in the "large" test', parsePositiveNumber, 1)
+  .option(
+    '--heap-hours <n>',
+    'virtual hours in the "heap" test, which uses six nodes',
+    parsePositiveInteger,
+    168,
+  )
   .option(
     '--page-minutes <n>',
-    'page, live: minutes of streaming to a browser',
+    'minutes of streaming to a browser in the "page" and "live" tests',
     parsePositiveInteger,
     10,
   )
@@ -87,13 +97,14 @@ const { seeds, minutes, longSeeds, hours, sharedHours, largeNodes, largeHours, f
 const simulated = SIMULATED_PARTS.filter((part) => only.includes(part));
 const seedRange = (count: number) => `${first}..${first + count - 1}`;
 /**
- * Estimated intersection-hours per seed. A shared intersection has two nodes or, less often, four,
- * and each run continues briefly after fault injection ends.
+ * Estimated virtual hours per seed, summed over all shared intersections. The estimate assumes that
+ * most intersections have two nodes and some have four, and that each run continues briefly after
+ * fault injection ends.
  */
 const SHARED_HOURS_PER_SEED = 1.1;
 const sharedSeeds = Math.ceil(sharedHours / SHARED_HOURS_PER_SEED);
 
-/** The arguments of `greenwave simulate` for each part. */
+/** The arguments of `greenwave simulate` for each soak test. */
 const simulateArgs: Record<SimulatedPart, readonly string[]> = {
   many: [
     '--seeds',
@@ -159,7 +170,8 @@ interface Summary {
 const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
 
 /**
- * Runs one simulated part to completion and returns its summary, even if invariants were violated.
+ * Runs one simulation soak test to completion and returns its summary, even if invariants were
+ * violated.
  */
 const runPart = async (part: SimulatedPart): Promise<Summary> => {
   const args = ['simulate', ...simulateArgs[part], '--json'];

@@ -20,12 +20,16 @@ type RecordedStep = readonly [snapshot: object, event: EventObject, scope: AnyAc
 export interface StepCost {
   readonly machine: string;
   /**
-   * XState's time divided by the compiled machine's time for the same transitions, in each round.
+   * Speed-up in each round: the XState interpreter's time divided by the compiled machine's time
+   * for the same transitions.
    */
   readonly ratios: readonly number[];
 }
 
-/** Records the transitions of each machine in a five-node simulation with heavy faults. */
+/**
+ * Records the transitions of each machine in a five-node simulation with a high fault injection
+ * rate.
+ */
 const recordSteps = async (machines: readonly AnyStateMachine[]): Promise<RecordedStep[][]> => {
   const steps = machines.map((): RecordedStep[] => []);
   machines.forEach((machine, k) => {

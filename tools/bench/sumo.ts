@@ -1,8 +1,8 @@
 /**
  * `npm run bench:sumo -- SCENARIO.sumocfg`: measures the overhead of exchanging data with SUMO at
  * every step. The scenario runs in several modes in turn: SUMO alone, stepped over TraCI without
- * sensors, and with each sensing level. All modes use SUMO's own signal programs. Only ratios
- * within one run are comparable between hosts.
+ * sensors, and stepped with each level of vehicle detection. All modes use SUMO's own signal
+ * programs. Compare only ratios between hosts, because absolute times depend on the host.
  */
 import { execFileSync } from 'node:child_process';
 import Table from 'cli-table3';

@@ -92,8 +92,8 @@ const timingTable = (): string => {
 };
 
 /**
- * Descriptions of district file fields whose schemas have none, because other file formats share
- * those schemas.
+ * Descriptions of the district file fields that have none in their schema, because the schema is
+ * shared with other file formats.
  */
 const DISTRICT_DESCRIPTIONS: Readonly<Record<string, string>> = {
   $schema: 'Path of the JSON Schema, for editors.',
@@ -221,8 +221,9 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
 };
 
 /**
- * The charts that the web UI draws, one per line. They are generated ahead of time because guards such
- * as `and` and `not` are identified by their function names, which the minifier changes.
+ * The statechart data that the web UI draws, one chart per line. It is generated at build time
+ * because guards such as `and` and `not` are identified by their function names, which the minifier
+ * changes.
  */
 const chartData = (): string => {
   const all = Object.entries({ ...concerns, node: nodeMachine });

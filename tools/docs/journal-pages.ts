@@ -30,7 +30,7 @@ const TOPICS = [
   'Orders',
   'Coordination',
 ];
-/** Topics of the event prefixes that do not belong to a machine. */
+/** The documentation topic of each event type prefix that is not the name of a machine. */
 const EFFECT_TOPICS: Readonly<Record<string, string>> = {
   lamps: 'Signal control',
   sensors: 'Vehicle detection',

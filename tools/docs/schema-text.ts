@@ -59,8 +59,9 @@ export const formatType = (schema: Schema, name = ''): string => {
 
 const formatArray = ({ items, minItems, maxItems }: Schema): string => {
   if (Array.isArray(items)) return `[${items.map((one) => formatType(one)).join(', ')}]`;
-  const lengthRange = formatRange(minItems, maxItems);
-  return `array${lengthRange && ` (length ${lengthRange})`} of ${formatType((items as Schema | undefined) ?? {})}`;
+  const range = formatRange(minItems, maxItems);
+  const unit = (maxItems ?? minItems) === 1 ? 'item' : 'items';
+  return `array${range && ` (${range} ${unit})`} of ${formatType((items as Schema | undefined) ?? {})}`;
 };
 
 const formatObject = (schema: Schema): string => {

@@ -15,8 +15,8 @@ export class Coverage {
   }
 
   /**
-   * Returns the Greenwave code blocks that have run since the last query and were not reported as
-   * new before.
+   * Returns the Greenwave code blocks that have been covered for the first time since the last
+   * query.
    */
   takeNewBlocks(): string[] {
     const newBlocks = [...this.takeExecutedBlocks()].filter(

@@ -195,7 +195,8 @@ const journal: FuzzTarget = {
     try {
       parseJournal(text, 'file');
     } catch (error) {
-      // The web UI displays this error to the user who opened the file, and keeps running.
+      // This error is expected: the web UI displays it to the user who opened the file, and keeps
+      // running.
       if (!(error instanceof Error) || error instanceof RangeError) throw error;
     }
     parseLineFromNode(text);

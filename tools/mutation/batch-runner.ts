@@ -115,7 +115,7 @@ const runProcess = async (path: string, journal: string): Promise<void> => {
 
 /**
  * Parses the results of a batch. If the last started mutant has no result, it hung or crashed, and
- * the mutants after it are still untested.
+ * the later mutants in the batch are still untested.
  */
 const parseResults = (journal: string, batch: readonly Mutation[]) => {
   const lines = journal

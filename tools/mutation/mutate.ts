@@ -1,7 +1,7 @@
 /**
- * `npm run mutants`: measures how many mutants of a machine its tests kill. The generated tests and
- * the hand-written tests are scored independently. The exit code is 1 if the survivors differ from
- * those listed in `survivors.ts`.
+ * `npm run mutants`: runs mutation testing on a state machine and reports how many mutants the
+ * tests kill. The generated tests and the hand-written tests are scored independently. The exit
+ * code is 1 if the surviving mutants differ from those listed in `survivors.ts`.
  */
 import { Command } from 'commander';
 import { integerInRange } from '../../cli/options/options.ts';

@@ -9,7 +9,9 @@ export type MutationKind = 'guard' | 'target' | 'assignment';
 export interface Mutation {
   readonly kind: MutationKind;
   readonly line: number;
-  /** Describes the location and the change. Unique within a machine. */
+  /**
+   * The mutant's name, which describes the location and the change. It is unique within a machine.
+   */
   readonly name: string;
   readonly source: string;
 }
@@ -151,7 +153,8 @@ export class Mutations {
       return;
     const last = name.split('.').at(-1) ?? '';
     const others = this.#states.filter((id) => id.split('.').at(-1) !== last);
-    // Counts only target mutants, so that editing a guard or an action does not change their names.
+    // The replacement state depends only on the number of earlier transition-target mutants, so
+    // editing a guard or an action does not rename these mutants.
     const count = this.#mutations.filter(({ kind }) => kind === 'target').length;
     const other = others[count % others.length];
     if (other === undefined) return;
@@ -159,7 +162,7 @@ export class Mutations {
     if (propertyName(node) === 'target') this.#remove('target', node, `target ${name} removed`);
   }
 
-  /** Generates a mutant without the action for each named action in the statechart. */
+  /** For each named action in the statechart, generates a mutant that omits it. */
   #mutateActions(node: Node, ancestors: readonly Node[]): void {
     if (node.type !== 'Literal' || typeof node['value'] !== 'string') return;
     if (!ancestors.some((one) => calleeOf(one) === 'createMachine')) return;
@@ -229,15 +232,15 @@ export class Mutations {
 }
 
 /**
- * True for the value of a `next: { … }` property, which holds the complete context after a log
- * operation.
+ * True if the AST node is the value of a `next: { … }` property, which holds the machine's complete
+ * context after a log operation.
  */
 const isNextState = (ancestors: readonly Node[]): boolean =>
   propertyName(ancestors.at(-1)) === 'next';
 
 /**
- * Returns the label for a source position: the name of the last preceding property that starts a
- * line.
+ * Returns the label that identifies a source position in mutant names: the nearest preceding
+ * property name at the start of a line.
  */
 const findEnclosingName = (before: string): string =>
   [...before.matchAll(/^ {2,14}'?([\w.]+)'?: /gm)].at(-1)?.[1] ?? 'the machine';

@@ -14,8 +14,8 @@ export interface MutantJob {
   /** Paths of the test files. */
   readonly tests: readonly string[];
   /**
-   * Path of the result file, which gets lines such as `begun 7`, `killed 7` and `lives 7`
-   * (survived).
+   * Path of the result file. Each line has a status and a mutant id: `begun 7` (started), `killed
+   * 7` or `lives 7` (survived).
    */
   readonly journal: string;
 }

@@ -1,8 +1,8 @@
 /**
- * The expected surviving mutants of each machine and test suite, grouped by reason. `npm run
- * mutants` fails if any other mutant survives, and `test/generated/mutants.md` lists them. To
- * handle a new survivor, kill it with a new test table row or event domain example, or list it here
- * with a reason.
+ * The expected surviving mutants of each machine and test suite, grouped by reason.
+ * `test/generated/mutants.md` lists them, and `npm run mutants` fails if any other mutant survives.
+ * To handle a new survivor, add a test case or an example event for the test generator that kills
+ * it, or list it here with a reason.
  */
 import type { Subject, TestSuite } from './subjects.ts';
 import { election } from './survivors/election.ts';

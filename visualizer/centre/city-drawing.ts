@@ -1,6 +1,6 @@
 /**
  * Draws the city map: each district as a frame that contains its streets and intersections. When
- * zoomed out, an intersection is a dot coloured by its condition. Names appear once there is enough
+ * zoomed out, an intersection is a dot coloured by its status. Names appear once there is enough
  * space.
  */
 import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
@@ -69,8 +69,8 @@ export const drawCity = (context: CanvasRenderingContext2D, scene: Scene): void 
 };
 
 /**
- * Returns a redraw key that covers everything drawn for a district except its map. The canvas is
- * reused while the key is unchanged.
+ * Returns a cache key for everything drawn for a district except its street layout. The canvas is
+ * redrawn only when the key changes.
  */
 export const buildRedrawKey = (district: ShownDistrict): string => {
   const { name, condition, summary } = district;
@@ -165,7 +165,7 @@ const drawStreets = (
 /** Returns the colours of the intersections that are not in normal operation. */
 const mapAbnormalColours = (summary: Summary, paint: Paint): ReadonlyMap<string, string> => {
   const colours = { urgent: paint.bad, trouble: paint.warn, well: paint.accent };
-  // Reverse the order so that the worst condition is inserted last and takes precedence.
+  // Reverse the order so that the most severe status is inserted last and takes precedence.
   return new Map(
     findAbnormalGroups(summary)
       .reverse()
@@ -175,7 +175,10 @@ const mapAbnormalColours = (summary: Summary, paint: Paint): ReadonlyMap<string,
   );
 };
 
-/** Draws the district's name and, if there is space, its plan or status age at the bottom. */
+/**
+ * Draws the district's name. If there is space, also draws its plan or the age of its last status
+ * report.
+ */
 const drawLabel = (
   context: CanvasRenderingContext2D,
   { paint }: Scene,

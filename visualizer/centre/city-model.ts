@@ -25,8 +25,8 @@ import { STREAM_PATH } from '../model/stream-messages.ts';
 
 const RECONNECT_DELAY_MS = 1_000;
 /**
- * Refresh interval of the web UI. The displayed ages change at this rate, so other updates are
- * batched with them.
+ * Refresh interval of the web UI. The "time since last report" labels update at this rate, and
+ * other updates are batched with them.
  */
 const REFRESH_INTERVAL_MS = 1_000;
 
@@ -54,7 +54,7 @@ export class CityModel {
     layOutDistricts(this.#maps.value, this.#configuredOffsets.value),
   );
 
-  /** All districts, worst condition first. */
+  /** All districts, sorted with the most severe status first. */
   readonly shown = computed((): readonly ShownDistrict[] =>
     [...this.districts.value.values()]
       .map((district) => ({

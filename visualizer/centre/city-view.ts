@@ -36,7 +36,7 @@ export class CityView {
         this.fit();
       }),
       effect(() => {
-        // Reading the Preact signals subscribes this effect to them.
+        // Reading the Preact signals subscribes this effect to their changes.
         void [redrawKey.value, model.offsets.value];
         this.#redraw();
       }),

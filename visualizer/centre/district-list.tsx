@@ -1,12 +1,12 @@
 /**
- * Lists all districts, worst condition first, with each district's condition, status age and active
- * plan.
+ * Lists all districts, most severe status first. Each row shows the district's status, the age of
+ * its last report and its active plan.
  */
 import { type Condition, describeProblems } from '../../integrations/nats/centre/condition.ts';
 import type { CityModel, ShownDistrict } from './city-model.ts';
 import { formatAge } from './city-text.ts';
 
-/** The symbol and label of each condition, so that colour is not the only indicator. */
+/** The symbol and label of each district status, so that colour is not the only indicator. */
 export const CONDITION_LABELS: Record<Condition, readonly [symbol: string, label: string]> = {
   urgent: ['✕', 'urgent'],
   trouble: ['!', 'warning'],

@@ -46,7 +46,9 @@ export interface DiagramOptions {
 
 /** Maximum number of approaches drawn for a district without a corridor. */
 const APPROACHES_MAX = 8;
-/** Allowance for the width of a junction, which a link's length may exclude. */
+/**
+ * Extra distance allowed for the width of a junction, because a link's length may not include it.
+ */
 const JUNCTION_WIDTH_M = 20;
 
 /**
@@ -158,8 +160,8 @@ interface DistanceMapping {
   /** Maximum distance from the stop line. Vehicles beyond it are on another street. */
   readonly distanceM: number;
   /**
-   * Diagram metres per street metre. Both directions share one distance axis, although their
-   * lengths may differ.
+   * Scale factor from street distance to diagram distance. Both directions share one distance axis,
+   * although their street lengths may differ.
    */
   readonly scale: number;
 }

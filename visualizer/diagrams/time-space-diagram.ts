@@ -1,8 +1,8 @@
 /**
  * Draws the time-space diagram of a corridor as SVG, with time on the x-axis and distance, to
- * scale, on the y-axis. It shows the signal states of each intersection in both directions, the
- * trajectory of each vehicle (horizontal while the vehicle is stopped), and the green bands in
- * which a vehicle at the speed limit passes every signal on green.
+ * scale, on the y-axis. It shows the signal states of each intersection in both directions, and the
+ * trajectory of each vehicle. It also shows the green bands, in which a vehicle at the speed limit
+ * passes every signal on green.
  */
 
 import type { LampInterval, TimeRange } from '../../simulation/traffic/lamp-strip.ts';
@@ -54,7 +54,7 @@ const WIDTH_PX = 1500;
 const PLOT: Omit<Plot, 'bottom'> = { left: 150, right: WIDTH_PX - 150, top: 84 };
 const HEIGHT_PX_MIN = 420;
 const HEIGHT_PX_MAX = 900;
-/** Plot height required per metre and per intersection. */
+/** Minimum plot height in pixels, per metre of corridor and per intersection. */
 const PX_PER_M = 0.6;
 const PX_PER_STOP = 60;
 const BAR_PX = 6;
@@ -129,8 +129,8 @@ interface Drawing {
 }
 
 /**
- * Renders the signal bars of one direction: above the intersection's line for the upward direction,
- * and below it for the downward direction.
+ * Renders the signal state bars for one direction of travel. Bars for traffic moving up the diagram
+ * are above the intersection's line, and those for the opposite direction are below it.
  */
 const renderSignalBars = ({ way, stops }: DirectionData, { x, y, kind }: Drawing): string[] =>
   way.stops.flatMap(({ distanceM }, k) => {

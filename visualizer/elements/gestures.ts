@@ -15,10 +15,13 @@ export interface GestureHandlers {
   readonly onLine?: (line: readonly [Vector, Vector], isDone: boolean) => void;
 }
 
-/** Pointer travel in pixels: the maximum for a click, and the minimum for a line. */
+/**
+ * Pointer movement thresholds in pixels: the maximum that counts as a click, and the minimum that
+ * counts as a drawn line.
+ */
 const MAX_CLICK_TRAVEL_PX = 5;
 const MIN_LINE_LENGTH_PX = 20;
-/** The wheel delta that changes the zoom level by a factor of e. */
+/** The mouse wheel delta that changes the zoom level by a factor of e (about 2.72). */
 const WHEEL_DELTA_SCALE = 400;
 /** Lower bound on the finger distance in a pinch, because smaller distances are unreliable. */
 const MIN_PINCH_DISTANCE_PX = 20;

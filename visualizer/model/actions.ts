@@ -1,6 +1,6 @@
 /**
  * The actions that the web UI can perform on a district. In-browser simulations and live districts
- * share this list, and each source declares which actions it supports.
+ * share this list, and each data source declares which actions it supports.
  */
 import { type Static, Type } from '../../protocol/schema.ts';
 
@@ -18,8 +18,8 @@ export const actionTable = {
   /** Suspends the node's process for `forS` seconds, like SIGSTOP. */
   stall: Type.Object({ ...node, forS: Type.Number({ minimum: 0.1, maximum: 60 }) }),
   /**
-   * Partitions the network so that only nodes on the same side can communicate. Unlisted nodes form
-   * an additional side.
+   * Partitions the network into sets of nodes that can communicate only within their own set.
+   * Unlisted nodes form one additional set.
    */
   partition: Type.Object({ sides: Type.Array(Type.Array(nameSchema)) }),
   /** Drops all messages between two nodes, in both directions. */

@@ -1,7 +1,7 @@
 /**
- * The reducer of the journal model: applies one journal line to the district view. It mutates the
- * given view in place and has no other side effects. `history.ts` stores copies of the view for
- * earlier points in time.
+ * The reducer that applies one journal line to the web UI's model of a district (`DistrictView`).
+ * It mutates the model in place and has no other side effects. `history.ts` stores copies of the
+ * model for earlier points in time.
  */
 import { applyOrder, endOrders } from '../../machines/replicated-state/orders.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
@@ -27,12 +27,13 @@ type LineOf<K extends JournalLine['kind']> = Extract<JournalLine, { kind: K }>;
 /** Length of the window over which byte rates are measured. */
 const RATE_WINDOW_MS = 1000;
 
-/** Applies a journal line to the district view, mutating the view. */
+/** Applies a journal line to the district model, mutating it in place. */
 export const applyLine = (district: DistrictView, line: JournalLine): void => {
   district.t = Math.max(district.t, line.t);
   applyByKind(district, line);
   const note = createNote(line);
-  // A line that arrives out of order takes effect now, so its note uses the view's current time.
+  // Timestamp the event with the model's current time, because a line that arrives out of order
+  // takes effect on arrival.
   if (note) district.notes = addNote(district.notes, { ...note, t: district.t });
 };
 
@@ -75,11 +76,12 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
   }
 };
 
-/** Status of any node that writes a journal line: its process must be running. */
+/** A node that writes a journal line must be running, so it gets this status. */
 const running = { standing: 'up' } as const;
 
 /**
- * Updates the view of the node that a journal line refers to. Ignores nodes outside the district.
+ * Updates the displayed state of the node that a journal line refers to. Ignores nodes outside the
+ * district.
  */
 const updateNode = (
   district: DistrictView,
@@ -123,7 +125,7 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
         const joined = { peer, incarnation, sinceMs: t, suspected: undefined };
         return { view: new Map(view).set(peer, joined) };
       });
-      // A node's incarnation appears only in the journals of its peers, not in its own.
+      // A node's incarnation number appears only in the journals of its peers, not in its own.
       updateNode(district, { node: event.peer }, () => ({ incarnation: event.peerIncarnation }));
       return;
     case 'membership.left':
@@ -182,7 +184,8 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
     case 'replica.restored': {
       const { index, state } = event;
       updateNode(district, line, () => ({ commit: index, plan: state.plan?.id }));
-      // A node may restore an older state than other nodes have already reported.
+      // Ignore restored state that is older than the log entries that other nodes have already
+      // reported.
       const isNew = index >= (district.log.at(-1)?.index ?? 0);
       if (state.plan && isNew && district.plan?.plan.id !== state.plan.id) {
         district.plan = { plan: state.plan, sinceMs: t };
@@ -216,7 +219,8 @@ const applyCommitted = (
     addStreets(district, { intersections: [command.intersection], links: command.links });
   }
   const last = district.log.at(-1);
-  // Every node reports every log entry. The first report is used as the commit time.
+  // Every node reports every committed log entry. The time of the first report is used as the
+  // commit time.
   const isNew = last === undefined || index > last.index || term > last.term;
   if (!isNew) return;
   if (command.kind === 'plan.adopt') district.plan = { plan: command.plan, sinceMs: line.t };
@@ -278,7 +282,8 @@ const clearAlarms = (district: DistrictView, node: string): void => {
 };
 
 /**
- * Returns a blank node view after a process start or exit, which invalidates the previous state.
+ * Returns the initial state for a node whose process has started or exited, because its previous
+ * state no longer applies.
  */
 const resetNodeView = (previous: NodeView, status: 'up' | 'down'): NodeView => ({
   ...createNodeView(previous.node, previous.intersection),

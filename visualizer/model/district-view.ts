@@ -1,10 +1,10 @@
 /**
- * The view of a district at one point in time, derived from its journal: lamps, nodes, roles,
- * terms, commits, state machines, network faults, the replicated log and notable events. It does
- * not depend on a clock, the DOM or the network.
+ * The web UI's model of a district at one point in time, derived from its journal: lamps, nodes,
+ * roles, terms, commits, state machines, network faults, the replicated log and notable events. It
+ * does not depend on a clock, the DOM or the network.
  *
- * The view's maps are mutated in place as lines are applied, but their values are immutable and are
- * only replaced. Copying a view therefore copies just two small maps, which makes rewinding cheap.
+ * The model's two maps are mutated in place as lines are applied, but their values are immutable.
+ * Copying the model therefore needs only a shallow copy of these maps, which makes rewinding cheap.
  * The field names are part of the saved journal format (`snapshot.ts`).
  *
  * To display new information, add a field here, a case in `apply-line.ts`, and a test.
@@ -21,7 +21,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { faultFreeNetwork, type NetworkView } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
 
-/** Maximum numbers of log entries and notes that a view retains for display. */
+/** Maximum numbers of log entries and notable events that are retained for display. */
 export const LOG_MAX = 200;
 export const NOTES_MAX = 300;
 
@@ -29,14 +29,14 @@ export const NOTES_MAX = 300;
 export type ProcessStatus = 'unknown' | 'up' | 'stalled' | 'down';
 export type Role = 'leader' | 'candidate' | 'backup' | 'leaderless' | 'down' | 'unknown';
 
-/** A peer's entry in one node's membership view. */
+/** A peer's entry in one node's membership list. */
 export interface PeerView {
   readonly peer: string;
   readonly incarnation: number | undefined;
   readonly sinceMs: number;
   /**
-   * Set while the peer is suspected: the reason, and the suspicion level φ when the suspicion
-   * began.
+   * Set while the failure detector suspects the peer: the reason, and the suspicion level φ when
+   * the suspicion began.
    */
   readonly suspected: { readonly phi: number; readonly reason: string } | undefined;
 }
@@ -67,13 +67,16 @@ export interface NodeView {
   readonly plan: string | undefined;
   readonly stage: string | undefined;
   readonly mode: string | undefined;
-  /** Error bound of the node's clock relative to cluster time, in milliseconds. */
+  /** Error bound of the node's estimate of cluster time (the leader's clock), in milliseconds. */
   readonly boundMs: number | undefined;
   /** Injected drift of the host clock, in microseconds per second. */
   readonly driftPpm: number;
-  /** Cluster time minus journal time, as estimated by the node, in milliseconds. */
+  /**
+   * Offset of cluster time from the journal's timestamps, as estimated by the node, in
+   * milliseconds.
+   */
   readonly groupAheadMs: number | undefined;
-  /** Suspicion level of the node, as reported by an observer. */
+  /** The failure detector's suspicion level φ for the node, as reported by an observer. */
   readonly phi: number | undefined;
   readonly view: ReadonlyMap<string, PeerView>;
   /** Current state of each machine, keyed by machine name. */
@@ -140,14 +143,17 @@ export interface DistrictView {
   notes: readonly Note[];
   /** Active alarms, as reported by each node. */
   alarms: readonly DistrictAlarm[];
-  /** Operator overrides from the replicated log, including expired ones. See `listActiveOrders`. */
+  /**
+   * Operator overrides from the replicated log, including expired ones. `listActiveOrders` returns
+   * only the active ones.
+   */
   orders: readonly Order[];
   traffic: TrafficView | undefined;
 }
 
 const initialRate: Rate = { sinceMs: 0, bytes: 0, perSecond: undefined };
 
-/** Creates the view of a node for which only the intersection is known. */
+/** Creates the initial state of a node for which only the intersection is known. */
 export const createNodeView = (node: string, intersection: string | undefined): NodeView => ({
   node,
   intersection,
@@ -173,7 +179,7 @@ export const createNodeView = (node: string, intersection: string | undefined): 
   trouble: undefined,
 });
 
-/** Creates the initial district view, before any journal line is applied. */
+/** Creates the initial district model, before any journal line is applied. */
 export const createEmptyView = (name: string, streets: Streets): DistrictView => {
   const district: DistrictView = {
     t: 0,
@@ -194,7 +200,7 @@ export const createEmptyView = (name: string, streets: Streets): DistrictView =>
   return district;
 };
 
-/** Adds any new intersections to the view, together with their nodes and links. */
+/** Adds any new intersections to the district model, together with their nodes and links. */
 export const addStreets = (
   district: DistrictView,
   { intersections, links, names }: Streets,
@@ -250,7 +256,7 @@ export const roleOf = (node: NodeView): Role => {
   return node.leader === undefined ? 'leaderless' : 'backup';
 };
 
-/** Returns the operator overrides that are active at the view's time. */
+/** Returns the operator overrides that are active at the model's current time. */
 export const listActiveOrders = ({ orders, t }: Pick<DistrictView, 'orders' | 't'>): Order[] =>
   orders.filter(({ untilMs }) => untilMs === undefined || untilMs > t);
 

@@ -1,7 +1,7 @@
 /**
- * Parses the notes about injected faults that a simulation or `greenwave up` writes to its journal.
- * The notes are human-readable text, such as `kill n3`. A test makes a simulation write every kind
- * of note, to check that this parser covers them all.
+ * Parses the log messages about injected faults that a simulation or `greenwave up` writes to its
+ * journal. The messages are human-readable text, such as `kill n3`. A test generates every kind of
+ * message in a simulation and checks that this parser handles it.
  */
 import type { NetworkView } from './network-view.ts';
 
@@ -74,7 +74,10 @@ const NOTE_PARSERS: readonly (readonly [RegExp, NoteParser])[] = [
   ],
 ];
 
-/** Parses a fault note. Returns undefined if the message does not affect the district view. */
+/**
+ * Parses a log message about an injected fault. Returns undefined if the message does not affect
+ * the displayed state.
+ */
 export const parseFaultNote = (message: string): FaultNote | undefined => {
   for (const [pattern, parse] of NOTE_PARSERS) {
     const match = pattern.exec(message);

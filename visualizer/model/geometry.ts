@@ -1,7 +1,8 @@
 /**
  * Computes the positions of signal heads: the approaches that each signal group controls, and where
  * its heads are drawn around the intersection centre. Values are in metres and unit vectors, with
- * north up. District files rarely specify this layout, so it is derived from their other data.
+ * north up. District files rarely specify this layout, so it is inferred from the other fields of
+ * the file.
  */
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import {
@@ -24,7 +25,10 @@ export interface Head {
   readonly towards: Vector;
   /** Zero-based lane index, counted from the middle of the street to the kerb. */
   readonly lane: number;
-  /** True if the head's approach is unknown. Such a head is drawn at a corner. */
+  /**
+   * True if the signal head's approach is unknown. Such a head is drawn at a corner of the
+   * intersection.
+   */
   readonly hasUnknownApproach: boolean;
   /**
    * Directions of the head's arrow: any combination of `s` (straight), `l` (left) and `r` (right).
@@ -130,7 +134,7 @@ export const toPane = ({ at, scale }: Camera, { width, height }: Size, point: Ve
 });
 
 /**
- * Distance from the intersection centre to the stop lines, in intersection radii. Stop lines are
- * drawn behind the signal heads.
+ * Distance from the intersection centre to the stop lines, as a multiple of the intersection's
+ * radius. Stop lines are drawn behind the signal heads.
  */
 export const STOP_LINE_RADII = 1.5;

@@ -1,11 +1,11 @@
 /**
- * A journal that can be viewed at any point in time. It is stored in segments, each of which starts
- * with a copy of the district view (a keyframe). Seeking therefore replays at most one segment
- * instead of the whole journal. The oldest segments are dropped when a limit is exceeded, so that
- * the web UI can stay open for days.
+ * A seekable journal history. It is stored in segments, each of which starts with a copy of the
+ * district state (a keyframe). Seeking therefore replays at most one segment instead of the whole
+ * journal. The oldest segments are dropped when a limit is exceeded, so that the web UI can stay
+ * open for days.
  *
  * Lines from different processes arrive slightly out of order. A line takes effect at its own
- * timestamp or at that of the previous line, whichever is later. A view that has been displayed
+ * timestamp or at that of the previous line, whichever is later. A state that has been displayed
  * therefore never changes retroactively.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -18,11 +18,11 @@ import { createSnapshot, type JournalSnapshot, restoreView } from './snapshot.ts
  * hundred busy nodes.
  */
 export const LINES_MAX = 400_000;
-/** Number of lines per segment, which is also the most that a seek has to replay. */
+/** Number of lines per segment. A seek replays at most this many lines. */
 export const SEGMENT_LINES = 2_000;
 
 interface Segment {
-  /** The district view before the segment's first line. */
+  /** The district state before the segment's first line. */
   readonly keyframe: DistrictView;
   readonly lines: JournalLine[];
   /** Effective timestamp of each line. The values never decrease. */
@@ -91,7 +91,7 @@ export class History {
   }
 
   /**
-   * Returns the district view after all lines up to and including `atMs`. The result is a copy, so
+   * Returns the district state after all lines up to and including `atMs`. The result is a copy, so
    * the caller may retain it.
    */
   at(atMs: number): DistrictView {
@@ -153,7 +153,7 @@ export class History {
 
   /**
    * Returns all retained data as a snapshot, for saving or sending. A `History` created from the
-   * snapshot produces the same views.
+   * snapshot reproduces the same district states.
    */
   toSnapshot(): JournalSnapshot {
     const first = this.#segments[0];

@@ -30,7 +30,8 @@ export const resolveLamps = (district: DistrictView, intersection: Intersection)
   }
   const { stages, adaptiveStages = [] } = intersection;
   const stage = [...stages, ...adaptiveStages].find(({ id }) => id === stageId);
-  // At a shared intersection, one node's stage does not determine the lamps of all signal groups.
+  // At a shared intersection, the stage that one node reports does not determine the lamps that the
+  // other nodes control.
   if (!stage || others.length > 0) return { lamps: undefined, isInferred: false };
   const lampOf = (group: string) => {
     if (stage.green.includes(group)) return 'green';

@@ -6,8 +6,8 @@ export interface NetworkView {
   /** Delayed links, as directed `[from, to, delayMs]` tuples. */
   readonly slow: readonly (readonly [string, string, number])[];
   /**
-   * Sides of the network partition. Only nodes on the same side can communicate. Unlisted nodes
-   * form an additional side.
+   * The sets of nodes in the network partition. Only nodes in the same set can communicate.
+   * Unlisted nodes form one additional set.
    */
   readonly sides: readonly (readonly string[])[];
   /** Fraction of datagrams that are lost, from 0 to 1. */

@@ -1,7 +1,6 @@
 /**
- * Derives notes from a journal: the notable events that users see when they review the history. If
- * several nodes report the same event within a short time, the reports are merged into one note
- * with a count.
+ * Extracts notable events (`Note`) from a journal, for the web UI's event list. If several nodes
+ * report the same event within a short time, the reports are merged into one entry with a count.
  */
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { formatEndedOverride, formatOverride } from '../../protocol/cluster/order-text.ts';
@@ -9,12 +8,12 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { NOTES_MAX, type Note, type NoteKind } from './district-view.ts';
 import { parseFaultNote } from './fault-notes.ts';
 
-/** Notes with identical text within this time window are merged. */
+/** Events with identical text within this time window are merged. */
 const MERGE_WINDOW_MS = 10_000;
-/** Number of recent notes that are searched for a duplicate. */
+/** Number of recent events that are searched for a duplicate. */
 const MERGE_CANDIDATES_MAX = 24;
 
-/** Appends a note, or increments the count of a recent note with the same text. */
+/** Appends an event to the list, or increments the count of a recent event with the same text. */
 export const addNote = (notes: readonly Note[], note: Note): readonly Note[] => {
   for (
     let index = notes.length - 1;
@@ -28,7 +27,9 @@ export const addNote = (notes: readonly Note[], note: Note): readonly Note[] => 
   return [...notes.slice(1 - NOTES_MAX), note];
 };
 
-/** Creates the note for a journal line. Returns undefined if the line is not notable. */
+/**
+ * Creates the event list entry for a journal line. Returns undefined if the line is not notable.
+ */
 export const createNote = (line: JournalLine): Note | undefined => {
   const description = describeLine(line);
   return description && { t: line.t, kind: description[0], text: description[1], by: 1 };

@@ -1,6 +1,6 @@
 /**
- * A journal snapshot: the district view that results from the dropped lines, as JSON, followed by
- * the remaining lines. The server sends a snapshot to clients that connect late, and a saved
+ * A journal snapshot: the district state as JSON, which replaces the oldest journal lines, followed
+ * by the remaining lines. The server sends a snapshot to clients that connect late, and a saved
  * journal starts with one. The field names are therefore part of a file format.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -13,7 +13,7 @@ import {
 } from './district-view.ts';
 
 /**
- * A district view with arrays in place of maps, for JSON serialisation. Fields added in later
+ * A `DistrictView` with arrays in place of maps, for JSON serialisation. Fields added in later
  * releases may be missing from older saved journals.
  */
 export type SerialisedView = Omit<DistrictView, 'nodes' | 'intersections' | 'alarms' | 'orders'> & {
@@ -30,7 +30,8 @@ export interface JournalSnapshot {
   readonly name: string;
   readonly streets: Streets;
   /**
-   * The initial district view. Present if the journal does not go back to the district's startup.
+   * The district state before the first line. Set only if the journal does not go back to the
+   * district's startup.
    */
   readonly picture?: SerialisedView;
   readonly lines?: readonly JournalLine[];
@@ -46,7 +47,7 @@ export const createSnapshot = (district: DistrictView): JournalSnapshot => {
   return { name, streets, picture: serialised };
 };
 
-/** Restores the district view as it was before the snapshot's first line. */
+/** Restores the district state from before the snapshot's first line. */
 export const restoreView = ({ name, streets, picture }: JournalSnapshot): DistrictView => {
   if (!picture) return createEmptyView(name, streets);
   const nodes = picture.nodes.map((node): [string, NodeView] => [

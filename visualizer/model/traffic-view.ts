@@ -23,14 +23,15 @@ export interface TrafficView {
   readonly ordinaryPerHour: number;
   /** The two most recent samples, between which vehicle positions are interpolated. */
   readonly samples: readonly [Sample, Sample] | undefined;
-  /**
-   * Previous lane of each vehicle that is in the entry section of its road, keyed by vehicle id.
-   */
+  /** Previous lane of each vehicle that is in the first third of its road, keyed by vehicle id. */
   readonly cameFrom: Readonly<Record<number, number>>;
   readonly figures: Omit<TrafficRecord, 'vehicles'> | undefined;
 }
 
-/** Length of a road's entry section, as a fraction of the road's length. */
+/**
+ * Fraction of a road's length that forms its entry section, in which each vehicle's previous lane
+ * is remembered.
+ */
 export const ENTRY_SECTION_RATIO = 1 / 3;
 
 type Line = Extract<JournalLine, { kind: 'roads' | 'traffic' }>;
@@ -90,7 +91,7 @@ const findPreviousLanes = (
   return found;
 };
 
-/** Returns the length of each lane's entry section, in decimetres. */
+/** Returns the length of each lane's entry section (its first third), in decimetres. */
 const computeEntrySectionsDm = (roads: TrafficView['roads']): number[] => {
   const found: number[] = [];
   for (const { lanes, lengthM } of roads) {
@@ -102,9 +103,7 @@ const computeEntrySectionsDm = (roads: TrafficView['roads']): number[] => {
 /** The interpolated position and state of a vehicle, for rendering. */
 export interface VehiclePosition {
   readonly lane: number;
-  /**
-   * The vehicle's previous lane. Set only while the vehicle is in the entry section of its road.
-   */
+  /** The vehicle's previous lane. Set only while the vehicle is in the first third of its road. */
   readonly from: number | undefined;
   readonly m: number;
   readonly isStopped: boolean;

@@ -29,7 +29,10 @@ const HOST = '127.0.0.1';
 export const PAGE_PORT = 8642;
 /** Number of consecutive ports to try, because several districts may run on one host. */
 const PORT_ATTEMPTS = 20;
-/** Enough connections for 16 clients, each with a WebSocket and a few HTTP requests. */
+/**
+ * Maximum number of connections: enough for 16 clients, each with a WebSocket and a few HTTP
+ * requests.
+ */
 const CONNECTIONS_MAX = 128;
 
 export interface PageServer {

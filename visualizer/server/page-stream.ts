@@ -84,7 +84,8 @@ export class PageStream {
   /** Adds a client. Sends it the retained history, and then every new line. */
   join(page: WebSocket): void {
     if (!this.#pages.admit(page)) return;
-    // Flush first: the history already includes the lines queued for the other clients.
+    // Flush queued lines before adding the client. The history already includes them, so the client
+    // would otherwise receive them twice.
     this.#flush();
     const { lines = [], ...opening } = this.#history.toSnapshot();
     const control = this.#control;

@@ -38,8 +38,8 @@ export const Panes = ({ model }: { model: ViewModel }) => {
   const { value: ids } = openIds;
   const container = useRef<HTMLDivElement>(null);
   const openKey = ids.join(' ');
-  // On a phone, not all tabs fit, so scroll the selected tab into view. The effect reads `openKey`
-  // so that Biome accepts it as a dependency.
+  // Scroll the selected tab into view, because not all tabs fit on a phone. The effect reads
+  // `openKey` so that the Biome linter accepts it as a dependency.
   useEffect(() => {
     if (openKey === '') return;
     for (const tab of container.current?.querySelectorAll('[aria-selected=true]') ?? [])

@@ -18,7 +18,10 @@ interface Props {
   readonly intersection: string;
 }
 
-/** The route being built. It persists while the user selects the next intersection. */
+/**
+ * The preemption route that the user is building. It is kept when the user selects another
+ * intersection.
+ */
 const route = signal<readonly Stop[]>([]);
 
 const formatStop = ({ intersection, group }: Stop) => `${intersection} ${group}`;

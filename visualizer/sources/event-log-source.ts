@@ -9,7 +9,10 @@ import { compareEvents, type LogEvent } from '../../integrations/event-log/log-e
 import { convertEventLog } from './event-log-journal.ts';
 import { FileSource } from './file-source.ts';
 
-/** Maximum size of a detector table, in bytes. Even the table for a whole city is smaller. */
+/**
+ * Maximum file size of a detector configuration table, in bytes. Even the table for a whole city is
+ * smaller.
+ */
 const DETECTORS_BYTES_MAX = 2_000_000;
 /** Maximum number of events to load. A busy cabinet logs about 250,000 events per day. */
 const EVENTS_MAX = 2_000_000;

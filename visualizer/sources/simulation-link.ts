@@ -7,8 +7,8 @@ import { isDistrictName } from './districts.ts';
 import type { PastAction, SimulationSpec } from './simulation-messages.ts';
 
 /**
- * Maximum virtual time that a link can fast-forward before the web UI displays the simulation.
- * Larger values are clamped.
+ * Maximum virtual time to which a shared link may fast-forward the simulation. Larger values are
+ * clamped.
  */
 const UNTIL_MS_MAX = 3_600_000;
 const DEFAULT_SEED = 7;

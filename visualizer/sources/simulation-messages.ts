@@ -18,8 +18,8 @@ export interface SimulationSpec {
   readonly seed: number;
   readonly district: DistrictName;
   /**
-   * Virtual time to fast-forward to before the simulation is displayed, in milliseconds. Past
-   * actions are replayed along the way.
+   * Virtual time to fast-forward to before the simulation is displayed, in milliseconds. Recorded
+   * actions are replayed at their original times.
    */
   readonly untilMs: number;
   readonly done: readonly PastAction[];
@@ -27,21 +27,24 @@ export interface SimulationSpec {
 
 export type WorkerRequest =
   | { readonly kind: 'begin'; readonly plan: SimulationSpec }
-  /** Advances virtual time by `ms`. The response is `ran`. */
+  /** Advances virtual time by `ms` milliseconds. The worker responds with a `ran` message. */
   | { readonly kind: 'run'; readonly ms: number }
   | { readonly kind: 'act'; readonly ticket: number; readonly action: Action }
-  /** Requests the context of a machine. The response is `looked`. */
+  /** Requests the context of a machine. The worker responds with a `looked` message. */
   | {
       readonly kind: 'look';
       readonly ticket: number;
       readonly node: string;
       readonly machine: string;
     }
-  /** Requests the signal forecast of a node. The response is `looked`. */
+  /** Requests the signal forecast of a node. The worker responds with a `looked` message. */
   | { readonly kind: 'forecast'; readonly ticket: number; readonly node: string }
-  /** Requests the contents of one message. The response is `looked`. */
+  /** Requests the contents of one cluster message. The worker responds with a `looked` message. */
   | { readonly kind: 'read'; readonly ticket: number; readonly key: string }
-  /** Requests the contents of all cached messages. The response is `looked`. */
+  /**
+   * Requests the contents of all cached cluster messages. The worker responds with a `looked`
+   * message.
+   */
   | { readonly kind: 'readAll'; readonly ticket: number };
 
 export type WorkerResponse =

@@ -35,8 +35,8 @@ const TRAFFIC_STEP_MS = 1000;
  */
 const WARM_UP_S = 40;
 /**
- * Maximum number of intersections for which the browser is fast enough to run actuated control,
- * which replans every second.
+ * Maximum number of intersections that use actuated control. It replans every second, which is too
+ * slow in a browser for larger districts.
  */
 const ACTUATED_INTERSECTIONS_MAX = 50;
 
@@ -189,7 +189,7 @@ export class SimulationRun {
     this.#simulation.at(nowMs + TRAFFIC_STEP_MS, this.#stepTraffic);
   };
 
-  /** Writes a note to the journal. Used to record changes in traffic demand. */
+  /** Writes a text message to the journal. Used to record changes in traffic demand. */
   #writeNote(message: string): void {
     const t = Math.floor(this.#simulation.now());
     this.#lines.push({ t, node: 'city', kind: 'error', message });

@@ -20,8 +20,8 @@ import type {
 import type { SimulationClock, Source, SourceListener } from './source.ts';
 
 /**
- * Maximum elapsed time that one animation frame accounts for. If frames take longer, the simulation
- * runs slower than the selected speed.
+ * Maximum real time that one animation frame may add to the simulation. If frames take longer, the
+ * simulation runs slower than the selected speed.
  */
 const FRAME_MS_MAX = 100;
 

@@ -7,7 +7,10 @@ import { createDemoDistrict } from './districts.ts';
 import type { SimulationSpec, WorkerRequest, WorkerResponse } from './simulation-messages.ts';
 import { SimulationRun } from './simulation-run.ts';
 
-/** Virtual time between progress reports while fast-forwarding to the time in a link. */
+/**
+ * Virtual time between progress reports while the simulation fast-forwards to the time in a shared
+ * link.
+ */
 const PROGRESS_INTERVAL_MS = 1000;
 
 const send = (message: WorkerResponse) => postMessage(message);

@@ -1,6 +1,6 @@
 /**
- * Determines which source the web UI displays, based on its URL and on the meta tag that the server
- * of a live district sets.
+ * Determines which data source the web UI displays. The choice depends on the page URL, and on a
+ * meta tag that the server sets when it streams a live district.
  */
 
 import { LiveSource } from './live-source.ts';
@@ -22,8 +22,8 @@ export const createSource = (address: SourceAddress): Source =>
     : new LiveSource(address.host, address.token);
 
 /**
- * Selects the live district if the server streams one. Selects a simulation if it does not, or if
- * the URL has a `district` parameter.
+ * Selects the data source: the live district if the server streams one, otherwise a simulation. A
+ * `district` URL parameter always selects a simulation.
  */
 export const resolveSourceAddress = (address: Location): SourceAddress => {
   const query = new URLSearchParams(address.search);

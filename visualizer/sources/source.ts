@@ -17,8 +17,8 @@ export type ConnectionState =
   | { readonly state: 'lost'; readonly reason: string };
 
 /**
- * Callbacks that a source invokes. `onSnapshot` is called first, and again whenever the source
- * restarts.
+ * Callbacks that a journal source invokes. `onSnapshot` is called first, and again whenever the
+ * source restarts.
  */
 export interface SourceListener {
   onSnapshot(snapshot: JournalSnapshot): void;
@@ -61,8 +61,8 @@ export interface Source {
   /** The virtual clock. Present only for an in-browser simulation. */
   readonly clock?: SimulationClock;
   /**
-   * Returns the current context of a node's machine. Available only for an in-browser simulation:
-   * journals omit contexts, which would dominate their size.
+   * Returns the current context of a node's machine. Available only for an in-browser simulation,
+   * because journals omit contexts to save space.
    */
   contextOf?(node: string, machine: string): Promise<unknown>;
   /** Returns the signal forecast of a node. Available only for an in-browser simulation. */

@@ -1,7 +1,7 @@
 /**
- * The view model of the web UI: a district's journal, the displayed playback frame and the
- * selection. Views read district data only from that frame, so they all show the same point in
- * time, whether live or past.
+ * The view model of the web UI: a district's journal, the selection, and the playback frame (the
+ * district state at the displayed time). Components read district data only from that frame, so
+ * they all show the same point in time, whether live or past.
  *
  * A new playback frame is created at most once per animation frame, and only if something has
  * changed.
@@ -14,12 +14,12 @@ import { History } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { ConnectionState, Source, SourceListener } from '../sources/source.ts';
 
-/** A point in time in the journal, with the district view at that time. */
+/** A point in time in the journal, with the district state at that time. */
 export interface PlaybackFrame {
   readonly t: number;
   readonly district: DistrictView;
   readonly history: History;
-  /** True if the frame follows the current time, rather than being paused or replayed. */
+  /** True if playback follows the current time. False if it is paused or replaying the past. */
   readonly isLive: boolean;
 }
 
@@ -44,7 +44,8 @@ export interface Notice {
 /** Update interval for tables and text. Faster updates would be unreadable. */
 const THROTTLE_INTERVAL_MS = 200;
 /**
- * Virtual time by which a step advances a paused simulation that has no later event in its journal.
+ * Virtual time by which the step button advances a paused simulation if the journal has no later
+ * event.
  */
 const STEP_MS = 100;
 
@@ -203,8 +204,8 @@ export class ViewModel implements SourceListener {
 }
 
 /**
- * True if stepping stops at this line. Stepping skips routine lines: messages, traffic, clock
- * synchronisation and leases.
+ * True if single-step playback stops at this journal line. It skips routine lines: messages,
+ * traffic, clock synchronisation and leases.
  */
 const isStepTarget = (line: JournalLine): boolean => {
   if (/^(said|heard|roads|traffic)$/.test(line.kind)) return false;

@@ -84,7 +84,10 @@ export interface NodeRecorder extends Pick<EventRecorder, 'end'> {
   readonly record: (event: BusEvent) => void;
 }
 
-/** Starts recording the event log of a node. Recording continues across the node's incarnations. */
+/**
+ * Starts recording the event log of a node. Recording continues when the node restarts with a new
+ * incarnation.
+ */
 export const recordNode = (
   node: string,
   intersection: Intersection,
@@ -116,7 +119,9 @@ const RECENT_BOOT_S = 300;
 const CLOCK_STEP_MS_MIN = 1_000;
 const CLOCK_STEP_S_MAX = 255;
 
-/** Creates a detector for two host events: a recent boot, and a step of the system clock. */
+/**
+ * Creates a monitor that detects two host events: a recent boot, and a jump of the system clock.
+ */
 const createHostEvents = () => {
   const offset = () => Date.now() - performance.now();
   const offsets = new Map<string, number>();

@@ -17,7 +17,9 @@ const WRITE_INTERVAL_MS = 2_000;
  */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 const BUFFERED_RECORDS_MAX = 450;
-/** Limits the number of events that are lost if a record is truncated. */
+/**
+ * Maximum number of events per record. It limits how many events are lost if a record is truncated.
+ */
 const EVENTS_IN_RECORD_MAX = 100;
 /** Maximum time to wait at shutdown for the last events to be written. In milliseconds. */
 const FLUSH_TIMEOUT_MS = 500;

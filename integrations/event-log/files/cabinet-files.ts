@@ -11,8 +11,8 @@ const EXTENSION = '.log';
 /** Bytes read in each step of the binary search. Enough for several records. */
 const SAMPLE_BYTES = 8_192;
 /**
- * Maximum time by which a record may precede the previous record, for example after a clock
- * adjustment. In milliseconds.
+ * Maximum time by which a record's timestamp may be earlier than that of the previous record, for
+ * example after a clock adjustment. In milliseconds.
  */
 const OUT_OF_ORDER_MS_MAX = 60 * 60_000;
 
@@ -105,7 +105,8 @@ async function* readWriterRecords(
 }
 
 /**
- * Yields the new records in one file. `counters` holds the last record counter of each process run.
+ * Yields the records of one file that have not been read yet. `counters` holds the last record
+ * sequence number for each run of the writing process.
  */
 async function* readFileRecords(
   { path, file }: OpenFile,

@@ -28,7 +28,7 @@ export async function* mergeLogs(logs: readonly ScannedLog[]): AsyncGenerator<Lo
       yield removeDuplicates(events.sort(compareEvents));
     }
   } finally {
-    // Files are still open if the caller stops iterating early.
+    // Close the files that are still open if the caller stops iterating early.
     for (const log of open) await log.close();
   }
 }

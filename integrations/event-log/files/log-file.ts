@@ -5,15 +5,18 @@ import { constants, unzipSync } from 'node:zlib';
 import type { LogSource } from '../formats/log-source.ts';
 import { LogError } from '../log-error.ts';
 
-/** Logs are decompressed in memory. A controller's compressed file holds one hour, about 100 kB. */
+/**
+ * Size limit for a decompressed log, because logs are decompressed in memory. A controller's
+ * compressed file holds one hour, about 100 kB.
+ */
 const DECOMPRESSED_BYTES_MAX = 1024 ** 3;
 
 /** Opens a log. May be called repeatedly. `note` receives warnings about skipped data. */
 export type LogOpener = (note: (text: string) => void) => Promise<LogSource>;
 
 /**
- * Returns a function that opens the log at `path`. Both functions throw `LogError` and file system
- * errors.
+ * Returns a function that opens the log at `path`. This function and the returned one both throw
+ * `LogError` and file system errors.
  */
 export const createLogOpener = async (path: string): Promise<LogOpener> => {
   const stats = await stat(path);

@@ -20,8 +20,8 @@ export interface CsvLine {
 
 const SEPARATORS = [',', ';', '\t', '|'];
 /**
- * Limits the search for the header. Only a few lines precede it in exports, such as a title, an
- * address or `sep=;`.
+ * Maximum number of lines to search for the header. Exports have only a few lines before it, such
+ * as a title, an address or `sep=;`.
  */
 const LINES_BEFORE_HEADER_MAX = 20;
 /**

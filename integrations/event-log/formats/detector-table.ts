@@ -32,7 +32,7 @@ interface Entry {
 /** Parses the detectors in `source`. Throws `LogError` if the table is malformed or empty. */
 export const parseDetectors = async (source: LogSource): Promise<Detector[]> => {
   const head = new Uint8Array(await source.slice(0, 4));
-  /** Keyed by content, because a duplicate row would count each vehicle twice. */
+  /** Deduplicate rows by their content, because a duplicate row would count each vehicle twice. */
   const detectors = new Map<string, Detector>();
   const entries = isParquet(head) ? parquetEntries(source) : textEntries(source);
   for await (const entry of entries) {

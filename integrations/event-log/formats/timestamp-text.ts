@@ -121,7 +121,7 @@ export const parseTimeOfDay = (text: string): number | undefined => {
 const parseNumericTimestamp = (value: number): number => {
   if (value < SPREADSHEET_DAYS_MAX) return Math.round(SPREADSHEET_EPOCH_MS + value * DAY_MS);
   let ms = value * 1000;
-  // Infer the unit by assuming that no log is dated after the year 5000.
+  // Infer the unit of the Unix timestamp by assuming that no log is dated after the year 5000.
   while (ms > 1e14) ms /= 1000;
   return Math.round(ms);
 };

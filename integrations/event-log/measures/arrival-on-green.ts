@@ -34,7 +34,7 @@ export const arrivalOnGreen: Measure = {
       end: () => {
         end();
         for (const [TimeStamp, Phase, { all, onGreen }] of totals) {
-          // Oregon DOT's `atspm` package omits bins without arrivals on green.
+          // Omit bins without arrivals on green, as Oregon DOT's `atspm` package does.
           if (onGreen === 0) continue;
           emit({ TimeStamp, DeviceId, Phase, Total_Actuations: all, Percent_AOG: onGreen / all });
         }

@@ -15,12 +15,15 @@ export interface AggregationSettings {
 }
 
 interface AggregatorOptions extends AggregationSettings {
-  /** Called with each final row. Binned rows are final only after the last event. */
+  /**
+   * Called with each row once it is final. Rows that are aggregated by time bin are final only
+   * after the last event.
+   */
   readonly onRow: (measure: Measure, row: Row) => void;
 }
 
 export interface Gaps {
-  /** Number of bins that have some events, but too few to be complete. */
+  /** Number of time bins that have some events, but too few to be considered free of gaps. */
   readonly incomplete: number;
   readonly complete: number;
 }
@@ -29,7 +32,10 @@ export interface Gaps {
 interface CabinetAggregator {
   readonly add: Aggregator['add'];
   readonly ends: ReadonlyMap<Measure, () => void>;
-  /** Determines the complete bins. Must be called before the callbacks in `ends`. */
+  /**
+   * Determines which time bins have no gaps in the log. Must be called before the callbacks in
+   * `ends`.
+   */
   readonly findGaps: () => Gaps;
 }
 

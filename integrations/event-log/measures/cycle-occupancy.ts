@@ -1,10 +1,9 @@
 /**
  * Computes the stop line occupancy of each cycle of a phase, during green and during the first five
  * seconds of red.
- *
- * A detector's state is known only when its next event arrives, because a missing event is imputed
- * between the two. Changes are therefore processed only up to the last event of the least recently
- * active detector, and later changes are buffered.
+ * A detector's state is known only when its next event arrives, because a missing on or off event
+ * may have to be imputed before that event. Changes are therefore processed only up to the last
+ * event of the least recently active detector, and later changes are buffered.
  */
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -116,7 +115,8 @@ class PhaseCycles {
   }
 
   countUntilSettled(now: number): void {
-    // A detector without events so far may still get an imputed on event one millisecond ago.
+    // If a detector's first event is an off event, an on event is imputed 1 ms earlier. The state
+    // of a detector without events is therefore final only up to `now - 1`.
     const settled = this.#channels.map(({ last }) => last?.at ?? now - 1);
     this.#countUntil(Math.min(now - 1, ...settled));
   }

@@ -15,8 +15,8 @@ export interface Edge {
 const GAP_MS_MAX = 2_000;
 
 /**
- * Returns `edge`, preceded by an imputed edge if one is missing after `last`. The imputed edge is
- * normally halfway between the two edges of the same kind.
+ * Returns `edge` (a detector on or off event), preceded by an imputed edge if one is missing after
+ * `last`. The imputed edge is normally halfway between `last` and `edge`.
  */
 export const imputeEdges = (edge: Edge, last: Edge | undefined): readonly Edge[] => {
   const { at, isOn } = edge;

@@ -21,7 +21,8 @@ export const hasData: Measure = {
 };
 
 /**
- * Each period of this length must contain `EVENTS_MIN` events. Even a quiet signal logs that many.
+ * A log has a gap if a period of this length contains fewer than `EVENTS_MIN` events. Even a signal
+ * with little traffic logs that many.
  */
 const PERIOD_MS = 5 * 60_000;
 const EVENTS_MIN = 3;
@@ -42,7 +43,10 @@ export class GapFinder {
     this.#periods.set(period, (this.#periods.get(period) ?? 0) + 1);
   }
 
-  /** Maps the start of each bin that has events to whether all its periods have enough events. */
+  /**
+   * For each bin that has events, keyed by start time: true if every period of the bin has enough
+   * events.
+   */
   bins(): Map<number, boolean> {
     const counts = new Map<number, number>();
     for (const [period, events] of this.#periods) {

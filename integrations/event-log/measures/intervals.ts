@@ -105,7 +105,7 @@ const SWITCHES: Readonly<Record<number, string>> = {
   202: 'Aux Switch',
 };
 
-/** Finds intervals of switches, which turn on with parameter 1 and off with parameter 0. */
+/** Finds the intervals of on/off events, whose parameter is 1 for on and 0 for off. */
 const findSwitches: FinderFactory = (emit) => {
   const begins = new Map<number, number>();
   return {

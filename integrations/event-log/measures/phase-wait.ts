@@ -25,7 +25,10 @@ export const phaseWait: Measure = {
     const cycles: { readonly at: number; readonly lengthS: number }[] = [];
     const preemptions: Interval[] = [];
     const openPreemptions = new Set<number>();
-    /** Waits that cannot be classified until all active preemptions have ended. */
+    /**
+     * Phase waits that are buffered until all active preemptions have ended, because a preemption
+     * may exclude them from the measure.
+     */
     let pendingWaits: Interval[] = [];
 
     const cycleAt = (time: number): number => {

@@ -2,7 +2,9 @@
 import { findIntervals } from './intervals.ts';
 import type { Measure } from './measure.ts';
 
-/** Shorter intervals are discarded, because detectors chatter and place spurious calls. */
+/**
+ * Intervals shorter than this are discarded, because detectors chatter and place spurious calls.
+ */
 export const DURATION_MS_MIN = 200;
 
 export const timeline: Measure = {

@@ -57,7 +57,7 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
             at,
           );
         case 'arrivals.expected': {
-          // A vehicle that can use a signal group that is already green places no call.
+          // A vehicle places no call if a signal group that serves it is already green.
           const waiting = fact.lanes.flatMap((lane) =>
             lane.vehicles.flatMap(({ groups }) =>
               groups.some((group) => isGreen(lamps[group])) ? [] : groups,

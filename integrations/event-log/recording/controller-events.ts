@@ -19,7 +19,10 @@ import { createPlanEvents } from './plan-events.ts';
 import { createPreemptionEvents } from './preemption-events.ts';
 import { createTerminationEvents } from './termination-events.ts';
 
-/** The intersection being recorded, with the numbers that identify its parts in the log. */
+/**
+ * The intersection being recorded, with the numbers that identify its signal groups and detectors
+ * in the event log.
+ */
 export interface RecordingContext {
   readonly intersection: Intersection;
   readonly numbers: IntersectionNumbers;
@@ -80,7 +83,7 @@ const restrictToNode = (
   };
 };
 
-/** The event parameters of Greenwave's alarms. */
+/** The parameter value that identifies each Greenwave alarm in the event log. */
 const ALARMS = { lampDriver: 1, leader: 2 } as const;
 
 /** Logs alarm events when the node loses or regains its lamp driver or the cluster leader. */

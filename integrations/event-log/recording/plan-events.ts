@@ -14,7 +14,7 @@ import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
 /** The NTCIP 1202 pattern number for free operation, used when no plan is active. */
 const FREE_PATTERN = 254;
-/** Many log formats store a parameter in one byte. */
+/** Maximum value of an event parameter, because many log formats store it in one byte. */
 const PARAMETER_MAX = 255;
 const SPLITS_MAX = 32;
 
@@ -43,7 +43,8 @@ export const createPlanEvents = ({
       [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
       [ADDITIONAL_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
       [OFFSET_CHANGE, planned.offsetS],
-      // If a pedestrian group and a vehicle group share a phase number, use the vehicle split.
+      // If a pedestrian signal group and a vehicle signal group share a phase number, use the
+      // vehicle split.
       ...new Map(splits.reverse()),
     ];
   };

@@ -17,9 +17,9 @@ import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
 /**
- * A call from the replicated log is recorded only after it has been active for this long. This
- * filters out old calls that a node replays, together with their ends, while it catches up. In
- * milliseconds.
+ * A call from the replicated log is recorded only after it has been active for this many
+ * milliseconds. This filters out old calls, which start and end immediately when a node replays the
+ * log to catch up.
  */
 const CALL_ACTIVE_MS_MIN = 500;
 
@@ -46,7 +46,9 @@ export const createPreemptionEvents = ({
   const numberOf = (group: string): number => numbers.preemptions.get(group) ?? 0;
   const isKnown = (group: string): boolean => numbers.preemptions.has(group);
 
-  /** True if no logged call has the same group and kind. Overlapping calls are logged as one. */
+  /**
+   * True if no logged call has the same signal group and kind. Overlapping calls are logged as one.
+   */
   const isAlone = ({ group, kind }: Call): boolean =>
     ![...logged].some((id) => calls.get(id)?.group === group && calls.get(id)?.kind === kind);
 

@@ -15,7 +15,8 @@ export const createTerminationEvents = ({
     const phase = numbers.groups.get(id);
     return kind === 'pedestrian' || phase === undefined ? [] : [{ id, phase }];
   });
-  // At a shared intersection, a right of way has a fixed end, so every termination is a force-off.
+  // At a shared intersection (one that several nodes control), each grant of green has a fixed end
+  // time, so every termination is a force-off.
   const isForced = isShared(intersection);
   let previous: Lamps = {};
   let ended: { readonly at: number; readonly parameter: number }[] = [];
@@ -28,8 +29,8 @@ export const createTerminationEvents = ({
         previous = lamps;
         if (!isForced) return [];
       } else if (fact.type !== 'phases.changed') {
-        // If the driver is lost or refuses a command, the node did not end the green: log no
-        // reason.
+        // If the lamp driver disconnects or rejects a command, the node did not end the green, so
+        // no termination reason is logged.
         if (fact.type === 'lamps.lost' || fact.type === 'lamps.refused') ended = [];
         return [];
       }

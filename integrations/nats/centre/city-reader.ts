@@ -1,9 +1,8 @@
 /**
  * Reads the messages of all districts for the control centre. Summaries arrive through a core NATS
  * subscription, and identify the districts and the JetStream domains of their streams. Two streams
- * on the centre's own server source from the districts' streams, so no message is lost while a link
- * is down or this process is not running.
- *
+ * on the centre's own server use the districts' streams as JetStream sources, so no message is lost
+ * while a link is down or this process is not running.
  * This process reads the centre's streams with pull consumers, because a NATS server disconnects a
  * slow consumer instead of pushing a whole stream to it.
  */

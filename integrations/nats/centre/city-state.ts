@@ -18,7 +18,10 @@ export const DISTRICTS_MAX = 1_000;
 /** The changed fields of a district's state. The first update for a client contains all fields. */
 export interface DistrictUpdate {
   readonly name: string;
-  /** Time at which the summary was current, on the control centre's clock. */
+  /**
+   * Time at which the district's status summary was last known to be current, on the control
+   * centre's clock.
+   */
   readonly seenMs?: number;
   readonly summary?: Summary;
   readonly map?: DistrictMap;
@@ -139,7 +142,7 @@ const detectLogGap = (
   { intersection, fromMs, untilMs, lostMs = 0 }: LogChunk,
 ): TimelineEvent | undefined => {
   const endMs = logEnds.get(intersection) ?? fromMs - lostMs;
-  // Only a sender that invents intersection ids can exceed this limit.
+  // This limit is exceeded only if a sender uses bogus intersection ids.
   if (logEnds.size >= INTERSECTIONS_MAX && !logEnds.has(intersection)) return undefined;
   logEnds.set(intersection, Math.max(endMs, untilMs));
   if (fromMs <= endMs) return undefined;

@@ -16,7 +16,10 @@ interface Rectangle {
   readonly high: number;
 }
 
-/** Margin around a district, as a fraction of its longer side and as a minimum in metres. */
+/**
+ * Margin around a district on the map, as a fraction of the district's longer side. `MARGIN_M_MIN`
+ * is the minimum margin in metres.
+ */
 const MARGIN_RATIO = 0.08;
 const MARGIN_M_MIN = 60;
 /** Space for the district's name, as a fraction of the district's height. */
@@ -42,7 +45,7 @@ const computeBounds = ({ intersections }: DistrictMap): Rectangle => {
   return left > right ? { left: 0, low: 0, right: 0, high: 0 } : { left, low, right, high };
 };
 
-/** Returns a district's frame in its own coordinates, with space for its name at the top. */
+/** Returns a district's bounding box in its own coordinates, with space for its name at the top. */
 export const computeFrame = (map: DistrictMap): Rectangle => {
   const { left, low, right, high } = computeBounds(map);
   const margin = Math.max(MARGIN_M_MIN, MARGIN_RATIO * Math.max(right - left, high - low));

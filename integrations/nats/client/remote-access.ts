@@ -1,7 +1,7 @@
 /**
  * Client that accesses a district over NATS, through the district's gateway (`greenwave city`). It
- * fetches the state and then long-polls for events. Each order is signed together with a nonce that
- * the gateway issued for it.
+ * fetches the state and then long-polls for events. Each operator command is signed together with a
+ * nonce that the gateway issued for it.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -31,7 +31,10 @@ import { subjectsOf, toSubjectToken } from '../subjects.ts';
 import { connectToNats, type NatsOptions } from './connection.ts';
 import { NoResponseError, sendRequest } from './request-reply.ts';
 
-/** Request timeouts. Orders have a longer timeout because the response follows the commit. */
+/**
+ * Request timeouts. Operator commands have a longer timeout, because the gateway responds only
+ * after the command is committed.
+ */
 const QUERY_TIMEOUT_MS = 5_000;
 const ORDER_TIMEOUT_MS = 25_000;
 /**
@@ -106,7 +109,7 @@ interface GatewayTarget {
   readonly keyring: Keyring | undefined;
 }
 
-/** Sends queries and orders to the gateway of one district. */
+/** Sends queries and operator commands to the gateway of one district. */
 class GatewayClient {
   readonly #connection: NatsConnection;
   readonly #target: GatewayTarget;
@@ -120,8 +123,8 @@ class GatewayClient {
   }
 
   /**
-   * Discovers a gateway. Throws `OperatorError` if no gateway responds, or if orders are required
-   * and the gateway would reject them.
+   * Discovers a gateway. Throws `OperatorError` if no gateway responds, or if the client needs to
+   * send commands and the gateway would reject them.
    */
   async discover(isForOrders: boolean): Promise<void> {
     const { district, nats, keyring } = this.#target;
@@ -253,7 +256,10 @@ class RemoteAccess implements DistrictClient {
     });
   }
 
-  /** No-op: the gateway polls the nodes for as long as a client is following the district. */
+  /**
+   * No-op: the gateway polls the nodes for as long as a client is subscribed to the district's
+   * events.
+   */
   survey(): void {}
 
   close(): void {
@@ -261,7 +267,10 @@ class RemoteAccess implements DistrictClient {
     this.#client.close();
   }
 
-  /** Sends an order. Orders are idempotent, so the order is retried if there is no response. */
+  /**
+   * Sends an operator command. Commands are idempotent, so the command is retried if there is no
+   * response.
+   */
   async #order(command: RemoteCommand): Promise<GatewayResponses['order']> {
     const untilMs = performance.now() + ORDER_TIMEOUT_MS;
     for (;;) {
@@ -288,8 +297,8 @@ class RemoteAccess implements DistrictClient {
   }
 
   /**
-   * Polls for events. After an error, reloads the state, because a different gateway with different
-   * sequence numbers may respond next.
+   * Polls for events. After an error, reloads the state, because the next response may come from
+   * another gateway with different sequence numbers.
    */
   async #pollEvents(): Promise<void> {
     let [lastResponseAtMs, isFollowing] = [performance.now(), true];

@@ -1,8 +1,7 @@
 /**
- * The messages that the districts of a corridor exchange. Each district publishes its own part of
- * the connecting streets and the latest plan that it has seen. A plan therefore survives the
+ * The messages that the districts of a corridor exchange. Each district publishes its own section
+ * of the corridor (its part) and the latest plan that it has seen. A plan therefore survives the
  * failure of its proposer, and a starting gateway can obtain the plan from any other gateway.
- *
  * In every district, offsets are relative to the Unix epoch. A plan therefore needs no time
  * reference of its own, and two proposers with the same inputs propose the same plan.
  */
@@ -25,14 +24,17 @@ const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 const name = Type.String({ minLength: 1, maxLength: 64 });
 const { cycleS, intersections } = planSchema.properties;
 
-/** A district's part of a corridor: all the inputs that the corridor's offsets depend on. */
+/**
+ * A district's section of a corridor: all of the district's inputs to the computation of the
+ * corridor's offsets.
+ */
 const partSchema = Type.Object({
   /** The cycle length that the district would choose on its own. */
   cycleS,
   intersections: Type.Array(intersectionSchema, { maxItems: STOPS_MAX }),
-  /** The splits of the part's intersections for that cycle length. */
+  /** The splits of the district's corridor intersections at the district's own cycle length. */
   planned: intersections,
-  /** The streets between the part's intersections. */
+  /** The streets between the district's corridor intersections. */
   links: Type.Array(linkSchema, { maxItems: 4 * STOPS_MAX }),
   /** The streets to and from other districts of the corridor. */
   borders: Type.Array(borderSchema, { maxItems: 4 * STOPS_MAX }),
@@ -40,7 +42,7 @@ const partSchema = Type.Object({
 export type CorridorPart = Static<typeof partSchema>;
 
 const corridorPlanSchema = Type.Object({
-  /** Unix time of the proposal, in seconds. The plan with the highest number wins. */
+  /** Unix time of the proposal, in seconds. The plan with the latest proposal time wins. */
   number: Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
   /** The district that proposed the plan. */
   by: name,
@@ -50,7 +52,7 @@ const corridorPlanSchema = Type.Object({
   districts: Type.Array(
     Type.Object({
       district: name,
-      /** Digest of the district's part that the plan was computed from. */
+      /** Digest of the district's corridor section from which the plan was computed. */
       digest,
       /** Offsets and splits of the district's intersections. */
       intersections,

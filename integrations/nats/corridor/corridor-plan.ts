@@ -1,8 +1,7 @@
 /**
- * Computes the plan of a corridor from the parts of its districts, in the same way as a leader
- * computes the plan of one district. The streets are joined at the borders, after which district
- * boundaries are irrelevant.
- *
+ * Computes the plan of a corridor from the sections that its districts publish, in the same way as
+ * a leader computes the plan of one district. The streets are joined at the borders, after which
+ * district boundaries are irrelevant.
  * All districts use the longest of their cycle lengths, because the busiest intersection needs it.
  * Each district keeps the proportions of its own splits.
  */
@@ -59,7 +58,10 @@ const mergeLinks = (links: readonly Link[]): Link[] => {
   return [...merged.values()];
 };
 
-/** Computes the cycle length, offsets and splits for all intersections of the given parts. */
+/**
+ * Computes the cycle length, offsets and splits for all intersections of the given corridor
+ * sections.
+ */
 export const planCorridor = (parts: CorridorParts): Pick<CorridorPlan, 'cycleS' | 'districts'> => {
   const sorted = [...parts].sort(([a], [b]) => (a < b ? -1 : 1));
   const cycleS = Math.max(...sorted.map(([, part]) => part.cycleS));

@@ -49,13 +49,13 @@ const PEER_TIMEOUT_MS = 150_000;
 const PLAN_VALIDITY_MS = 1_800_000;
 const RENEW_BEFORE_EXPIRY_MS = 1_200_000;
 /**
- * A new plan is proposed only after all parts have been unchanged for this long, so that a brief
- * node restart does not trigger replanning.
+ * A new plan is proposed only after the corridor sections of all districts have been unchanged for
+ * this long, so that a brief node restart does not trigger replanning.
  */
 const SETTLE_MS = 120_000;
 /** Maximum tolerated clock skew between districts. */
 const CLOCK_SKEW_MS_MAX = 1_000;
-/** Offset corrections up to this size do not justify a new log entry. */
+/** Offset corrections up to this size are too small to be committed to the replicated log. */
 const TOLERANCE_S = 0.2;
 
 export interface CorridorInput {
@@ -69,8 +69,8 @@ interface Context extends CorridorInput {
   readonly peerMessages: Pairs<CorridorMessage>;
   readonly plan: CorridorPlan | null;
   /**
-   * The plan that the district would choose on its own, and the part of that plan that it
-   * publishes.
+   * The plan that the district would choose on its own (`own`), and the corridor section that it
+   * publishes (`part`).
    */
   readonly own: Plan | null;
   readonly part: CorridorPart | null;
@@ -79,7 +79,10 @@ interface Context extends CorridorInput {
    * change.
    */
   readonly basis: readonly unknown[];
-  /** Digest of all known parts, and the time at which the digest last changed. */
+  /**
+   * Digest of the known corridor sections of all districts, and the time at which the digest last
+   * changed.
+   */
   readonly known: { readonly digest: string; readonly sinceMs: number } | null;
   /** Digest and time of the last published message. */
   readonly lastPublished: { readonly digest: string; readonly atMs: number } | null;
@@ -122,7 +125,7 @@ const knownPeers = ({ peerMessages, plan, filed }: Context): string[] => {
   return [...new Set(named)].filter((one) => one !== filed.name).sort();
 };
 
-/** Returns the inputs that the district's own plan and its part depend on. */
+/** Returns the inputs from which the district's own plan and its corridor section are computed. */
 const buildCacheKey = (context: Context, { state, minute }: CorridorTick): readonly unknown[] => {
   const { members, timetable } = state;
   const isTimed = timetable !== undefined || context.filed.plans.some(({ hours }) => hours);
@@ -161,7 +164,7 @@ const pickNewerPlan = (
   return received.number === current.number && received.by < current.by ? received : current;
 };
 
-/** True if the plan was computed from the current parts of all reachable districts. */
+/** True if the plan was computed from the current corridor sections of all reachable districts. */
 const matchesCurrentParts = (plan: CorridorPlan, context: Context, atMs: number): boolean => {
   const reachable = new Set([...reachablePeers(context, atMs), context.filed.name]);
   return collectParts(context)

@@ -32,7 +32,9 @@ export interface DistrictConfig {
 /** The inputs to a district's plan that do not come from the district file. */
 export interface PlanningInputs {
   readonly state: State;
-  /** Minutes since midnight and the current day names, used to select scheduled plans. */
+  /**
+   * The time of day in minutes since midnight. Together with `days`, it selects the scheduled plan.
+   */
   readonly minute: number;
   readonly days: Days;
 }
@@ -64,8 +66,8 @@ const findStreetEndingAt = (
   corridors.find(({ stops }) => stops[0] === id || stops.at(-1) === id)?.stops ?? [id];
 
 /**
- * Computes the district's part: the streets that lead to the districts in `others`, with all inputs
- * that their offsets depend on.
+ * Computes the district's section of the corridor: the streets that lead to the districts in
+ * `others`, with all inputs that their offsets depend on.
  */
 export const computeCorridorPart = (
   filed: DistrictConfig,
@@ -112,9 +114,8 @@ const indexNeighbours = (links: readonly Link[]): ReadonlyMap<string, readonly s
 };
 
 /**
- * Derives a district's plan from the corridor plan. An intersection off the corridor keeps its
- * offset relative to the corridor intersection that it is reached from.
- *
+ * Derives a district's plan from the corridor plan. An intersection outside the corridor keeps its
+ * offset relative to the corridor intersection from which a breadth-first search reaches it.
  * `aheadMs` is cluster time minus Unix time.
  */
 export const deriveDistrictPlan = (

@@ -11,7 +11,7 @@ import type { StreamEngine } from './stream-engine.ts';
 /** Maximum age of the events in the first chunk. */
 const BACKFILL_MS_MAX = 24 * 3_600_000;
 /**
- * After a longer period without events, the forwarder checks whether the cabinet has deleted
+ * If a log has no events for longer than this, the forwarder checks whether the cabinet has deleted
  * events.
  */
 const QUIET_MS_MAX = 3_600_000;
@@ -19,7 +19,7 @@ const QUIET_MS_MAX = 3_600_000;
 const FORWARD_INTERVAL_MS = 60_000;
 
 interface LoggedEvent {
-  /** In milliseconds since the Unix epoch. */
+  /** The time of the event, in milliseconds since the Unix epoch. */
   readonly at: number;
   readonly code: number;
   readonly parameter: number;
@@ -31,7 +31,7 @@ export interface LogSource {
   readonly lateMsMax: number;
   /** Batches of events in time order. The first events may be older than `sinceMs`. */
   events(intersection: string, sinceMs: number): AsyncIterable<readonly LoggedEvent[]>;
-  /** The time from which the log of an intersection is retained. */
+  /** Returns the start time of the retained event log of an intersection. */
   retainedSince(intersection: string): Promise<number>;
 }
 
@@ -62,8 +62,8 @@ const forwardLog = async (
     const isAfterQuietPeriod = previous !== undefined && first.at > sinceMs + QUIET_MS_MAX;
     const retainedSinceMs = isAfterQuietPeriod ? await logs.retainedSince(intersection) : 0;
     const lostMs = Math.max(0, retainedSinceMs - sinceMs);
-    // Exclude the periods without data: before the first chunk, and where the cabinet deleted
-    // events.
+    // Start the chunk after any period without data: the time before the first event, or a period
+    // whose events the cabinet has deleted.
     const fromMs = previous ? sinceMs + lostMs : first.at;
     return {
       ...header,

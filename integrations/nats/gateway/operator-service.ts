@@ -1,7 +1,7 @@
 /**
- * Serves the queries of remote operators for one district, and forwards their orders. To the
- * district, a forwarded order is an ordinary operator command: it is validated, signed with the
- * gateway's own key and committed through the replicated log.
+ * Serves the queries of remote operators for one district, and forwards their commands. The
+ * district treats a forwarded command like a local operator command: it is validated, signed with
+ * the gateway's own key and committed through the replicated log.
  */
 import { randomBytes } from 'node:crypto';
 import type { Msg, NatsConnection, Subscription } from '@nats-io/transport-node';
@@ -30,16 +30,16 @@ import { subjectsOf, toSubjectToken } from '../subjects.ts';
 const LONG_POLL_TIMEOUT_MS = 1_000;
 const LONG_POLLS_MAX = 200;
 /**
- * While a client is following the district: the interval between surveys of the nodes, and how long
- * the nodes report changes after each survey.
+ * The interval at which the gateway renews its subscription to the nodes' status changes while a
+ * client is connected, and the duration of each subscription.
  */
 const SURVEY_INTERVAL_MS = 1_000;
 const SURVEY_DURATION_MS = 5_000;
 /** Time to wait for the nodes to report their status. */
 const NODE_STATUS_WAIT_MS = 500;
 /**
- * A gateway that cannot accept orders delays its response by this long, so that a gateway that can
- * accept them responds first.
+ * A gateway that cannot accept operator commands delays its response by this long, so that a
+ * gateway that can accept them responds first.
  */
 const OBJECTION_DELAY_MS = 500;
 
@@ -48,13 +48,16 @@ const REQUEST_RATE = { aSecond: 500, atOnce: 1_000 };
 /** Rate limit for queries with large responses (`state` and `nodes`). */
 const LARGE_QUERY_RATE = { aSecond: 10, atOnce: 30 };
 const ORDER_RATE = { aSecond: 100, atOnce: 500 };
-/** Rate limit for log lines about rejected orders. */
+/** Rate limit for log lines about rejected operator commands. */
 const LOG_LINE_RATE = { aSecond: 1, atOnce: 10 };
 
 const UNSIGNED_ORDERS_WARNING =
   'WARNING: anyone who can reach the NATS server can send unsigned orders (--unsigned-orders)';
 
-/** Validates the fields that all queries and orders share, including those of future versions. */
+/**
+ * Validates the fields that all queries and operator commands share, including those of future
+ * versions.
+ */
 const envelopeCheck = schemaCheck(
   Type.Object({ id: tokenSchema, gateway: Type.Optional(tokenSchema) }),
 );
@@ -66,7 +69,7 @@ interface OperatorServiceOptions {
   /** The name of this gateway, unique for each run. */
   readonly gateway: string;
   readonly keys: Keyring | undefined;
-  /** True if unsigned orders are accepted when the district has no operator key. */
+  /** True if unsigned operator commands are accepted when the district has no operator key. */
   readonly acceptsUnsignedOrders: boolean;
   readonly log: (text: string) => void;
 }
@@ -163,8 +166,8 @@ export class OperatorService {
       }
       case 'state': {
         const latest = this.#events.latestMessages(['phases.tell', 'node.alarms'], realClock.now());
-        // These statuses predate the client's commands, so mark them as query results, not as
-        // changes.
+        // These lamp statuses predate the client's commands, so mark them as query results, not as
+        // change notifications.
         const events = latest.map((event) =>
           event.type === 'phases.tell' ? { ...event, moment: 'asked' as const } : event,
         );
@@ -203,11 +206,11 @@ export class OperatorService {
     const refusal = this.#authoriser.checkOrder(order, { nowMs, state: observer.state() });
     if (refusal !== undefined) {
       if (this.#logLimiter.take(nowMs))
-        log(`rejected an order from the control centre: ${refusal}`);
+        log(`rejected a command from the control centre: ${refusal}`);
       return { refusal };
     }
     if (!this.#orderLimiter.take(nowMs)) return BUSY;
-    log(`order from the control centre: ${describeOrder(order.command)}`);
+    log(`command from the control centre: ${describeOrder(order.command)}`);
     try {
       return await executeOrder(order.command, observer);
     } catch (error) {
@@ -216,9 +219,7 @@ export class OperatorService {
     }
   }
 
-  /**
-   * Renews the survey that makes the nodes report their lamp status while a client is following.
-   */
+  /** Renews the subscription to the nodes' lamp statuses while a client is polling for events. */
   #renewSurvey(observer: Observer): void {
     const nowMs = realClock.now();
     if (nowMs - this.#lastSurveyAtMs < SURVEY_INTERVAL_MS) return;

@@ -13,7 +13,7 @@ import { subjectsOf, toSubjectToken } from '../subjects.ts';
 
 interface ExchangeOptions {
   readonly district: District;
-  /** The observer through which the gateway follows the district. */
+  /** The observer through which the gateway receives the district's messages. */
   readonly node: GreenwaveNode;
   readonly connection: NatsConnection;
 }
@@ -24,7 +24,7 @@ export const exchangePlatoons = ({ district, node, connection }: ExchangeOptions
   const ownSubjects = subjectsOf(toSubjectToken(district.name));
   let isClosed = false;
   node.watch((emitted) => {
-    // The watcher also receives messages from other nodes.
+    // The `watch` callback receives bus events too, including messages from other nodes.
     const event = emitted as BusEvent;
     if (event.type !== 'arrivals.forecast' || isClosed || connection.isClosed()) return;
     for (const { district: to, message } of forecasts.exportForecast(event, Date.now())) {

@@ -1,6 +1,6 @@
 /**
- * Runs a district's NATS gateway. The gateway observes the district, publishes its status and
- * logs, relays operator commands, and exchanges arrivals and corridor plans with neighbouring
+ * Runs a district's NATS gateway. The gateway observes the district, publishes its status and logs,
+ * relays operator commands, and exchanges arrival forecasts and corridor plans with neighbouring
  * districts.
  */
 
@@ -18,7 +18,8 @@ import { exchangePlatoons } from './platoon-exchange.ts';
 import { StreamEngine } from './stream-engine.ts';
 
 /**
- * Interval between surveys of the nodes' alarms, and how long the nodes report after each survey.
+ * The interval at which the gateway renews its subscription to the nodes' alarms, and the duration
+ * of each subscription.
  */
 const SURVEY_INTERVAL_MS = 10_000;
 const SURVEY_DURATION_MS = 30_000;
@@ -33,7 +34,9 @@ export interface GatewayRunOptions
   readonly acceptsUnsignedOrders: boolean;
   /** The event logs to forward, if any. */
   readonly logs: LogSource | undefined;
-  /** The corridor whose green waves the district shares. */
+  /**
+   * The name of the corridor in which the district coordinates its signals with other districts.
+   */
   readonly corridor?: string;
   /** The largest error of this host's clock, in milliseconds. */
   readonly clockBound?: number;

@@ -19,7 +19,7 @@ import { DistrictRecorder, type ExpectedEntry } from './district-recorder.ts';
 import { SimulatedEngine } from './simulated-engine.ts';
 import { SimulatedGateway } from './simulated-gateway.ts';
 
-/** Intervals between proposed plans and between operator orders, in virtual time. */
+/** Intervals between plan proposals and between operator overrides, in virtual time. */
 const PLAN_INTERVAL_MS = 20_000;
 const ORDER_INTERVAL_MS = 20_000;
 /** Virtual time after the last fault within which the control centre must have all events. */
@@ -33,9 +33,12 @@ export interface DistrictInCityOptions {
   readonly nodes: number;
   readonly durationMs: number;
   readonly faults: FaultLevel;
-  /** Whether the district has gateways. Its signals behave the same either way. */
+  /** Whether the district has gateways. Gateways do not affect the behaviour of its signals. */
   readonly isInCity?: boolean;
-  /** Runs the machines on XState's own interpreter instead of the stepper: slower, same result. */
+  /**
+   * Runs the machines on XState's own interpreter instead of Greenwave's faster one. The result is
+   * the same.
+   */
   readonly reference?: boolean | undefined;
   readonly journal?: (line: JournalLine) => void;
   readonly progress?: (nowMs: number, untilMs: number) => void;
@@ -108,7 +111,10 @@ export const simulateDistrictInCity = async (
   };
 };
 
-/** Finds events that the control centre has twice, or is missing outside any reported gap. */
+/**
+ * Finds events that are duplicated at the control centre, or that are missing there although no
+ * monitoring gap was reported.
+ */
 const findProblems = (
   { atCentre: events, sinceMs }: SimulatedEngine,
   entries: readonly ExpectedEntry[],

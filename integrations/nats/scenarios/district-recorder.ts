@@ -1,6 +1,6 @@
 /**
- * Records the journal events of a simulated district: each node's membership view, and the commit
- * time of each log entry.
+ * Records the journal events of a simulated district: each node's list of cluster members, and the
+ * commit time of each log entry.
  */
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
@@ -15,7 +15,7 @@ export interface ExpectedEntry {
 
 type LocalEvent = Extract<JournalLine, { kind: 'fact' }>['event'];
 
-/** Tracks the cluster, the membership view and the committed entries of each simulated node. */
+/** Tracks the cluster, the known members and the committed entries of each simulated node. */
 export class DistrictRecorder {
   readonly #simulation: Simulation;
   readonly #entries = new Map<string, ExpectedEntry & { readonly group: string }>();
@@ -26,7 +26,7 @@ export class DistrictRecorder {
     this.#simulation = simulation;
   }
 
-  /** The entries of the cluster that contains the most running nodes. */
+  /** The committed log entries of the cluster that has the most running nodes. */
   get entries(): ExpectedEntry[] {
     const groups = this.#simulation.running().map((node) => this.groupOf(node));
     const count = (group: string) => groups.filter((one) => one === group).length;

@@ -1,7 +1,7 @@
 /**
- * Simulates a district's NATS server and the control centre that sources from it. Depending on the
- * seed, the server is at times down, full or slow, loses responses, or is disconnected from the
- * control centre.
+ * Simulates a district's NATS server and the control centre that replicates its streams. Depending
+ * on the seed, the server is at times down, full or slow, loses responses, or is disconnected from
+ * the control centre.
  */
 
 import type { Random } from '../../../simulation/district/random.ts';
@@ -11,7 +11,10 @@ import type { CityEvent, DistrictMap, Summary } from '../messages.ts';
 
 const STATES = ['well', 'well', 'away', 'full', 'slow', 'cut'] as const;
 type State = (typeof STATES)[number];
-/** Maximum duration of a server state, and maximum response times. */
+/**
+ * Maximum time for which the simulated server stays in one state (such as down or slow), and its
+ * maximum response times.
+ */
 const STATE_MS_MAX = 90_000;
 const RESPONSE_MS_MAX = 300;
 const SLOW_RESPONSE_MS_MAX = 20_000;

@@ -1,6 +1,6 @@
 /**
- * Bisects a set of intersections so that the links across the cut have little coupling.
- *
+ * Bisects a set of intersections so that the links across the cut have a low total coupling index
+ * (benefit from coordination).
  * Straight cuts tend to follow rivers, railways and parks, so the algorithm first tries many lines
  * in several directions and keeps the best few. It then refines each cut by moving intersections
  * across one at a time, highest gain first, and accepts moves that temporarily worsen the cut
@@ -104,8 +104,8 @@ const refineCut = (
   for (let pass = 0; pass < PASSES_MAX; pass += 1) {
     const moved: number[] = [];
     const gains = new Map(members.map((vertex) => [vertex, computeGain(vertex)] as const));
-    // Only vertices with an edge across the cut can gain. Interior vertices become candidates when
-    // a neighbour moves.
+    // Only moving a vertex with an edge across the cut can reduce the cut weight. Interior vertices
+    // become candidates when a neighbour moves.
     const candidates = new Set(
       members.filter((vertex) => isOnBoundary(vertices, vertex, { within, first })),
     );

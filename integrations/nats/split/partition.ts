@@ -5,8 +5,8 @@
 import { bisect, type Vertex } from './bisection.ts';
 
 /**
- * Target size as a fraction of the maximum. Full districts would leave no choice of cut and no
- * capacity for new signals.
+ * Target district size, as a fraction of the maximum size. Districts of the maximum size would
+ * leave no choice of cut and no capacity for new signals.
  */
 const TARGET_FILL = 0.9;
 /** Minimum district size, as a fraction of the mean size. */

@@ -112,8 +112,8 @@ interface Streets {
 }
 
 /**
- * Assigns links and borders to districts. A link with one unknown end goes to the district of its
- * other end.
+ * Assigns links and borders to districts. If only one end of a link is a known intersection, the
+ * link is assigned to that intersection's district.
  */
 const assignStreets = (
   { links = [], borders = [] }: DistrictFile,

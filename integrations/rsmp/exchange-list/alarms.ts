@@ -63,14 +63,14 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'controller',
     title: 'Communication error',
     priority: 3,
-    how: 'The alarm could only be delivered after the connection has been restored.',
+    how: 'Never raised, because the alarm could only be delivered after the connection has been restored.',
     isNeverRaised: true,
   },
   A0008: {
     componentKind: 'group',
     title: 'Deadlock error',
     priority: 2,
-    how: 'No signal group waits longer than one cycle.',
+    how: 'Never raised, because no signal group waits longer than one cycle.',
     isNeverRaised: true,
   },
   A0009: {
@@ -99,7 +99,7 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'group',
     title: 'Serious lamp error',
     priority: 2,
-    how: 'A lamp that does not match its commanded state latches the whole intersection, which raises A0006.',
+    how: 'A lamp that does not match its commanded state latches the whole intersection in flashing red, which raises A0006.',
     isNeverRaised: true,
   },
   A0202: {

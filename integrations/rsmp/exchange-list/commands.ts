@@ -135,7 +135,7 @@ const table = {
     title: 'Stop signal group',
     operation: 'setStop',
     level: 2,
-    how: 'Applies M0010 to a signal group that conflicts with the given one.',
+    how: 'Requests green (as M0010 does) for a signal group that conflicts with the given one.',
     arguments: { status: booleanArgument, ...securityCodeArgument },
   },
   M0012: {
@@ -183,7 +183,7 @@ const table = {
     operation: 'setWeekTable',
     level: 2,
     how:
-      'Replaces the plan hours in the district file on ordinary days. Hours for holidays and specific ' +
+      'Replaces the plan schedule of the district file on ordinary days. Schedules for holidays and specific ' +
       'dates still apply. On a day without a time table, or before the first switching time of a day, ' +
       'the active plan continues.',
     since: '1.0.13',

@@ -17,7 +17,7 @@ export interface Forecast {
   readonly minMs: number;
   readonly maxMs?: number;
   readonly likelyMs?: number;
-  /** Confidence in the likely time, from 0 to 100. */
+  /** Confidence in the most likely time of the predicted signal change, from 0 to 100. */
   readonly confidence?: number;
 }
 
@@ -27,7 +27,7 @@ export interface SignalGroup {
   /** Time since the signal group's lamp last changed, in seconds. */
   readonly sinceS: number;
   readonly minGreenS: number;
-  /** True if traffic is waiting for the signal group's green or is using it. */
+  /** True if the signal group has demand: traffic is waiting for green or is moving on green. */
   readonly hasDemand: boolean;
   readonly nextGreen?: Forecast;
   readonly nextRed?: Forecast;

@@ -133,8 +133,8 @@ const planList =
     plans.length === 0 ? undefined : plans.map(select).join(',');
 
 /**
- * Login status of the operator panel and the web interface. Greenwave has neither login, so no user
- * is ever reported.
+ * Login status of the operator panel and the web interface. Greenwave has no logins, so no user is
+ * ever reported.
  */
 const login: StatusRow['values'] = {
   user: (_, { sxlVersion }) => (isInVersionRange(sxlVersion, { since: '1.1' }) ? 0 : 'nobody'),
@@ -229,7 +229,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0008: {
     componentKind: 'controller',
     title: 'Manual control',
-    how: 'True while an override holds a stage.',
+    how: 'True while an operator override keeps one stage green.',
     values: {
       intersection: () => ALL_INTERSECTIONS,
       status: ({ isManual }) => isManual,
@@ -395,7 +395,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     componentKind: 'controller',
     title: 'Week time table',
     how:
-      'The week time table set by M0016. By default, it is derived from the plan hours and days in the ' +
+      'The week time table set by M0016. By default, it is derived from the plan schedule in the ' +
       'district file.',
     since: '1.0.13',
     values: { status: ({ timetable }) => formatWeekTable(timetable) },

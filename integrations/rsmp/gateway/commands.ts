@@ -95,7 +95,7 @@ const requireGroup = (
   intersection.groups.find(({ id }) => own.groups.get(id) === number)?.id ??
   reject(`Unknown signal group ${number}`);
 
-/** Submits a single priority request for a signal group, like the request of a bus. */
+/** Submits a single transit signal priority request for a signal group. */
 const requestGreen = ({ view, commit }: CommandContext, group: string) => {
   const { id: intersection } = view.intersection;
   const id = `rsmp:${digestOf([intersection, group, view.nowMs()])}`;

@@ -1,7 +1,7 @@
 /**
- * Derives the detector logics of an intersection. Each lane in the district file is one detector
- * logic, with the number of its stop-line detector. If the file defines no lanes, each approach is
- * one detector logic, numbered in the order of the movements.
+ * Derives the RSMP detector logics (logical detectors) of an intersection. Each lane in the
+ * district file is one detector logic, with the number of its stop-line detector. If the file
+ * defines no lanes, each approach is one detector logic, numbered in the order of the movements.
  */
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -9,7 +9,10 @@ import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts'
 
 export interface DetectorLogic {
   readonly number: number;
-  /** Id of the lane or approach. Overrides use this id to address all sensors there. */
+  /**
+   * Id of the lane or approach. Overrides use this id to address all sensors on that lane or
+   * approach.
+   */
   readonly of: string;
   readonly groups: readonly string[];
 }

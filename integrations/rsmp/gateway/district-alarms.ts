@@ -34,8 +34,8 @@ export const toSxlAlarms = (
 ): RaisedAlarm[] => {
   const nodes = nodesOf(view.intersection);
   return districtAlarms.flatMap((alarm) => {
-    // A lost node cannot report its own failure, so `nodeLost` is raised by its peers and names it
-    // in `about`.
+    // A failed node cannot report its own failure, so its peers raise `nodeLost` with the failed
+    // node's id in `about`.
     const node = alarm.alarm === 'nodeLost' ? (alarm.about ?? '') : alarm.node;
     if (!nodes.includes(node)) return [];
     const isAcknowledged = alarm.by !== undefined;

@@ -46,7 +46,10 @@ export interface ViewOptions {
   readonly nowMs: () => number;
 }
 
-/** Site state that the gateway holds outside the intersection view. */
+/**
+ * The RSMP site state that the gateway stores itself: priority requests and the dynamic band
+ * timeout.
+ */
 export interface GatewaySiteState {
   readonly priorities: readonly PriorityRequest[];
   readonly bandTimeoutMinutes: number;

@@ -8,8 +8,8 @@ import type { PriorityRequest } from '../exchange-list/controller.ts';
 /** Maximum number of concurrent priority requests. Further requests are rejected. */
 const REQUESTS_MAX = 50;
 /**
- * Minimum duration of each request state, and retention of a finished request, so that every state
- * is reported.
+ * Minimum duration of each state of a priority request, and the retention time of a finished
+ * request. Both ensure that every state is reported to the supervisor.
  */
 const MIN_STATE_DURATION_MS = 500;
 const FINISHED_RETENTION_MS = 5_000;

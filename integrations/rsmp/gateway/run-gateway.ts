@@ -31,7 +31,10 @@ export interface RsmpGatewayOptions extends Omit<JoinOptions, 'onEvent' | 'onlyW
   readonly stopped: Promise<void>;
 }
 
-/** Resolves after `stopped` does. Throws an `OperatorError` if the district is not found. */
+/**
+ * Runs the gateway until the `stopped` promise resolves. Throws an `OperatorError` if the district
+ * is not found.
+ */
 export const runRsmpGateway = async (
   district: District,
   { intersections, settings, stopped, ...options }: RsmpGatewayOptions,

@@ -1,6 +1,6 @@
 /**
- * Runs the RSMP site of one intersection: maintains its view and its connection, and authorises and
- * executes the supervisor's commands.
+ * Runs the RSMP site of one intersection: tracks the intersection's state, maintains the connection
+ * to the supervisor, and authorises and executes the supervisor's commands.
  */
 import { randomUUID } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
@@ -190,7 +190,8 @@ export class SiteRunner {
 
   #onClose(reason: string): void {
     this.#site.handleClose();
-    // Report a reason only once, because every reconnect attempt may fail in the same way.
+    // Report each disconnection reason only once, because every reconnect attempt may fail in the
+    // same way.
     const shouldReport = this.#wasConnected || reason !== this.#lastCloseReason;
     this.#wasConnected = false;
     this.#lastCloseReason = reason;

@@ -16,7 +16,7 @@ import type { TimePlan, TimeTableEntry } from '../exchange-list/controller.ts';
 const basePlanId = (plan: Plan): string => planNameOf(plan).replace(/\+\d+$/, '');
 
 /**
- * Returns the time plan number of a plan. A plan that the leader has computed has the highest
+ * Returns the SXL time plan number of a plan. A plan that the leader has computed gets the highest
  * possible number.
  */
 export const numberOfPlan = ({ plans }: DistrictNumbers, plan: Plan): number =>

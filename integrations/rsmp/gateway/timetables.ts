@@ -1,6 +1,6 @@
 /**
  * Reads and sets the plan timetable on behalf of a supervisor. Until a timetable has been set, it
- * is derived from the plan hours in the district file.
+ * is derived from the plan schedule in the district file.
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';

@@ -28,7 +28,7 @@ export class TrafficCounts {
   /** Sums keyed by bucket start time, then by detector logic number. */
   readonly #buckets = new Map<number, Map<number, Sums>>();
   readonly #sinceMs: number;
-  /** Maps each vehicle seen in the previous step to its detector logic number. */
+  /** Maps each vehicle in the previous sensor frame to its detector logic number. */
   #present = new Map<string, number>();
   #occupied: ReadonlySet<number> = new Set();
 
@@ -42,7 +42,7 @@ export class TrafficCounts {
     return this.#occupied;
   }
 
-  /** Records the sensor readings of one step. */
+  /** Records the readings of one sensor frame. */
   record(readings: readonly Reading[], stepS: number, nowMs: number): void {
     const occupied = new Set<number>();
     const present = new Map<string, number>();

@@ -140,7 +140,8 @@ export const sessionMachine = setup({
             'message.sent': { actions: 'recordSent' },
             'message.acknowledged': [
               { guard: 'isLast', target: 'complete', actions: 'recordAcknowledged' },
-              // Re-enter the state to restart the timeout for the next oldest message.
+              // Re-enter the state to restart the timeout for the oldest message that is still
+              // unacknowledged.
               {
                 guard: 'isOldest',
                 target: 'awaited',

@@ -170,8 +170,8 @@ const buildReport = (
       aSp: by,
       ack: isAcknowledged(actor) ? 'Acknowledged' : 'notAcknowledged',
       aS: isActive(actor) ? 'Active' : 'inActive',
-      // The official RSMP schemas capitalise this value differently depending on the
-      // specialisation.
+      // The official RSMP schemas capitalise this value differently depending on the alarm
+      // specialisation (`aSp`).
       sS: isSuspended ? (by === 'Suspend' ? 'Suspended' : 'suspended') : 'notSuspended',
       aTs: formatTimestamp(changedMs),
       cat: 'D',

@@ -6,7 +6,7 @@ import type { Value } from '../exchange-list/values.ts';
 
 /** Maximum number of subscriptions. Further subscriptions are rejected. */
 export const SUBSCRIPTIONS_MAX = 2_000;
-/** Default update interval for traffic counts that are subscribed to without an interval. */
+/** Default update interval for a traffic count subscription that specifies no interval. */
 const DEFAULT_COUNT_INTERVAL_MS = 60_000;
 
 export interface StatusName {
@@ -46,8 +46,8 @@ export class Subscriptions {
   readonly #subscriptions = new Map<string, Subscription>();
 
   /**
-   * Adds or updates a subscription. Returns true if an initial value must be sent now, which
-   * applies to new subscriptions except traffic counts.
+   * Adds or updates a subscription. Returns true if an initial value must be sent now, which is the
+   * case for every new subscription other than traffic counts.
    */
   add(requested: SubscriptionRequest, nowMs: number): boolean {
     const existing = this.#subscriptions.get(keyOf(requested));

@@ -32,7 +32,10 @@ import { computePercentOnGreen, Recording } from './recording.ts';
 export interface DriveSetup {
   readonly scenario: SumoScenario;
   readonly district: District;
-  /** `district` split into several districts, each with its own leader. They do not communicate. */
+  /**
+   * The smaller districts into which `district` is split. Each has its own leader, and they do not
+   * communicate.
+   */
   readonly parts?: readonly District[] | undefined;
   readonly sensing: Sensing;
   readonly seed: number;
@@ -76,8 +79,8 @@ export interface DriveOutcome extends FaultOutcome {
   readonly longestRedS: number;
   readonly longestRedAt: string;
   /**
-   * Number of road users who queued through more than one red at the same signal. `longestInLineS`
-   * and `longestInLineAt` describe the longest such wait.
+   * Number of road users who waited through more than one red at the same signal. `longestInLineS`
+   * and `longestInLineAt` are the duration and location of the longest such wait.
    */
   readonly waitedInLine: number;
   readonly longestInLineS: number;
@@ -96,7 +99,7 @@ export interface DriveOutcome extends FaultOutcome {
   readonly sumoS: number;
   /** Peak resident memory of this process, excluding SUMO. */
   readonly memoryMB: number;
-  /** Timing statistics of the planning steps. */
+  /** Statistics of the time that the adaptive controller spent on planning. */
   readonly planning: PlanningStatistics;
 }
 
@@ -107,8 +110,8 @@ export interface DriveOutcome extends FaultOutcome {
 const WARM_UP_MS_MAX = 180_000;
 const WARM_UP_MS_MIN = 30_000;
 /**
- * The nodes' virtual time when SUMO starts. Program offsets are shifted by it to stay aligned with
- * SUMO time.
+ * The nodes' virtual time when SUMO starts. Program offsets are shifted by this time to stay
+ * aligned with SUMO time.
  */
 export const WARM_UP_OFFSET_S: number = WARM_UP_MS_MIN / 1000;
 const WARM_UP_POLL_MS = 1000;
@@ -299,7 +302,7 @@ const STOPPED_MPS = 0.5;
 
 /**
  * Returns the waiting pedestrians and the vehicles within sensor range of their next signal,
- * regardless of the sensing level.
+ * regardless of which sensors are simulated.
  */
 const findApproaching = ({ sightings, people }: ScenarioStep): RoadUser[] => [
   ...sightings

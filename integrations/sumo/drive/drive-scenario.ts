@@ -15,7 +15,10 @@ export interface DriveResult {
     readonly arrived: number;
     /** Vehicles that could not enter the network. */
     readonly undeparted: number;
-    /** Time loss plus departure delay, averaged over all vehicles, as RESCO defines it. */
+    /**
+     * Time loss plus departure delay, averaged over all vehicles, as the RESCO benchmark defines
+     * it.
+     */
     readonly meanDelayS: number;
     /** The mean trip duration of the vehicles that departed. */
     readonly meanTripS: number;
@@ -46,7 +49,7 @@ export interface DriveResult {
   readonly violationCount: number;
   /** Descriptions of the first ten safety violations. */
   readonly violations: readonly string[];
-  /** The injected faults and their repairs. */
+  /** The injected faults and the recoveries from them. */
   readonly faults: readonly { readonly atS: number; readonly description: string }[];
   /** The leader of each district at the start, and each leader that was elected later. */
   readonly leaders: readonly {

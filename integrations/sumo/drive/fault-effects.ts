@@ -14,7 +14,7 @@ export interface Leader {
 
 /** The effects of the faults. Times are in seconds since the start of the scenario. */
 export interface FaultOutcome {
-  /** Descriptions of the injected faults and their repairs. */
+  /** Descriptions of the injected faults and of the recoveries from them. */
   readonly deeds: readonly { readonly atS: number; readonly what: string }[];
   /**
    * Each leader and its election time. A district's first entry is its leader at the start of the
@@ -81,7 +81,7 @@ export class FaultEffects {
     }
   }
 
-  /** Records the current leaders. Call this after each simulation step, with the step length. */
+  /** Records the current leaders. Call this after each SUMO step, with the step length. */
   recordLeaders(stepS: number): void {
     for (const simulation of this.#simulations) {
       const current = findLeader(simulation);

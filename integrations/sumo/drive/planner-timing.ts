@@ -1,13 +1,15 @@
 /**
- * Measures the duration of planning steps and their share of a run. The measurement is external
- * because machines cannot read a clock. A planning step is the stage controller's whole reaction to
- * a traffic estimate: deciding whether to extend the green, choosing the next stage, and sending
- * lamp commands.
+ * Measures the duration of planning steps and their share of a run's wall-clock time. The
+ * measurement is external because machines cannot read a clock. A planning step is the stage
+ * controller's handling of one traffic estimate: deciding whether to extend the green, choosing the
+ * next stage, and sending lamp commands.
  */
 import type { Stopwatch, TimestampedEvent } from '../../../actors/bus/bus.ts';
 import { quantile } from '../../../runtime/durations.ts';
 
-/** Timing statistics of the planning steps. */
+/**
+ * Timing statistics of the planning steps (the stage controller's handling of traffic estimates).
+ */
 export interface PlanningStatistics {
   /** Number of planning steps, summed over all intersections. */
   readonly steps: number;

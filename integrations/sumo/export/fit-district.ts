@@ -83,7 +83,7 @@ export const fitDistrict = (
 
 /**
  * Assigns the links that no signal group controls. A link that yields to all its foes needs no
- * signal head; any other link follows the signal of the adjacent traffic.
+ * signal head. Any other link uses the signal head of another link from the same edge.
  */
 const assignUncontrolledLinks = (light: Light, heads: ReadonlyMap<number, SignalHead>) => {
   const rest = new Map<number, SignalHead | undefined>();

@@ -68,7 +68,8 @@ export const buildBarrierGroups = (
 };
 
 /**
- * Splits a single ring into two barrier groups. It has no concurrent phases, so any split is valid.
+ * Splits a single ring into two barrier groups. A single ring has no concurrent phases, so the
+ * barrier can be placed anywhere.
  */
 const splitSingleRing = (
   ring: Ring,

@@ -6,8 +6,8 @@
 import type { Light } from '../import/lights.ts';
 
 /**
- * SUMO directions in the order in which they yield if both links could: U-turn, left, right,
- * straight.
+ * SUMO turn directions, from lowest to highest priority: U-turn, left, right, straight. Decides
+ * which link yields if either could.
  */
 const YIELD_ORDER = 'tlLrRs';
 
@@ -49,7 +49,8 @@ export const resolveRightOfWay = (light: Light, linkStates: readonly string[]): 
       mustYield(a, b) && resolved[a] === 'g',
       mustYield(b, a) && resolved[b] === 'g',
     ];
-    // Either neither link yields, or each yields to the other, which SUMO rejects.
+    // The right of way is unresolved: neither link yields, or each yields to the other, which SUMO
+    // rejects.
     if (isGreen(a) && isGreen(b) && yielding[0] === yielding[1]) {
       resolved[first] = 'r';
       forcedRed.push(first);

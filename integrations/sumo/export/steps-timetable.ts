@@ -1,12 +1,15 @@
-/** Builds a timetable for a program that has none, by running its stages in sequence. */
+/**
+ * Builds a timetable (the green intervals of each signal group within the cycle) for a program that
+ * has none, by running its stages in sequence.
+ */
 import type { Intersection, Program, Timetable } from '../../../protocol/district/district.ts';
 
 type Greens = Timetable['greens'];
 
 /**
  * Builds the timetable. A signal group that is also green in the next stage stays green during the
- * transition. A stage without a split ends after the longest amber plus red clearance of the groups
- * whose green ends.
+ * transition. If a stage has no split, its transition lasts for the longest amber plus red
+ * clearance among the signal groups whose green ends.
  */
 export const buildTimetableFromSteps = (
   { groups, stages }: Pick<Intersection, 'groups' | 'stages'>,

@@ -3,13 +3,11 @@
  * Automatically generated programs serve few movements at a time: for example two left turns, with
  * red for all compatible movements. A stage generated here contains as many compatible signal
  * groups as possible.
- *
  * Pedestrian greens are never added to a stage, because they lengthen the transition by the
  * crossing time.
- *
  * Rejected alternative: stages built around two compatible movements from crossing streets. In
- * saturated traffic they are selected often and serve only one direction of a street: in
- * arterial4x4 the mean delay was 840 s with them and is 590 s without.
+ * saturated traffic such stages are selected often and serve only one direction of a street. In the
+ * arterial4x4 scenario, the mean delay was 840 s with these stages and is 590 s without them.
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { STAGES_MAX, type Stage } from '../../../protocol/district/district.ts';
@@ -29,8 +27,8 @@ const SAME_STREET_DEGREES = 45;
 
 /**
  * Extends every stage with all compatible signal groups, and adds stages until each non-conflicting
- * pair of groups on the same street shares a protected green. Duplicates of existing stages are
- * omitted.
+ * pair of signal groups on the same street shares a protected green. Duplicates of existing stages
+ * are omitted.
  */
 export const generateAdaptiveStages = (
   { light, groups, pairs }: GroupedLight,

@@ -34,7 +34,7 @@ import { extractGreens, findChangeTimes, withTimetable } from './timetable.ts';
 export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   /**
    * Whether signal groups are numbered as in the network: by NEMA phase, or else by link index
-   * starting at 1. The numbers are used in files, not by nodes.
+   * starting at 1. The numbers appear only in files, and do not affect signal control.
    */
   readonly isNumbered?: boolean;
   /** Maximum number of traffic lights in the network. Default: the limit for one district. */
@@ -143,7 +143,7 @@ const convertLight = (light: Light, roads: Roads, overrides: TimingOverrides): C
   );
   const { groups } = scheduled;
   const lanes = listIncomingLanes(groups, roads.lanes);
-  // Ignore transition phases: a group that is permissive only in a transition must not be
+  // Ignore transition phases: a signal group that is permissive only in a transition must not be
   // permissive for a whole stage.
   const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
   const adaptive = generateAdaptiveStages(

@@ -12,7 +12,8 @@ import type { SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
 /**
- * Maximum link length. Beyond it platoons have dispersed, so the link gives no useful information.
+ * Maximum length of a link between intersections. Platoons disperse over longer distances, so a
+ * longer link gives no useful information.
  */
 export const STREET_M_MAX = 2000;
 

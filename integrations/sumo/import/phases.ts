@@ -1,10 +1,8 @@
 /**
- * Selects the program of a traffic light and makes its phases safe.
- *
- * `G` is a protected green and `g` a permissive green. A yellow link counts as lit, with the
- * priority of the preceding green. `r`, `u` and the off states `o` and `O` are not lit. Neither is
- * `s`, because a turn after a stop is made on red.
- *
+ * Selects the program of a traffic light and removes conflicting greens from its phases.
+ * `G` is a protected green and `g` a permissive green. A link is called lit if it is green or
+ * yellow, and a yellow link has the priority of the preceding green. `r`, `u` and the off states
+ * `o` and `O` are not lit. Neither is `s`, because a turn after a stop is made on red.
  * Two foes may be lit together only if one of them is permissive and the right-of-way matrix
  * requires it to yield to the other. SUMO never checks this: it runs a program with two conflicting
  * `G` as written, and a `g` link with priority in the matrix never yields.
@@ -37,8 +35,8 @@ export interface CheckedProgram {
 
 /**
  * Returns the phases of the program that SUMO runs, which is the last one loaded. If that program
- * gives green to foes, the latest safe program is used. If no program is safe, the foes are
- * separated in the latest program in which every link then still has a green.
+ * has conflicting greens, the last safe program is used instead. If no program is safe, conflicting
+ * greens are removed from the last program that still serves every link afterwards.
  */
 export const selectSafePhases = (light: Light): CheckedProgram => {
   const warnings: Warning[] = [];
@@ -102,7 +100,8 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
   return program.phases.flatMap(({ state }, number) => {
     const { lit, isTransition } = analysePhase(light, permissiveTurns, number);
     const conflicts = findUnsafePairs(light, lit).map((pair) => describePair(light, pair));
-    // Skip the yellow phase after an unsafe stage, which only repeats that stage's conflicts.
+    // Skip the yellow phase after a stage with conflicting greens, because it only repeats that
+    // stage's conflicts.
     if (conflicts.length === 0 || (isTransition && conflicts.every((f) => reported.has(f))))
       return [];
     for (const conflict of conflicts) reported.add(conflict);
@@ -114,8 +113,9 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
 };
 
 /**
- * Removes links from each phase until no foes are lit together, and keeps the rest of the stage.
- * The link with the most conflicts is removed first; on a tie, the link that is green most often.
+ * Removes links from each phase until no foes are green or yellow together, and keeps the other
+ * links. The link with the most conflicts is removed first. Ties are broken by removing the link
+ * that is green most often.
  */
 const separateFoes = (
   light: Light,
@@ -204,7 +204,7 @@ interface Foes {
   readonly b: number;
 }
 
-/** Returns the pairs of lit links that must not be lit together. */
+/** Returns the pairs of links that are green or yellow together although they must not be. */
 const findUnsafePairs = (light: Light, lit: CheckedPhase['lit']): Foes[] => {
   const found: Foes[] = [];
   const links = [...lit];

@@ -75,7 +75,7 @@ const groupingKey = (
   phases: readonly CheckedPhase[],
 ): string => {
   const from = [...new Set(movements.map((movement) => movement.from))].sort().join(' ');
-  // `Y` and `y` are the same lamp: yellow for a link with and without priority.
+  // `Y` and `y` both show yellow: `Y` for a link with priority, and `y` for one without.
   const states = phases
     .map(({ phase, lit }) => `${phase.state[link]?.replace('Y', 'y')}${lit.get(link) ?? ''}`)
     .join('');
@@ -98,8 +98,8 @@ const partitionByFoes = (light: Light, signals: Signals): Signal[][] => {
 };
 
 /**
- * Returns the conflicting groups that a safe phase lights together although neither yields to the
- * other as a whole.
+ * Returns the conflicting signal groups that are green or yellow together in a safe phase, although
+ * neither group yields to the other on all its links.
  */
 const findGroupsToSplit = (
   light: Light,
@@ -162,7 +162,8 @@ const TURNS = ['s', 'r', 'l', 't'];
 const SUFFIX = { vehicle: '', pedestrian: '-ped', bicycle: '-bike', transit: '-transit' } as const;
 
 /**
- * Returns ids that field engineers understand, made of approach and turns: `N-sr`, `N-l`, `E-ped`.
+ * Returns signal group ids that consist of the approach and its turns, so that field engineers can
+ * read them: `N-sr`, `N-l`, `E-ped`.
  */
 const nameGroups = (
   groups: readonly Signals[],

@@ -11,7 +11,10 @@ import type { SignalGroup } from './signal-groups.ts';
 
 /** Signal times that the operator sets for all signal groups. */
 export interface TimingOverrides {
-  /** Amber time. It does not apply to pedestrian groups, whose clearance is the crossing time. */
+  /**
+   * Amber time. It does not apply to pedestrian signal groups, whose clearance is the crossing
+   * time.
+   */
   readonly amberS?: number;
   readonly redClearanceS?: number;
   readonly minGreenS?: number;
@@ -88,8 +91,8 @@ export const computeGroupTimes = (
 };
 
 /**
- * Lowers a group's minimum green to the shortest green in its program. A minimum that the file or
- * the operator specifies still applies.
+ * Lowers a signal group's minimum green to the shortest green in its program. A minimum that the
+ * file or the operator specifies still applies.
  */
 export const lowerMinGreen = (
   group: Group,

@@ -1,9 +1,8 @@
 /**
- * Converts the checked phases of a traffic light to stages and programs.
- *
+ * Converts the validated phases of a traffic light to stages and programs.
  * Each distinct set of protected and permissive signal groups in a phase is a stage. A program is
  * kept only if it still serves all its links, because traffic that never gets green blocks its
- * street. For the same reason, a stage is generated for any group that no phase serves.
+ * street. For the same reason, a stage is generated for any signal group that no phase serves.
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Program, Stage } from '../../../protocol/district/district.ts';
@@ -28,7 +27,7 @@ export interface GroupedLight {
   readonly pairs: GroupRelations;
 }
 
-/** Builds the stages and programs of a traffic light from its checked phases. */
+/** Builds the stages and programs of a traffic light from its validated phases. */
 export const buildStages = (
   groupedLight: GroupedLight,
   { phases, isWhole }: Pick<CheckedProgram, 'phases' | 'isWhole'>,
@@ -102,9 +101,9 @@ interface Step {
 const BRIEF_GREEN_S = 5;
 
 /**
- * Returns a program's stages in order. Consecutive phases of the same stage without a yellow
- * between them form one step. A phase that only ends a pedestrian green starts no new step, because
- * pedestrian clearance is part of the following transition.
+ * Returns a program's sequence of stages. Consecutive phases of the same stage without a yellow
+ * between them are merged into one entry. A phase that only ends a pedestrian green starts no new
+ * entry, because pedestrian clearance is part of the following transition.
  */
 const buildSteps = (
   phases: readonly CheckedPhase[],
@@ -132,9 +131,9 @@ const buildSteps = (
 };
 
 /**
- * Removes brief steps whose groups are all green in an adjacent step, for example where one
- * approach ends slightly before the other. Every stage must last its minimum green, so such steps
- * would lengthen the cycle.
+ * Removes brief stages whose signal groups are all green in an adjacent stage, for example where
+ * one approach's green ends slightly before another's. Every stage must last its minimum green, so
+ * such stages would lengthen the cycle.
  */
 const removeBriefSteps = (steps: readonly Step[]): Step[] => {
   const remaining = [...steps];
@@ -148,7 +147,8 @@ const removeBriefSteps = (steps: readonly Step[]): Step[] => {
       continue;
     }
     const nextGreens = new Set(greenGroupsOf(after.stage));
-    // An early start extends the next step's green; a late end is absorbed by the previous step.
+    // If the brief stage is an early start of the next stage, add its time to that stage. Otherwise
+    // its time goes to the previous stage.
     if (k + 1 < remaining.length && lit.every((id) => nextGreens.has(id))) {
       remaining[k + 1] = { ...after, startS: step.startS, greenS: after.greenS + step.greenS };
     }
@@ -157,7 +157,10 @@ const removeBriefSteps = (steps: readonly Step[]): Step[] => {
   return remaining;
 };
 
-/** Merges the first and last step of a program whose cycle starts in the middle of a stage. */
+/**
+ * Merges the first and last entries of a program's stage sequence if the cycle starts in the middle
+ * of a stage.
+ */
 const mergeWrappedStage = (steps: readonly Step[], cycleS: number): readonly Step[] => {
   const [first, last] = [steps[0], steps.at(-1)];
   if (!first || !last || steps.length < 2 || first.stage !== last.stage) return steps;
@@ -166,8 +169,8 @@ const mergeWrappedStage = (steps: readonly Step[], cycleS: number): readonly Ste
 };
 
 /**
- * Returns the program steps with their splits, and the time from the program start to the first
- * step.
+ * Returns the program's stage sequence with its splits, and the time from the program start to the
+ * first stage.
  */
 const computeSplits = (
   steps: readonly Step[],
@@ -199,7 +202,7 @@ const endsOnlyPedestrianGreens = (
 
 /**
  * Generates stages for the signal groups that have none. Each stage is filled with compatible
- * groups, starting with those that have no stage yet.
+ * signal groups, starting with those that have no stage yet.
  */
 const generateMissingStages = (
   { light, groups, pairs }: GroupedLight,
@@ -232,12 +235,13 @@ const generateMissingStages = (
 };
 
 /**
- * True if a group's own movements conflict without a right of way, so that it can never be green.
+ * True if a signal group's own movements conflict and none of them yields, so that the group can
+ * never be green.
  */
 export const isAlwaysRed = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => !light.relation(link, link).isSettled);
 
-/** True if a group's own movements conflict, so that its green can only be permissive. */
+/** True if a signal group's own movements conflict, so that its green can only be permissive. */
 export const hasInternalConflict = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => light.relation(link, link).isFoe);
 

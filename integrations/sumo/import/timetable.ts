@@ -142,7 +142,10 @@ const splitAtLostProtection = (
   ];
 };
 
-/** Clips green parts to a time range. If `cycleS` is given, the parts repeat with that period. */
+/**
+ * Clips the protected and permissive parts of a green to a time range. If `cycleS` is given, the
+ * parts repeat with that period.
+ */
 const clipParts = (
   parts: readonly GreenPart[],
   [fromS, untilS]: readonly [number, number],
@@ -197,7 +200,7 @@ interface TimedPrograms {
 
 /**
  * Adds a timetable to a traffic light's program and lowers the minimum greens to match. The program
- * gets no timetable if its greens are too short for the groups' signal times.
+ * gets no timetable if its greens are too short for the timing parameters of the signal groups.
  */
 export const withTimetable = (
   { light, course, pairs, programs }: SourceProgram,
@@ -219,7 +222,8 @@ export const withTimetable = (
     return lowerMinGreen(group, { programs, shortestS: Math.min(...lengths) }, overrides);
   });
   const [problem] = checkTimetable({ groups: timedGroups, ...pairs }, timetable);
-  // Deviations from the program are reported only if it is meant to run unchanged (`asFiled`).
+  // Deviations from the SUMO program are reported only if the user asked to keep its original
+  // timing (`asFiled`).
   const messages = overrides.asFiled
     ? problem
       ? [formatTimetableProblem(problem)]
@@ -276,7 +280,7 @@ interface TimetableOptions {
 /** Lower limit for a green that is shortened to make room for missing clearance time. */
 const GREEN_S_MIN = 1;
 
-/** Builds the timetable, applying the signal times of these groups. */
+/** Builds the timetable, applying the timing parameters of the given signal groups. */
 const buildTimetable = (
   { cycleS, shown: original, gapS }: ProgramGreens,
   { groups, leadS, amberS: amberSMax = Number.POSITIVE_INFINITY }: TimetableOptions,
@@ -332,7 +336,8 @@ const fitGreens = (
     const startS = Math.max((green.parts[0] as GreenPart).fromS, roundToMs(redS));
     const untilS = Math.max(endS, startS + GREEN_S_MIN);
     const parts = clipParts(green.parts, [startS, untilS]);
-    // Keep a green that would disappear, so that timetable validation reports it.
+    // Keep a green even if it has been shortened to nothing, so that timetable validation reports
+    // it.
     const last = { ...(green.parts.at(-1) as GreenPart), fromS: startS, untilS };
     return { parts: parts.length > 0 ? parts : [last], amberS: lastS };
   });

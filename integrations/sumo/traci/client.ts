@@ -109,8 +109,8 @@ export class TraciClient {
   }
 
   /**
-   * Sends several commands in one message. A command that SUMO rejects is returned as an outcome
-   * and does not reject the promise.
+   * Sends several commands in one message. If SUMO rejects a command, its error is returned in the
+   * results and the promise still resolves.
    */
   requestAll<const C extends readonly Command<unknown>[]>(commands: C): Promise<OutcomesOf<C>> {
     return new Promise((resolve, reject) => {

@@ -136,7 +136,10 @@ const votersAdded = votersModel({
   counts: { states: 1_243_744, transitions: 7_285_456, depth: 44 },
 });
 
-/** Checks that a later bootstrap ballot adopts the value that an earlier ballot may have chosen. */
+/**
+ * Checks that a later Paxos ballot for the cluster bootstrap adopts the value that an earlier
+ * ballot may have chosen.
+ */
 const genesis = genesisModel({
   name: 'genesis',
   title: 'cluster bootstrap with three nodes and three ballots',
@@ -260,7 +263,7 @@ const rightsTurned = rightsModel({
   counts: { states: 1_027_100, transitions: 2_878_269, depth: 31 },
 });
 
-/** An operator orders flashing amber, and then a return to normal operation. */
+/** Checks an operator override to flashing amber, followed by a return to normal operation. */
 const rightsOrdered = rightsModel({
   name: 'rights-ordered',
   title: 'two nodes at one intersection, an operator override to flashing amber and back',
@@ -286,7 +289,7 @@ const rightsOrdered = rightsModel({
   counts: { states: 665_332, transitions: 2_445_283, depth: 46 },
 });
 
-/** One node learns late that the flashing override has ended. */
+/** Checks the case in which one node is late to learn that the flashing override has ended. */
 const rightsResumed = rightsModel({
   name: 'rights-resumed',
   title: 'two nodes at one intersection, return from flashing amber to normal operation',

@@ -79,20 +79,20 @@ const summary = (view: NodeView) => ({
 
 const sometimes: Model['sometimes'] = {
   'a leader is elected': electsLeader,
-  'a poll is refused': ({ envelopes }) =>
+  'a pre-vote is rejected': ({ envelopes }) =>
     envelopes.some(({ message }) => message.type === 'election.lean' && !message.granted),
-  'a vote is refused': ({ envelopes }) =>
+  'a vote request is rejected': ({ envelopes }) =>
     envelopes.some(({ message }) => message.type === 'election.vote' && !message.granted),
   'a leader steps down': ({ before, after }) =>
     before.stateOf('election') === 'leader' && after.stateOf('election').startsWith('follower'),
-  'a node comes back with its vote': ({ stimulus, after }) =>
+  'a node restores its vote after a restart': ({ stimulus, after }) =>
     stimulus.kind === 'start' && electionOf(after)?.votedFor !== null,
-  'a crash loses a vote that was to be written': ({ stimulus, before }) =>
+  'a crash loses a vote that is not yet persisted': ({ stimulus, before }) =>
     stimulus.kind === 'crash' && stimulus.durable < before.local.writes.length,
-  'a claim is made': (transition) => sends(transition, 'election.claim'),
+  'a vote request is sent': (transition) => sends(transition, 'election.claim'),
 };
 
-/** Reachability properties that require a second new term. */
+/** Reachability properties that require elections in two successive terms. */
 const sometimesInSecondTerm: Model['sometimes'] = {
   'a leader is elected in a second new term': (transition) =>
     electsLeader(transition) && (electionOf(transition.after)?.term ?? 0) > FIRST_TERM + 1,

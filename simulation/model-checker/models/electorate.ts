@@ -137,11 +137,12 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
         : statusEvents;
     },
     stepProperties: [changesAreSafe],
-    // Disable the reductions: with a single node, its local states are the whole state space.
+    // Disable the state-space reductions: with a single node, its local states are the whole state
+    // space.
     reachabilityStepsMax: 0,
     summary: () => null,
     sometimes: {
-      'a dead voter is retired': (transition) => {
+      'a failed voter is removed': (transition) => {
         const context = electorateOf(transition.after);
         const next = findVoterChange(transition);
         return (
@@ -153,7 +154,7 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
         const next = findVoterChange(transition);
         return next !== undefined && next.length > electorateOf(transition.after).voters.length;
       },
-      'a dead voter is kept until it has settled': (transition) =>
+      'a failed voter is retained until settleMs has elapsed': (transition) =>
         transition.stimulus.kind === 'ring' &&
         findVoterChange(transition) === undefined &&
         electorateOf(transition.after).voters.some(

@@ -1,10 +1,10 @@
 /**
- * Model of cluster bootstrap (the `genesis` machine). The nodes of one district have discovered
- * each other and belong to no cluster. Each node may propose, in any order, and one node may crash.
- * `expect` is the total number of nodes.
- *
- * A cluster exists once a node holds its id in memory or on disk, and an id on disk is never
- * removed. The property that at most one cluster is ever created is therefore a state invariant.
+ * Model of the Paxos-based cluster bootstrap (the `genesis` machine). The nodes of one district
+ * have discovered each other and belong to no cluster. The nodes may propose in any order, and one
+ * node may crash. `expect` is the total number of nodes.
+ * A cluster exists once a node holds the cluster id in memory or on disk, and an id on disk is
+ * never removed. The property that at most one cluster is ever created is therefore a state
+ * invariant.
  */
 
 import { type Context as Genesis, genesisMachine } from '../../../machines/membership/genesis.ts';
@@ -54,14 +54,14 @@ const createSetup = (nodes: readonly string[]): NodeSetup => ({
 });
 
 /**
- * Disk key that records the ballot that a node had accepted when it crashed. No machine reads this
- * key.
+ * Disk key that records which Paxos ballot a node had accepted when it crashed. No machine reads
+ * this key.
  */
 const BEFORE_CRASH = 'before crash';
 
 /**
- * Returns true if a node proposes, in its own ballot, the value that it had accepted before it
- * crashed.
+ * Returns true if a restarted node proposes, in its own Paxos ballot, the value that it had
+ * accepted before it crashed.
  */
 const reproposesAfterCrash = ({ before, after }: Transition): boolean => {
   const [previous, current] = [genesisOf(before)?.accepted, genesisOf(after)?.accepted];
@@ -99,7 +99,7 @@ const promisesAreNeverWithdrawn = ({ before, after }: Transition): string | unde
   return `${after.local.node} withdraws a persisted promise`;
 };
 
-/** A node persists every promise and acceptance before sending it. */
+/** A node persists every Paxos promise and acceptance before sending it. */
 const ballotsArePersisted = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;
   const { promised = null, accepted = null } = recover(disk).ballot ?? {};
@@ -120,27 +120,26 @@ const ballotsArePersisted = ({ after, envelopes }: Transition): string | undefin
 const founderOf = (group: string): string | undefined => group.split('.')[2];
 
 const sometimes: Model['sometimes'] = {
-  'a group is founded': ({ events }) => events.some(({ type }) => type === 'genesis.formed'),
-  'a ballot is refused': ({ stimulus, envelopes }) =>
+  'a cluster is bootstrapped': ({ events }) => events.some(({ type }) => type === 'genesis.formed'),
+  'a ballot is rejected': ({ stimulus, envelopes }) =>
     stimulus.kind === 'receive' &&
     stimulus.envelope.message.type === 'genesis.propose' &&
     envelopes.some(({ message }) => message.type === 'genesis.promise'),
-  'a group is proposed again by another node': ({ after, envelopes }) =>
+  'a node proposes a cluster id that another node proposed first': ({ after, envelopes }) =>
     envelopes.some(
       ({ message }) =>
         message.type === 'genesis.propose' && founderOf(message.genesis) !== after.local.node,
     ),
-  'a group that another node proposed again is founded': ({ after, events }) =>
+  'a cluster is bootstrapped with an id adopted from another node’s ballot': ({ after, events }) =>
     events.some(
       (event) =>
         event.type === 'genesis.formed' &&
         recover(after.local.disk).ballot?.accepted?.ballot.node !== founderOf(event.group),
     ),
-  'a node comes back with its promise': ({ stimulus, after }) =>
+  'a node restores its promise after a restart': ({ stimulus, after }) =>
     stimulus.kind === 'start' && genesisOf(after)?.promised != null,
-  'a node comes back with what it accepted, and takes it up in a ballot of its own':
-    reproposesAfterCrash,
-  'a node comes back with its group': ({ stimulus, events }) =>
+  'a restarted node proposes the value that it accepted before the crash': reproposesAfterCrash,
+  'a node restores its cluster id after a restart': ({ stimulus, events }) =>
     stimulus.kind === 'start' && events.some(({ type }) => type === 'genesis.formed'),
 };
 
@@ -148,7 +147,7 @@ interface Options {
   readonly name: string;
   readonly title: string;
   readonly nodes: readonly string[];
-  /** For each node, the highest round in which it may start a ballot. */
+  /** For each node, the highest round number with which it may start a Paxos ballot. */
   readonly rounds: Readonly<Record<string, number>>;
   readonly bounds: Bounds;
   readonly counts?: StateSpaceSize;
@@ -157,15 +156,15 @@ interface Options {
 export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
   ...rest,
   setup: createSetup(nodes),
-  // Disable the reductions: the reachability analysis finds too many possible messages, although
-  // few of them are actually sent.
+  // Disable the state-space reductions: their reachability analysis finds too many possible
+  // messages, although few of them are actually sent.
   reachabilityStepsMax: 0,
   limits: [
     ...Object.entries(rounds).map(
       ([node, roundMax]) => `${node} starts ballots up to round ${roundMax}`,
     ),
     'no proposer retries a ballot',
-    'all nodes keep seeing each other, and none discovers an existing cluster',
+    'all nodes stay visible to each other, and none discovers an existing cluster',
     'no node waits beyond its turn to propose',
   ],
   isWithinBounds: (view) => {

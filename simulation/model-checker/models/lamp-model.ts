@@ -1,8 +1,8 @@
 /**
- * Models a node's lamps as its environment. The state holds the future intervals in which each
- * signal group is lit according to the last lamp sequence sent, even if the node crashes. The
- * modelled lamp driver accepts every sequence immediately, including sequences that a real driver
- * would reject, so the model over-approximates the real behaviour.
+ * Models a node's lamps, which are external to the node and survive its crashes. The state holds
+ * the future intervals in which each signal group is lit according to the last lamp sequence sent.
+ * The modelled lamp driver accepts every sequence immediately, including sequences that a real
+ * driver would reject, so the model over-approximates the real behaviour.
  */
 import type { BusEvent, ShowLampsRequest } from '../../../protocol/cluster/event.ts';
 import type { Environment } from '../node-model.ts';
@@ -20,8 +20,8 @@ export type Lamps = Readonly<Record<string, LitIntervals>>;
 const OVERRIDE_KEY = ' by order';
 
 /**
- * Creates the lamp environment. Each lamp driver's clock has a constant offset from its node's
- * clock.
+ * Creates the model of a node's lamps. Each lamp driver's clock has a constant offset from its
+ * node's clock.
  */
 export const createLampEnvironment = (
   skewMsByNode: Readonly<Record<string, number>>,
@@ -56,7 +56,8 @@ const computeLitIntervals = (
         const lit: [number, number][] = [];
         let isPermissive = false;
         for (const { lamp, untilMs } of steps) {
-          // The amber after a permissive green is also permissive.
+          // Treat the amber that follows a permissive green as permissive too, because the movement
+          // still yields.
           if (lamp !== 'amber') isPermissive = lamp === 'greenPermissive';
           if (lamp !== 'red' && !isPermissive) lit.push([fromMs, untilMs]);
           fromMs = untilMs;

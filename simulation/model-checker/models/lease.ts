@@ -19,8 +19,8 @@ import { CLUSTER_ID, isWithinTermLimit, votersOf } from './election.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 
 /**
- * The amounts by which a clock may advance in one tick. If real time advances by 1.5, this is a
- * drift of one third in either direction.
+ * The amounts, in time units, by which a clock may advance in one tick. Relative to a real-time
+ * advance of 1.5 units, this is a drift of one third in either direction.
  */
 const ADVANCES = [1, 2];
 const timing = { ...lan(), leaseMs: 2, retryMs: 1, clockDriftPpmMax: 1e6 / 3 };
@@ -104,7 +104,7 @@ export const leaseModel = ({ nodes, termMax, roundsMax, candidates, ...rest }: O
   limits: [
     `terms ${FIRST_TERM + 1} to ${termMax}, with no pre-votes for later terms`,
     'each clock advances by 1 or 2 per tick (a drift of one third); ticks are unbounded',
-    `a lease lasts ${timing.leaseMs} time units, so a new leader waits for 4; ` +
+    `a lease lasts ${timing.leaseMs} time units, so a new leader waits 4 time units; ` +
       `a renewal round is retried after ${timing.retryMs}`,
     `timer lateness is at most ${LATENESS_MAX} unless the node is stalled`,
     `at most ${roundsMax} renewal rounds per node`,
@@ -126,21 +126,21 @@ export const leaseModel = ({ nodes, termMax, roundsMax, candidates, ...rest }: O
     return serving.length > 1 ? `${serving.join(' and ')} serve reads at the same time` : undefined;
   },
   sometimes: {
-    'a read is answered by a round': (transition) =>
+    'a read is served after a renewal round': (transition) =>
       isServed(transition) && transition.before.stateOf('lease') === 'leading.renewing',
-    'a read is answered under a lease that runs': (transition) =>
+    'a read is served under an active lease': (transition) =>
       isServed(transition) && transition.before.stateOf('lease') === 'leading.quiet',
-    'a new leader waits for the former lease': (transition) =>
+    'a new leader waits for the previous lease to expire': (transition) =>
       findReply(transition) !== undefined &&
       !isServed(transition) &&
       (leaseOf(transition.before)?.blockedUntilMs ?? 0) > 0,
-    'a later leader answers a read': (transition) =>
+    'a later leader serves a read': (transition) =>
       isServed(transition) && termOf(transition.after) === termMax,
-    'a read is answered in a second round or after it': (transition) =>
+    'a read is served in or after the second renewal round': (transition) =>
       isServed(transition) && (leaseOf(transition.before)?.round ?? 0) > 1,
-    'a round is sent again': ({ stimulus, envelopes }) =>
+    'a renewal round is retried': ({ stimulus, envelopes }) =>
       stimulus.kind === 'ring' && envelopes.some(({ message }) => message.type === 'lease.renew'),
-    'a node comes back with its term': ({ stimulus, after }) =>
+    'a node restores its term after a restart': ({ stimulus, after }) =>
       stimulus.kind === 'start' && termOf(after) > FIRST_TERM,
   },
 });

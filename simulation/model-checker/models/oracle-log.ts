@@ -79,8 +79,8 @@ const FIRST_TERM = 1;
 const isLeaderCommand = ({ kind }: Command) =>
   kind === 'right.grant' || kind === 'right.rest' || kind === 'timescale.open';
 /**
- * Returns true for commands from the holder of a right of way, which can also arrive late. Client
- * commands are either appended immediately or not sent.
+ * Returns true for commands from a node that holds a right of way. Such commands may be delayed,
+ * whereas client commands are either appended immediately or not sent.
  */
 const isHolderCommand = ({ kind }: Command) =>
   kind === 'right.enter' || kind === 'right.release' || kind === 'order.ready';

@@ -95,7 +95,7 @@ export const replicaSometimes: Model['sometimes'] = {
   'a leader is elected': ({ events, after }) =>
     events.some((event) => event.type === 'election.elected' && event.leader === after.local.node),
   'an entry is committed': ({ events }) => events.some(({ type }) => type === 'replica.committed'),
-  'a repair happens': (transition) =>
+  'the leader resends missing entries': (transition) =>
     receives(transition, 'replica.nack') &&
     transition.envelopes.some(({ message }) => message.type === 'replica.prepare'),
   'entries of a former leader are replaced': ({ before, after }) => {
@@ -105,14 +105,14 @@ export const replicaSometimes: Model['sometimes'] = {
       false
     );
   },
-  'an entry of a former term is committed': ({ events, after }) =>
+  'an entry of an earlier term is committed': ({ events, after }) =>
     events.some(
       (event) =>
         event.type === 'replica.committed' && event.term < (replicaOf(after)?.term ?? event.term),
     ),
-  'a vote is refused': ({ envelopes }) =>
+  'a vote request is rejected': ({ envelopes }) =>
     envelopes.some(({ message }) => message.type === 'election.vote' && !message.granted),
-  'a node comes back with its log': ({ stimulus, after }) =>
+  'a node restores its log after a restart': ({ stimulus, after }) =>
     stimulus.kind === 'start' && (replicaOf(after)?.log.entries.length ?? 0) > 1,
 };
 

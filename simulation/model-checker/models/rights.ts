@@ -42,8 +42,8 @@ import { createOracleLog, logMachine } from './oracle-log.ts';
 const TICK_MS = 2000;
 const LATENESS_MAX_MS = 0;
 /**
- * How far ahead rights of way are granted. It is long enough for two greens, the first of which
- * follows the initial red even if node `b` sends no further messages.
+ * How far in advance rights of way are granted. The horizon covers two green intervals. The first
+ * of them follows the start-up red even if node `b` sends no further messages.
  */
 const HORIZON_MS = 8500;
 const CLOCK_BOUND_MS = 1000;
@@ -68,8 +68,9 @@ const nodes = ['a', 'b'];
 const [WEST, NORTH] = ['west', 'north'];
 
 /**
- * Creates an intersection at which the west and north signal groups conflict. With `turns`, west is
- * a turn that is protected in its own stage and yields to north in the next stage.
+ * Creates an intersection at which the west and north signal groups conflict. With `turns`, the
+ * west group is a turning movement that is protected in its own stage and yields to the north group
+ * in the next stage.
  */
 const createIntersection = ({ maxGreenS, turns = false }: Options): Intersection => {
   const group = (id: string): Group => ({
@@ -177,37 +178,38 @@ const rightsOf = (view: NodeView) =>
   holderOf(view)?.state.rights?.flatMap(({ intervals }) => intervals) ?? [];
 
 const sometimes: Model['sometimes'] = {
-  'a lights its group': ({ after }) => after.local.node === 'a' && isLit(after),
+  'node a lights its signal group': ({ after }) => after.local.node === 'a' && isLit(after),
 };
 
 const sometimesSecondNodeLit: Model['sometimes'] = {
-  'b lights its group': ({ after }) => after.local.node === 'b' && isLit(after),
+  'node b lights its signal group': ({ after }) => after.local.node === 'b' && isLit(after),
 };
 
 const sometimesAfterLeaderChange: Model['sometimes'] = {
-  'a green of an older timescale stands beside a right on the newer one': ({ after }) =>
+  'a green is lit while rights of way exist on both the old and the new timescale': ({ after }) =>
     rightsOf(after).some(({ term }) => term > 1) &&
     isLit(after) &&
     rightsOf(after).some(({ term }) => term === 1),
 };
 
 const sometimesAfterCrash: Model['sometimes'] = {
-  'a node that came back is red until it has entered': ({ after }) =>
+  'a restarted node shows red until the log records its incarnation': ({ after }) =>
     after.stateOf('holder').includes('entering') && incarnationOf(after.local.disk) > 1,
-  'lamps go on while their node is down': ({ after }) => !after.local.isUp && isLit(after),
+  'lamps stay lit while their node is down': ({ after }) => !after.local.isUp && isLit(after),
 };
 
 /**
- * Reachability property for models with both a crash and a leader change. Either the restarted
- * node's own clock defined the timescale, or the node must learn the new timescale.
+ * Reachability property for models with both a crash and a leader change. Either the restarted node
+ * was the leader, whose clock defined cluster time, or it must synchronise with the new leader's
+ * clock.
  */
 const sometimesLitAfterRestart: Model['sometimes'] = {
-  'a node that came back lights its group': ({ before, after }) =>
+  'a restarted node lights its signal group': ({ before, after }) =>
     incarnationOf(after.local.disk) > 1 && !isLit(before) && isLit(after),
 };
 
 const sometimesWithPreemption: Model['sometimes'] = {
-  'a right is extended': ({ before, after }) =>
+  'a right of way is extended': ({ before, after }) =>
     rightsOf(before).some(({ group, fromMs, term, untilMs }) =>
       rightsOf(after).some(
         (current) =>
@@ -217,7 +219,7 @@ const sometimesWithPreemption: Model['sometimes'] = {
           current.untilMs > untilMs,
       ),
     ),
-  'time that was given up is granted to who calls': ({ after }) =>
+  'released green time is granted to a preemption': ({ after }) =>
     rightsOf(after).some(({ released }) => released) &&
     rightsOf(after).some(({ call }) => call !== undefined),
 };
@@ -245,8 +247,8 @@ const overrideRequests = (state: State | undefined): Emitted[] => {
 const isOverridden = (view: NodeView) => overrideWithin(lampsOf(view), 1).length > 0;
 
 const sometimesWithOverride: Model['sometimes'] = {
-  'a flashes amber': ({ after }) => after.local.node === 'a' && isOverridden(after),
-  'b flashes amber': ({ after }) => after.local.node === 'b' && isOverridden(after),
+  'node a flashes amber': ({ after }) => after.local.node === 'a' && isOverridden(after),
+  'node b flashes amber': ({ after }) => after.local.node === 'b' && isOverridden(after),
   'a green is granted after flashing': ({ after }) =>
     rightsOf(after).some(
       ({ byOrder, fromMs }) =>
@@ -270,14 +272,20 @@ interface Options {
   readonly gains: readonly number[];
   readonly timeSyncMs: number;
   readonly maxGreenS: number;
-  /** True if west is a protected turn that becomes permissive when north turns green. */
+  /**
+   * True if the west signal group is a protected turn that becomes permissive when the north signal
+   * group turns green.
+   */
   readonly turns?: boolean;
-  /** The signal group that preemptions request, if the bounds allow requests. */
+  /**
+   * The signal group for which preemption is requested, if the model's bounds allow client
+   * requests.
+   */
   readonly called: string;
   /**
-   * If set, clients request a flashing-amber override instead of a preemption. With `standing`, the
-   * override is active in the initial state, and both lamp drivers have already left normal
-   * operation.
+   * If set, clients request a flashing-amber override instead of a preemption. With the value
+   * `standing`, the override is already active in the initial state, and both lamp drivers have
+   * left normal operation.
    */
   readonly orders?: 'given' | 'standing';
   readonly counts?: StateSpaceSize;
@@ -301,7 +309,9 @@ const describeLimits = ({ gains, maxGreenS, called, turns, ...options }: Options
     'lamp sequences are accepted immediately',
   'a node counts as stalled if it has a pending message, log event or due timer at a tick',
   `preemptions, if any, request signal group ${called}`,
-  ...(turns ? ['west turns across north: protected in its own stage, then permissive'] : []),
+  ...(turns
+    ? ['signal group west is a turn that is protected in its own stage, then yields to north']
+    : []),
   'both nodes stay cluster members and have completed the wait after joining; clocks never jump',
 ];
 
@@ -337,8 +347,8 @@ export const rightsModel = (options: Options): Model => {
       const lamps = lampsOf(view);
       return { lit: litWithin(lamps, tickMs), overridden: overrideWithin(lamps, tickMs) };
     },
-    // No transition has to occur before the next tick, so the lamps may follow their last sequences
-    // for the whole tick.
+    // The nodes may take no step before the next tick, so check the last lamp sequences for overlap
+    // over the whole tick.
     invariant: (summaries) => {
       const [a, b] = summaries as [Summary, Summary];
       const canOverlap = (some: LitIntervals, others: LitIntervals) =>

@@ -3,13 +3,12 @@
  * log, one voter at a time. The initial state is the starting point of the known bug in
  * single-server membership changes (Ongaro, raft-dev, July 2015): the first leader's change has
  * reached no other voter, and the second leader's first entry has not reached every node.
- *
  * The bug needs at least four voters, because with an odd number the majorities before and after
  * any two changes intersect. If both leaders remove a voter, the first needs a majority of {a, b,
- * c} and the second a majority of {b, c, d}. If the first leader promotes a learner, it needs a
- * majority of {a, b, c, d, e}. Two majorities of two out of three, or one of three out of five and
- * one of two out of three, need not intersect, unless the second leader has first committed an
- * entry of its own term on three of the four voters.
+ * c} and the second a majority of {b, c, d}. If the first leader promotes a learner instead, it
+ * needs a majority of {a, b, c, d, e}. In both cases the two leaders' majorities can be disjoint.
+ * The bug is prevented if the second leader first commits an entry of its own term on three of the
+ * four voters.
  */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Bounds, InitStep, Model, StateSpaceSize, Transition } from '../model.ts';
@@ -76,8 +75,8 @@ const removal: PartitionScenario = {
   laggingNode: 'c',
 };
 /**
- * The learner has received the change that promotes it. A message with the higher term is in flight
- * to `a`.
+ * The learner has received the voter change that promotes it. A message with the second leader's
+ * term is in flight to node `a`.
  */
 const addition: PartitionScenario = {
   beforePartition: [{ node: 'a', asks: admitRequest(LEARNER) }],
@@ -96,17 +95,17 @@ const commitsVoterChange = ({ events }: Transition): boolean =>
   );
 
 const sometimes: Model['sometimes'] = {
-  'a change is refused because nothing of the term is committed': ({ events }) =>
+  'a voter change is rejected because no entry of the current term is committed': ({ events }) =>
     events.some(
       ({ type, ...event }) =>
         type === 'replica.answered' && 'transient' in event && event.transient,
     ),
-  'a change is committed': commitsVoterChange,
+  'a voter change is committed': commitsVoterChange,
   'a leader is elected in a third term': ({ events, after }) =>
     events.some(
       (event) => event.type === 'election.elected' && event.leader === after.local.node,
     ) && electionOf(after)?.term === 3,
-  'a change of a former leader is replaced': ({ before, after }) => {
+  'a former leader’s voter change is overwritten': ({ before, after }) => {
     const [previous, current] = [replicaOf(before)?.log.entries, replicaOf(after)?.log.entries];
     return (
       previous?.some(
@@ -117,7 +116,7 @@ const sometimes: Model['sometimes'] = {
       ) ?? false
     );
   },
-  'a change of a former leader is committed by the next': (transition) =>
+  'a former leader’s voter change is committed by the next leader': (transition) =>
     commitsVoterChange(transition) &&
     transition.events.some(
       (event) =>

@@ -1,4 +1,7 @@
-/** Lists all machines of a node, each with the event domain from which its tests are generated. */
+/**
+ * Lists all machines of a node, each with the inputs and events (its event domain) from which its
+ * tests are generated.
+ */
 import type { AnyStateMachine } from 'xstate';
 import { nodeMachine } from '../../../machines/node.ts';
 import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';

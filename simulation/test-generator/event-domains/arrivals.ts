@@ -1,6 +1,6 @@
 /**
- * Event domain of the traffic estimator (`arrivals`): sensor readings, sensor timeouts and leader
- * changes.
+ * Test generator inputs for the traffic estimator (`arrivals`): sensor readings, sensor timeouts
+ * and leader changes.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { receive, soleIntersection, stall } from './shared-values.ts';

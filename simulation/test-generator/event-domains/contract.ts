@@ -1,6 +1,6 @@
 /**
- * Event domain of cluster configuration changes (`contract`): every step of a change, initiated by
- * this node or by a peer.
+ * Test generator inputs for cluster configuration changes (`contract`): every phase of a change,
+ * initiated by this node or by a peer.
  */
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { EventDomain } from '../event-domain.ts';

@@ -1,6 +1,6 @@
 /**
- * Event domain of the coordination planner: districts with and without intersections to coordinate,
- * at different times of day.
+ * Test generator inputs for the coordination planner: districts with and without intersections to
+ * coordinate, at different times of day.
  */
 import { markPlanReleased } from '../../../machines/coordination/plan-selection.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -53,7 +53,8 @@ export const coordination: EventDomain = {
       : []),
     restoredEvent({ members: [member('b', soleIntersection)] }),
   ],
-  // Reaches a leader whose plan has been adopted and has been active for its minimum duration.
+  // Events that make the node a leader whose plan has been adopted and has been active for its
+  // minimum duration.
   openings: [
     [
       receive(committedEvent(admit('b', soleIntersection), 1, 1)),

@@ -1,6 +1,6 @@
 /**
- * Event domain of the `demand` machine: calls and preemption inputs from a cabinet at a shared
- * intersection.
+ * Test generator inputs for the `demand` machine: calls and preemption inputs from a cabinet at a
+ * shared intersection.
  */
 import type { EventDomain } from '../event-domain.ts';
 import {

@@ -1,6 +1,6 @@
 /**
- * Event domain of the failure detector: heartbeats, probes, suspicions, and peers that are
- * unresponsive for different durations.
+ * Test generator inputs for the failure detector: heartbeats, probes, suspicions, and peers that
+ * are unresponsive for different durations.
  */
 import type { Context, EventDomain } from '../event-domain.ts';
 import { messageFrom, receive, self, voters, wait } from './shared-values.ts';

@@ -1,4 +1,7 @@
-/** Event domain of leader election: terms and log positions equal or adjacent to the node's own. */
+/**
+ * Test generator inputs for leader election: terms and log positions equal or adjacent to the
+ * node's own.
+ */
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 import { messageFrom, receive, self, voters, wait } from './shared-values.ts';
@@ -44,8 +47,8 @@ const becomesLeader: readonly Move[] = [
   voteGranted,
 ];
 /**
- * Configures a voter set in which node `b` has a different store id, or its store id belongs to
- * another node.
+ * Builds a voter change that replaces the voter entry of node `b`, either with a different store id
+ * or with a different node id.
  */
 const replaceOwnVoter = (node: string, store: string) =>
   receive({

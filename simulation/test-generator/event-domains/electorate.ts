@@ -1,6 +1,6 @@
 /**
- * Event domain of voter reconfiguration: members that join and leave, and voter changes that take
- * effect.
+ * Test generator inputs for voter reconfiguration: members that join and leave, and voter changes
+ * that take effect.
  */
 import type { EventDomain } from '../event-domain.ts';
 import {

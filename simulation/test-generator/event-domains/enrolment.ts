@@ -1,6 +1,6 @@
 /**
- * Event domain of member admission (`enrolment`): replicated states in which this node's member
- * record is current, outdated or missing.
+ * Test generator inputs for member admission (`enrolment`): replicated states in which this node's
+ * member record is current, outdated or missing.
  */
 import type { EventDomain } from '../event-domain.ts';
 import {

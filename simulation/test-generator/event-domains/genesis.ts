@@ -1,6 +1,6 @@
 /**
- * Event domain of the cluster bootstrap (`genesis`): ballots above and below the node's own, from
- * known and unknown peers.
+ * Test generator inputs for the cluster bootstrap (`genesis`): Paxos ballots above and below the
+ * node's own, from known and unknown peers.
  */
 import { type Context, type EventDomain, voter } from '../event-domain.ts';
 import { messageFrom, receive, self, timing, wait } from './shared-values.ts';
@@ -46,7 +46,7 @@ const peerDiscovered = receive({
 const storageWritten = (ticket: number) =>
   receive({ type: 'storage.written', owner: 'genesis', ticket });
 /**
- * Reaches the state in which the node has persisted its own ballot and requested promises from its
+ * Events after which the node has persisted its own Paxos ballot and requested promises from its
  * peers.
  */
 const startsBallot = [settled, peerDiscovered, wait, wait, storageWritten(1)];

@@ -1,6 +1,6 @@
 /**
- * Event domain of the right-of-way holder: logs with and without right-of-way grants, and the lamp
- * driver's responses.
+ * Test generator inputs for the `holder` machine, which drives a node's lamps from its right-of-way
+ * grants: logs with and without grants, and the lamp driver's responses.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -82,7 +82,7 @@ export const holder: EventDomain = {
       receive(committedEvent(grantRight('p', 2_000, 20_000), 7)),
       receive(committedEvent(callPreemption('q'), 8)),
     ],
-    // Reaches the state in which all cabinets flash amber.
+    // Events after which all cabinets flash amber.
     [
       ...committedStartup,
       ...[

@@ -1,4 +1,4 @@
-/** Event domain of lease-based reads. */
+/** Test generator inputs for lease-based reads. */
 import type { EventDomain } from '../event-domain.ts';
 import {
   committedEvent,
@@ -12,8 +12,8 @@ import {
 } from './shared-values.ts';
 
 /**
- * Reaches a leader that has committed an entry in its own term and has waited for all earlier
- * leases to expire.
+ * Events that make the node a leader that has committed an entry in its own term and has waited for
+ * all earlier leases to expire.
  */
 const becomesLeader = [
   receive({ type: 'replica.configured', voters, index: 0 }),

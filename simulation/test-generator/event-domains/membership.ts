@@ -1,6 +1,6 @@
 /**
- * Event domain of membership: peers, a duplicate node with the same id, and newer incarnations of
- * this node.
+ * Test generator inputs for cluster membership: peers, a duplicate node with the same id, and newer
+ * incarnations of this node.
  */
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { Context, EventDomain } from '../event-domain.ts';
@@ -37,7 +37,7 @@ const announcementFrom = (from: string, overrides: object = {}) =>
     ...overrides,
   });
 const transportOpened = receive({ type: 'wire.opened', host: '127.0.0.1', port: 6000 });
-/** Reaches the state in which the node is a settled member of its cluster. */
+/** Events after which the node has finished joining and is a member of its cluster. */
 const becomesMember = [
   transportOpened,
   wait,

@@ -1,5 +1,6 @@
 /**
- * Event domain of cluster merging: older and newer clusters, and their responses to merge requests.
+ * Test generator inputs for cluster merging: older and newer clusters, and their responses to merge
+ * requests.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { self } from './shared-values.ts';

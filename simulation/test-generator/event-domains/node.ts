@@ -1,6 +1,6 @@
 /**
- * Event domain of the node's supervisor: a failing machine or effect, a reported failure, and
- * shutdown.
+ * Test generator inputs for the node's supervisor: a failing machine or effect, a reported failure,
+ * and shutdown.
  */
 import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
 import type { EventDomain } from '../event-domain.ts';

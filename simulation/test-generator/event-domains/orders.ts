@@ -1,6 +1,6 @@
 /**
- * Event domain of operator orders: orders with and without an expiry time, across a restart, and
- * after an older snapshot is restored.
+ * Test generator inputs for operator overrides (`orders`): overrides with and without an expiry
+ * time, across a restart, and after an older snapshot is restored.
  */
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { EventDomain } from '../event-domain.ts';

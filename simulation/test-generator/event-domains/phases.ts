@@ -1,6 +1,6 @@
 /**
- * Event domain of the stage controller (`phases`): lamp reports and lamp failures, calls, plans and
- * sensor data.
+ * Test generator inputs for the stage controller (`phases`): lamp reports and lamp failures, calls,
+ * plans and sensor data.
  */
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -55,7 +55,7 @@ const ordersChanged = (...orders: readonly Pick<Order, 'order' | 'of'>[]): Machi
 const lampsReady = receive({ type: 'lamps.ready' });
 const allRed = receive(lampsShown('red', 'red'));
 const beforeFirstGreen: readonly Move[] = [lampsReady, allRed, wait, wait];
-/** Reaches the state in which the first green is lit. */
+/** Events after which the first signal group is green. */
 const firstGreen: readonly Move[] = [...beforeFirstGreen, receive(lampsShown('green', 'red'))];
 const statusRequested = receive(
   messageFrom('a', { type: 'phases.ask', reply: { host: '127.0.0.1', port: 7000 }, forMs: 60_000 }),

@@ -1,6 +1,6 @@
 /**
- * Event domain of log replication: entries and acknowledgements at and around the end of the node's
- * log.
+ * Test generator inputs for log replication: entries and acknowledgements at and around the end of
+ * the node's log.
  */
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent } from '../machine-run.ts';

@@ -1,6 +1,6 @@
 /**
- * Log commands for right-of-way grants, shared by the event domains of the shared-intersection
- * machines.
+ * Log commands for right-of-way grants, used as test generator inputs for all machines that control
+ * shared intersections.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { admit, sharedIntersection, timing } from './shared-values.ts';
@@ -41,8 +41,8 @@ export const callPreemption = (group: string): Command => ({
 });
 export const clearPreemption: Command = { kind: 'preempt.clear', id: 'fire' };
 /**
- * Commands that start an operator order for flashing amber, end it, and report that a node is ready
- * to flash.
+ * Commands that start an operator override to flashing amber, end the override, and report that a
+ * node is ready to flash.
  */
 export const flashOrder: Command = { kind: 'order.give', intersection: 'x', order: 'flash' };
 export const endOrder: Command = { kind: 'order.end', intersection: 'x' };

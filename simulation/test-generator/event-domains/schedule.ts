@@ -1,4 +1,6 @@
-/** Event domain of the right-of-way scheduler: a leader's term and the grants in its log. */
+/**
+ * Test generator inputs for the right-of-way scheduler: a leader's term and the grants in its log.
+ */
 import type { EventDomain } from '../event-domain.ts';
 import {
   callPreemption,
@@ -59,7 +61,7 @@ export const schedule: EventDomain = {
       ...startupCommands.map((command, k) => receive(committedEvent(command, k + 1))),
       receive(timescaleKept),
     ],
-    // Reaches the state in which both cabinets are ready to flash on an operator's order.
+    // Events after which both cabinets are ready to flash for an operator override.
     [
       ...[...startupCommands, flashOrder, reportReadyToFlash('a'), reportReadyToFlash('b')].map(
         (command, k) => receive(committedEvent(command, k + 1)),

@@ -1,6 +1,6 @@
 /**
- * Fixtures shared by the event domains: a small intersection that one or two nodes control, its
- * plan, and common events.
+ * Fixtures shared by the test generator inputs of all machines: a small intersection that one or
+ * two nodes control, its plan, and common events.
  */
 import { initialState } from '../../../machines/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';

@@ -1,6 +1,6 @@
 /**
- * Event domain of cluster time synchronisation (`timekeeper`): responses that arrive early, arrive
- * late or contradict each other.
+ * Test generator inputs for cluster time synchronisation (`timekeeper`): responses that arrive
+ * early, arrive late or contradict each other.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { self } from './shared-values.ts';

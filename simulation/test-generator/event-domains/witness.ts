@@ -1,6 +1,6 @@
 /**
- * Event domain of lamp status reporting (`witness`): subscribers, right-of-way grants in the log,
- * and lamp driver reports.
+ * Test generator inputs for lamp status reporting (`witness`): subscribers, right-of-way grants in
+ * the log, and lamp driver reports.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { callPreemption, grantRight } from './rights.ts';

@@ -234,8 +234,8 @@ test('each message equals the message that @statelyai/inspect sends for the same
 });
 
 /**
- * True if a snapshot differs from its actor's previous snapshot. `@statelyai/inspect` also sends
- * unchanged snapshots.
+ * True if a snapshot differs from its actor's previous snapshot. Needed because
+ * `@statelyai/inspect` also sends unchanged snapshots.
  */
 const isChange = (
   { sessionId, snapshot }: InspectorMessageOf<'@xstate.snapshot'>,

@@ -43,7 +43,10 @@ const proof = (nonce: string, district = 'town'): Message => ({
 const deliverBytes = (world: World, bytes: Uint8Array) =>
   injectMessage(world, bytes).filter(({ type }) => type !== 'wire.repeated');
 
-/** Completes the freshness challenge for an incarnation of n2. */
+/**
+ * Completes the challenge-response handshake that proves that an incarnation of n2 is live and not
+ * a replay.
+ */
 const proveFreshness = (world: World, rest: Partial<Sender> = {}) => {
   expect(deliverBytes(world, authenticate(beat, rest))).toEqual([
     expect.objectContaining({ type: 'wire.said', message: 'wire.challenge', to: '*' }),

@@ -1,4 +1,4 @@
-/** Tests that a node rejects commands that exceed the limits of a limited operator key. */
+/** Tests that a node rejects commands that a limited operator key does not authorise. */
 import { expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
@@ -85,7 +85,7 @@ test.each([
   );
   world.send({ type: 'wire.send', to: ALL, message: announce() });
   const limited = ringOf(buildLimitedKeyFile(operators, limits));
-  // A message over a connection needs no freshness challenge.
+  // A message that arrives over a connection needs no anti-replay challenge.
   const bytes = limited.seal(encode(message, sender({ counter: 3_000_000 })), 'operator');
   world.peers[0]?.port.sendOne({ host: '10.0.0.0', port: 6000 }, bytes);
   world.run();

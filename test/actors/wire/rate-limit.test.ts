@@ -76,7 +76,8 @@ describe('the term bound', () => {
       for (let k = 0; k < 10; k += 1) terms.allows(Number.MAX_SAFE_INTEGER);
       pass(1_000);
     }
-    // One hour of forged terms raises the bound by less than 1/30,000,000 of the range of terms.
+    // After one hour of messages with forged terms, the highest accepted term is still below
+    // 1/30,000,000 of `Number.MAX_SAFE_INTEGER`.
     expect(terms.allows(3_602 * TERM_STEP_MAX)).toBe(false);
     expect(3_602 * TERM_STEP_MAX).toBeLessThan(Number.MAX_SAFE_INTEGER / 30_000_000);
   });

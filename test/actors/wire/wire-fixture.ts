@@ -1,6 +1,6 @@
 /**
- * Test fixture: the wire actor of one node, on a network with two peer ports that send and record
- * messages.
+ * Test fixture: the `wire` actor (network layer) of one node, and two fake peers that send and
+ * record messages.
  */
 import { createActor } from 'xstate';
 import { emptyStoredState } from '../../../actors/storage.ts';

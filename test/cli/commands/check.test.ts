@@ -27,7 +27,9 @@ const election = electionModel({
 });
 const small: Model = {
   ...election,
-  sometimes: { 'a claim is made': election.sometimes['a claim is made'] ?? (() => false) },
+  sometimes: {
+    'a vote request is sent': election.sometimes['a vote request is sent'] ?? (() => false),
+  },
 };
 const run = (model: Model, options = {}) =>
   runModel(model, { ...options, clock: processClock }, () => {});
@@ -39,7 +41,7 @@ test('a model is verified if the search is exhaustive and reaches every required
   expect(formatModelResult(checked)).toMatch(
     /exhausted: [\d,]+ states, [\d,]+ transitions, depth \d+, in [\d.]+ CPU-seconds \([\d,]+ states per CPU-second\)/,
   );
-  expect(formatModelResult(checked)).toContain('  reached: a claim is made');
+  expect(formatModelResult(checked)).toContain('  reached: a vote request is sent');
 });
 
 test('a model is not verified if a required condition is never reached', () => {

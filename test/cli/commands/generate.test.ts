@@ -39,7 +39,8 @@ test('a file that is not a coverage file is not overwritten', async () => {
 });
 
 test('an unwritable output path is reported before generation starts', async () => {
-  // The module does not exist, so generation would fail with a different error.
+  // The module does not exist, so the error would be different if the command got as far as
+  // generating tests.
   const file = join(folder, 'file');
   writeFileSync(file, '');
   await expect(generate('./none.js', '--chart', folder)).rejects.toMatchObject({ code: 'EISDIR' });

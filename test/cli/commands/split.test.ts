@@ -1,6 +1,6 @@
 /**
- * Tests that `greenwave split` writes valid district files, and that an oversized city file is
- * rejected as a district.
+ * Tests that `greenwave split` writes valid district files, and that a city file with too many
+ * intersections cannot be used as a district file.
  */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * Tests how journal lines are formatted for the terminal: the time of day, and advice for
- * rejections.
+ * Tests how journal lines are formatted for the terminal, including the time of day and the hints
+ * printed for rejections.
  */
 import { expect, test } from 'vitest';
 import { formatJournalLine, formatLogTime } from '../../../cli/output/journal-text.ts';

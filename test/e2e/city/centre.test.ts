@@ -66,7 +66,7 @@ const printedEventIds = ({ stdout }: Process): string[] =>
     ([, id = '']) => id,
   );
 
-/** Opens the web UI's stream and collects messages until they satisfy the predicate. */
+/** Opens the web UI's event stream and collects messages until they satisfy the predicate. */
 const collectUiMessages = async (
   centre: Process,
   isComplete: (messages: readonly CentreMessage[]) => boolean,

@@ -1,4 +1,7 @@
-/** Two districts of real processes agree on a corridor through a real NATS server. */
+/**
+ * Two districts of real processes agree on a green-wave plan for a shared corridor through a real
+ * NATS server.
+ */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { crossroad, crossroads } from '../crossroads.ts';

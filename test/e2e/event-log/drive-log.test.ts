@@ -73,8 +73,8 @@ test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistic
 
   const lines = detectors.filter(({ purpose }) => purpose === 'Presence');
   const phases = new Map(lines.map(({ channel, phase }) => [channel, phase]));
-  // Allow a tolerance, because the run counts whole seconds and includes vehicles that stop just
-  // short of the loop.
+  // Allow a tolerance, because the SUMO run's statistics use whole seconds and include vehicles
+  // that stop just before the induction loop.
   expect(outcome.longestRedS).toBeGreaterThan(10);
   expect(Math.abs(longestRedS(events, phases) - outcome.longestRedS)).toBeLessThanOrEqual(4);
 
@@ -88,7 +88,7 @@ test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistic
   const all = sum((row) => Number(row['Total_Actuations']));
   const onGreen = sum((row) => Number(row['Total_Actuations']) * Number(row['Percent_AOG']));
   expect(all).toBeGreaterThanOrEqual(outcome.arrived);
-  // Allow a tolerance, because the run corrects arrival times for delay in a queue, which a
-  // detector cannot do.
+  // Allow a tolerance, because the SUMO run's statistics correct arrival times for queueing delay,
+  // which a vehicle detector cannot do.
   expect(Math.abs((100 * onGreen) / all - outcome.arrivalsOnGreenPercent)).toBeLessThan(10);
 });

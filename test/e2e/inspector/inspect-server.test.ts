@@ -147,8 +147,8 @@ describe('a viewer', () => {
       node.send(event('d/n/a', k, 100_000));
       await quick.until('@xstate.event', ({ event }) => event['k'] === k, quick.messages.length);
     }
-    // The server handles a viewer only when its socket is writable, so a stalled viewer costs
-    // nothing until then.
+    // The server sends to a viewer only when its socket is writable, so it reports no dropped
+    // messages until the stalled viewer resumes.
     expect(notices.some(({ kind }) => kind === 'dropped')).toBe(false);
     slow.resume();
     await waitForNotice('dropped');

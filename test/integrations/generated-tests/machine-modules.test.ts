@@ -1,4 +1,6 @@
-/** Finds machines in the modules of users, and generates tests of them. */
+/**
+ * Tests that machines are found in user-supplied modules, and that tests are generated for them.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';

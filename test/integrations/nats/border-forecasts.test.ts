@@ -110,8 +110,8 @@ describe('a forecast from another district', () => {
       borders: [...borders, { from: 'z1', to: 'x1', ...street, district: 'south' }],
     });
     const flood = Array.from({ length: 1_000 }, () => receive(plain, { by }));
-    // The limit is four messages per second for each of the two western intersections with a street
-    // into this district.
+    // The rate limit is four messages per second for each of the two western intersections that
+    // send traffic into this district.
     expect(flood.filter((one) => one !== undefined)).toHaveLength(8);
     const other = forecast('z1', departures('x1', 3));
     expect(receive(other, { by, from: 'south' })).toBeDefined();

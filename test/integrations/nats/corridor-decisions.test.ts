@@ -153,7 +153,7 @@ describe('a corridor plan', () => {
     pass(4);
     pass(60, { there: [east] });
     const last = east.adopted.at(-1);
-    // The plan that the leader selects afterwards is not replaced.
+    // The gateway does not replace a plan that the district's leader selects later.
     const own = { ...(last as Plan), id: 'own.t1.2' };
     east.put(own);
     pass(10, { there: [east] });

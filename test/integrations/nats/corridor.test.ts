@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { measureBands as measured } from '../../machines/coordination/exhaustive-bandwidth.ts';
 import { INTERSECTIONS, SimulatedStreet } from './simulated-corridor.ts';
 
-/** Minimum acceptable band width, as a fraction of the reference band. */
+/** Minimum acceptable width of the green band, as a fraction of the reference width. */
 const BAND_RATIO_MIN = 0.95;
 
 /**

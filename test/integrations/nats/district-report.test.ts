@@ -1,6 +1,6 @@
 /**
- * Tests the summaries, maps and events that a gateway builds from its observer's view of a
- * district.
+ * Tests the summaries, maps and events that a gateway builds from the district state that it
+ * observes.
  */
 import { expect, test } from 'vitest';
 import {

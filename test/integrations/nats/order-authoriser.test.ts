@@ -1,6 +1,7 @@
 /**
- * Tests that an order from the control centre is accepted only once, and only for the district and
- * lifetime that the operator signed. Every other order is rejected with a reason.
+ * Tests that an operator command from the control centre is accepted only once, and only for the
+ * district and validity period that the operator signed. Every other command is rejected with a
+ * reason.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -61,8 +62,8 @@ const signed = (
 };
 
 /**
- * Returns the reason why a new gateway rejects an order that arrives `afterMs` after its nonce was
- * issued, or undefined if the order is accepted.
+ * Returns the reason why a new gateway rejects an operator command that arrives `afterMs` after its
+ * nonce was issued, or undefined if the command is accepted.
  */
 const rejectionOf = (order: (number: string) => SignedOrder, afterMs = 100) => {
   const validator = createValidator(gateway);

@@ -200,7 +200,9 @@ export class SimulatedStreet {
     }
   }
 
-  /** Returns the street with the last completed green that each intersection showed. */
+  /**
+   * Returns the corridor's description, with the most recent completed green of each intersection.
+   */
   seen(names: readonly string[] = this.members.map(({ filed }) => filed.name)): Street {
     const cycleS = this.planOf(names[0] ?? '')?.cycleS ?? Number.NaN;
     const intersections = names.flatMap((name) => this.member(name).filed.intersections);

@@ -45,7 +45,10 @@ test('every alarm that requires a site visit refers to an existing alert', () =>
 const node = 'district="d", node="n1", intersection="x1"';
 const lamps = 'district="d", intersection="x1"';
 
-/** The input series that trigger each alert. A leading number gives the series a constant value. */
+/**
+ * The input series that trigger each alert. If an entry starts with a number, the series has that
+ * constant value.
+ */
 const faultSeries: Readonly<Record<string, readonly string[]>> = {
   LampsLatched: [`greenwave_lamps_latched{${lamps}}`],
   LampsMismatched: [`greenwave_alarm{${node}, alarm="lampsMismatched"}`],

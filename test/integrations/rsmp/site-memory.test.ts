@@ -24,7 +24,10 @@ const takeAlarmStates = (harness: SiteHarness) =>
     return type === 'Alarm' ? [`${aS} ${ack}`] : [];
   });
 
-/** Returns the site's memory after a JSON round trip, as it would be read from a file. */
+/**
+ * Returns the RSMP site's persistent state after a JSON round trip, as it would be read from a
+ * file.
+ */
 const persistedMemory = (harness: SiteHarness): PersistedSiteState => {
   const memory = JSON.parse(JSON.stringify(harness.site.toPersistedState())) as PersistedSiteState;
   expect(schemaCheck(persistedSiteStateSchema).errors(memory)).toEqual([]);

@@ -111,7 +111,7 @@ test('a subscription sends an update on every change, and otherwise at its inter
   harness.equipment.controllerOverrides = { stage: 2 };
   await harness.advance(100);
   expect(harness.takeMessages()).toMatchObject([{ sS: [{ ...item, s: '2' }] }]);
-  // The change has restarted the interval.
+  // The status change has reset the timer for periodic updates.
   await harness.advance(4_800);
   expect(harness.takeMessages()).toEqual([]);
   await harness.advance(200);

@@ -32,7 +32,8 @@ describe('a program with a conflict', () => {
       { id: 's2', green: ['S-r', 'S-l'] },
       { id: 's3', green: ['E-l', 'E-s', 'S-r'] },
     ]);
-    // The repaired program would never give green to E-l, which would block that approach.
+    // The repaired program would never give green to the left turn `E-l`, which would block that
+    // approach.
     expect(west.programs).toEqual([]);
     expect(warnings.map(({ message }) => message)).toContain(
       'omits link 1 (ew2 → southward) from some stages to avoid conflicting greens',

@@ -31,7 +31,8 @@ test('signal groups are numbered by NEMA phase if the program has phases, and by
     const made = await east(program, { ...(isNumbered && { isNumbered }) });
     return made?.groups.map(({ id, number }) => [id, number]);
   };
-  // Two groups share phase 2, but only one of them can have that number.
+  // Two signal groups belong to NEMA phase 2, but only one of them can be assigned that phase
+  // number.
   expect(await numbers(ringProgram(), true)).toEqual([
     ['N-r1', 2],
     ['N-r2', undefined],

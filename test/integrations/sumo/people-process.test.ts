@@ -1,6 +1,6 @@
 /**
  * Runs real nodes at an intersection with crossings and bicycle lanes. Waiting pedestrians and
- * cyclists place calls at every sensing level, and their waiting times are reported.
+ * cyclists place calls with every type of sensor, and their waiting times are reported.
  */
 import { describe, expect, test } from 'vitest';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';

@@ -56,7 +56,7 @@ const shown = (trafficLight: Light) =>
   );
 
 test('a right turn that is always green becomes permissive in every stage, and no stage is lost', () => {
-  // Link 0 turns right into the exit of through link 1.
+  // Link 0 is a right turn that merges with the through movement of link 1.
   expect(shown(light('rss', ['0 1'], ['GGr', 'GrG']))).toEqual(['gGr', 'grG']);
 });
 

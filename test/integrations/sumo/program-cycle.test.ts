@@ -1,4 +1,6 @@
-/** An imported program keeps its original cycle length and offset, including in the lamp output. */
+/**
+ * An imported signal program keeps its original cycle length and offset, and the lamps follow both.
+ */
 import { expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';

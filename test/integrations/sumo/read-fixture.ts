@@ -44,7 +44,10 @@ export const warnIfScenariosMissing = (description: string): void => {
     console.warn(`skipped because ${folder.pathname} does not exist: ${description}`);
 };
 
-/** Imports the two-light network, and returns the district, both intersections and the warnings. */
+/**
+ * Imports the test network with two traffic lights, and returns the district, both intersections
+ * and the warnings.
+ */
 export const importTwoLights = async (text = twoLights, options = {}) => {
   const { district, warnings } = await importText(text, options);
   const [west, east] = district.intersections;

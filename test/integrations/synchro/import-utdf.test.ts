@@ -259,8 +259,8 @@ test('a stage that is too short for its crossing takes time from the others, and
   const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,24,,12,,14');
   const { district, warnings } = importUtdf(slow, { name: 'main' });
   const [part] = district.plans?.[1]?.intersections ?? [];
-  // The file's splits are 15, 35.5, 12 and 27.5 s, with an offset of 20 s. The last stage needs 8 +
-  // 24 s, and the others can spare 6, 13.5 and 3 s.
+  // The file's splits are 15, 35.5, 12 and 27.5 s, with an offset of 20 s. The last stage needs 32
+  // s (8 s + 24 s), and the other three can be shortened by at most 6, 13.5 and 3 s.
   expect(part?.splits.map(({ splitS }) => splitS)).toEqual([13.8, 32.8, 11.4, 32]);
   expect(part?.offsetS).toBe(21.2);
   expect(warnings.at(-1)?.message).toContain('splits adjusted at 1 (4.5 s)');
@@ -303,7 +303,7 @@ test.runIf(existsSync(tempe))(
     const [, lanes = ''] = saved.split('[Lanes]');
     const lanePhases = (id: string) =>
       (new RegExp(`^Phase1,${id},([^\r\n]*)`, 'm').exec(lanes)?.[1]?.split(',') ?? [])
-        // Excludes the two pedestrian columns that follow.
+        // Excludes the two pedestrian columns that follow the vehicle columns.
         .slice(0, 30)
         .map(Number)
         .filter((phase) => phase > 0);

@@ -69,7 +69,10 @@ const writes = (ticket: number) => ({
 });
 const changed = (rest: object) => ({ type: 'contract.changed', ...rest });
 
-/** Starts node b in a cluster with members a, b and c. Only a is in its view. */
+/**
+ * Starts node b in a cluster with members a, b and c. Node a is the only peer in b's membership
+ * view.
+ */
 const START: ContractStep[] = [formed, restored(), joined('a'), joined('c'), left('c')];
 const createMachine = (rest: Partial<ContractInput> = {}) =>
   new MachineRunner(contractMachine, { ...input, ...rest });

@@ -76,8 +76,8 @@ export const suspected = (peer: string) =>
   ({ type: 'detector.suspected', peer, reason: 'silent', phi: 9 }) as const;
 
 /**
- * Starts node b in term 2, without a leader. `leaderless` also sets the voters a, b and c and a
- * last log entry with term 2 and index 5.
+ * Starts node b in term 2, without a leader. `leaderless` additionally makes a, b and c the voters,
+ * and sets the last log entry to term 2, index 5.
  */
 export const started = (rest: Partial<ElectionInput> = {}) => {
   const stored = { term: 2, votedFor: null };

@@ -33,14 +33,14 @@ const pairsOf = (
 
 /**
  * A cluster led by node a. Each field is a space-separated list of node ids. Every listed peer has
- * had its status for `settleMs`.
+ * had its status for `settleMs`, which is long enough to trigger a voter change.
  */
 interface Scenario {
   voters: string;
   here?: string;
   failed?: string;
   departed?: string;
-  /** The members. Defaults to node a plus all nodes in the fields above. */
+  /** The cluster members. Defaults to node a plus all nodes listed in the other fields. */
   members?: string;
   dismissed?: string;
 }

@@ -139,8 +139,8 @@ describe('a new leader', () => {
 
   test('waits for the lease duration plus the maximum relative clock drift', () => {
     const drift = timing.clockDriftPpmMax / 1e6;
-    // Worst case: the previous leader's clock is as slow as allowed, and the new leader's is as
-    // fast as allowed.
+    // Worst case: the previous leader's clock runs as slow as the drift bound allows, and the new
+    // leader's clock runs as fast as it allows.
     expect(LEASE_WAIT_MS / (1 + drift)).toBeGreaterThanOrEqual(
       (leaseMs / (1 - drift)) * (1 - 1e-12),
     );

@@ -39,7 +39,8 @@ import {
  */
 const OPEN = [elected('b', 1), written(1), ack('a', 1, 1)];
 /**
- * Emitted when the voter change commits: reports the new voter set again, without the previous set.
+ * The event that is emitted when the voter change commits. It contains the new voter set, but no
+ * longer the previous one.
  */
 const CHANGE_COMMITTED = { type: 'replica.configured', index: 3 };
 const COMMIT_SENT = sends(ALL, { type: 'replica.prepare', entries: [] });
@@ -262,7 +263,7 @@ describe('a leader', () => {
 
   test('splits large commands across several messages that each fit into a frame', () => {
     const runner = replica({ steps: [formed, elected('b', 1)] });
-    // The first command starts the second concurrent write, so the other 40 are queued.
+    // The first command starts a second concurrent disk write, so the other 40 commands are queued.
     for (let k = 0; k < 41; k += 1) {
       const links = Array.from({ length: 40 }, () => ({
         from: 'x'.repeat(200),

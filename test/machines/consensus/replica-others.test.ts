@@ -1,7 +1,7 @@
 /**
- * Tests, for each role, that a replica ignores other terms, nodes other than the leader and other
- * machines' writes, and that it forwards requests correctly (Raft, Ongaro and Ousterhout 2014,
- * sections 5 and 7; Ongaro's dissertation, sections 3.8 and 3.10).
+ * Tests that a replica in any role forwards requests correctly and ignores irrelevant input:
+ * messages from other terms or from non-leaders, and write completions of other machines. See Raft
+ * (Ongaro and Ousterhout 2014), sections 5 and 7, and Ongaro's dissertation, sections 3.8 and 3.10.
  */
 import { describe } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
@@ -37,7 +37,10 @@ const contract = (rest: Partial<typeof timing>) => ({
   former: [],
   changes: [],
 });
-/** The completion of another machine's write. Each machine numbers its tickets independently. */
+/**
+ * The completion event of another machine's disk write. Each machine numbers its write requests
+ * (`ticket`) independently.
+ */
 const othersWritten = { type: 'storage.written' as const, owner: 'election', ticket: 9 };
 const stopping = { type: 'node.stopping' as const };
 const text = JSON.stringify({ voters, members: [] });

@@ -85,7 +85,7 @@ describe('a follower', () => {
     'estimates the offset within its error bound when the delays are %d and %d ms',
     (there, back, offsetMs) => {
       const synced = exchange(backup(), there, back);
-      // The bound is half the round-trip time plus the drift since the request.
+      // The error bound is half the round-trip time plus the clock drift since the request.
       const boundMs = (there + back) / 2 + drift(there + back);
       expect(synced).toEqual({
         type: 'timekeeper.synced',

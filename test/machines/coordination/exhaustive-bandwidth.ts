@@ -49,7 +49,8 @@ export const measureBands = ({ cycleS, lights }: Street, offsets: readonly numbe
     modulo(atS - fromS - (offsets[k] ?? 0), cycleS) < lengthS;
   return {
     out: longest((atS) => lights.every(({ out, outS }, k) => isGreen(out, k, atS + outS))),
-    // Inbound vehicles are indexed by arrival time at the first light, which they reach last.
+    // Inbound vehicles are indexed by their arrival time at the street's first traffic light, which
+    // is the last one on their route.
     back: longest((atS) => lights.every(({ back, backS }, k) => isGreen(back, k, atS - backS))),
   };
 };

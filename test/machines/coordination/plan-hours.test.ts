@@ -99,13 +99,15 @@ const simulateDay = (filed: readonly ConfiguredPlan[], random: () => number, dis
   return { adopted, inForce };
 };
 
-/** Returns the plan that is due at `minute`. */
+/** Returns the plan that is scheduled for `minute`. */
 const planDueAt = (filed: readonly ConfiguredPlan[], minute: number): Plan =>
   filed.find(({ hours }) => hours && isWithin(hours, minute)) ??
   filed.find(({ hours }) => !hours) ??
   computed;
 
-/** Counts how often the plan that is due changes during a day, including the initial plan. */
+/**
+ * Counts how often the scheduled plan changes during a day. The initial plan counts as one change.
+ */
 const countChanges = (filed: readonly ConfiguredPlan[]): number => {
   const plans = Array.from({ length: DAY }, (_, minute) => planDueAt(filed, minute));
   return plans.filter((plan, k) => !isSamePlan(plans[k - 1], plan)).length;
@@ -115,8 +117,8 @@ const clockTime = (minute: number): string =>
   [Math.floor(minute / 60) % 24, minute % 60].map((part) => `${part}`.padStart(2, '0')).join(':');
 
 /**
- * Generates plans from few timings, ids and hours, so that duplicates, overlaps and empty periods
- * are common.
+ * Generates plans from a small set of timings, ids and times of day, so that duplicates, overlaps
+ * and empty periods are common.
  */
 const anyPlans = (random: () => number): ConfiguredPlan[] =>
   Array.from({ length: 1 + Math.floor(random() * 5) }, () => {

@@ -1,6 +1,6 @@
 /**
- * Tests that an intersection that is absent for a few minutes does not change the plan of the other
- * intersections.
+ * Tests that the plan of the other intersections does not change when one intersection is offline
+ * for a few minutes.
  */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';

@@ -1,6 +1,6 @@
 /**
- * Tests operator timetables: at every minute of the week, the plan that is due must be the plan of
- * the most recent switch.
+ * Tests weekly timetables set by an operator: at every minute of the week, the scheduled plan must
+ * be that of the most recent timetable entry.
  */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
@@ -27,7 +27,7 @@ const filed = [
   plan('night', { from: '22:00', to: '05:00', days: ['mon', 'holiday'] }),
 ];
 
-/** Returns the id of the plan that is due, using the same rule as the leader. */
+/** Returns the id of the scheduled plan, using the same rule as the leader. */
 const dueAt = (
   plans: readonly ConfiguredPlan[],
   minute: number,
@@ -55,7 +55,8 @@ const workdays: Timetable = {
 };
 
 /**
- * Reference implementation: returns the plan of the most recent switch, searching back one week.
+ * Reference implementation: returns the plan of the most recent timetable entry, searching back one
+ * week.
  */
 const referencePlanAt = (
   { week, tables }: Timetable,
@@ -123,8 +124,8 @@ test('the leader follows an operator timetable, and returns to the district file
     );
   };
   /**
-   * Answers clock requests with noon on a Monday, commits proposals, and returns the adopted plan
-   * ids.
+   * Responds to time-of-day requests with noon on a Monday, commits all proposals, and returns the
+   * ids of the adopted plans.
    */
   const follow = (emitted: ReturnType<typeof runner.send>): string[] => {
     const hasClockRequest = only(emitted, 'clock.ask').length > 0;

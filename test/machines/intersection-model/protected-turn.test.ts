@@ -1,6 +1,6 @@
 /**
- * Tests that a protected green passes through amber and red before it becomes permissive, if a
- * movement that it must yield to starts at that stage change. The rule must hold in every sequence,
+ * Tests that a protected turn shows amber and red before it becomes permissive, if a movement that
+ * it must yield to gets green in the same stage change. The rule must hold in every lamp sequence,
  * must not lengthen a plan's cycle, and must be reflected in the web UI and in the planners.
  */
 import { describe, expect, test } from 'vitest';

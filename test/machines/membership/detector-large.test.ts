@@ -1,6 +1,6 @@
 /**
- * Tests the failure detector in a large view: which nodes exchange heartbeats, which nodes report a
- * failure, and which nodes accept the report (SWIM, DSN 2002, sections 3.1 and 4.1).
+ * Tests the failure detector in a large cluster: which nodes exchange heartbeats, which nodes
+ * report a failure, and which nodes accept the report (SWIM, DSN 2002, sections 3.1 and 4.1).
  */
 import { describe, expect, test } from 'vitest';
 import { detectorMachine } from '../../../machines/membership/detector.ts';
@@ -37,8 +37,8 @@ const joined = (peer: string) =>
   }) as const;
 
 /**
- * Starts node n1 in a cluster of 40 nodes. By default, the leader is not one of its ring
- * neighbours.
+ * Starts node n1 in a cluster of 40 nodes. By default, the leader is not a neighbour of n1 in the
+ * heartbeat ring.
  */
 const district = ({ leader = nonNeighbour, votes = false } = {}) => {
   const runner = new MachineRunner(

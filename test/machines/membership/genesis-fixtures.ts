@@ -66,7 +66,7 @@ export const propose = (of: Proposal) =>
 export const accept = (from: string, of: Ballot, store = `s${from}`) =>
   receivedFrom(from, { type: 'genesis.accept', district, store, ballot: of });
 
-/** The expected storage write of a promise and, optionally, an accepted proposal. */
+/** The expected disk write of a Paxos promise and, optionally, an accepted proposal. */
 export const ballotWrite = (promised: Ballot, accepted: Proposal | null = null) => ({
   type: 'storage.write',
   owner: 'genesis',

@@ -41,7 +41,7 @@ class Bootstrap {
   readonly #expect: number;
   #inFlight: Envelope[] = [];
   #isInjectingFaults = true;
-  /** Every cluster that any node has reported as its own. */
+  /** The id of every cluster that any node has reported joining. */
   readonly groups = new Set<string>();
 
   constructor(seed: number, { count, expected }: { count: number; expected: number }) {
@@ -71,7 +71,8 @@ class Bootstrap {
   }
 
   /**
-   * Stops fault injection and runs all nodes until each has a cluster or the time limit is reached.
+   * Stops fault injection and runs all nodes until each has joined a cluster or the time limit is
+   * reached.
    */
   stabilise(): void {
     this.#isInjectingFaults = false;
@@ -130,7 +131,8 @@ class Bootstrap {
   }
 
   /**
-   * During fault injection, nodes that have a cluster do not announce it, so that ballots continue.
+   * During fault injection, nodes that have joined a cluster do not announce it, so that the other
+   * nodes keep starting Paxos ballots.
    */
   #discoverIfUnformed(node: Node, other: Node): void {
     if (!isFormed(other)) this.#discover(node, other);

@@ -39,7 +39,7 @@ export const announce = (
   ...rest,
 });
 
-/** Starts a node that has settled and belongs to a cluster. */
+/** Starts a node that has completed its start-up and joined a cluster. */
 export const memberOf = (rest: Partial<MembershipInput> = {}) => {
   const runner = new MachineRunner(membershipMachine, inputOf(rest));
   runner.send({ type: 'wire.opened', ...address(1) });

@@ -1,6 +1,6 @@
 /**
  * Tests membership in a large district: the announcement rate, which nodes respond to
- * announcements, and the repair of views that differ from the leader's.
+ * announcements, and the repair of membership views that differ from the leader's.
  */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
@@ -18,8 +18,8 @@ import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 type Member = ReturnType<typeof memberOf>;
 
 /**
- * Starts a member whose view contains the other nodes of a cluster of size `count`. The default
- * leader is n2.
+ * Starts a node whose membership view contains the other nodes of a cluster of size `count`. The
+ * default leader is n2.
  */
 const startInCluster = (count: number, leader = 'n2') => {
   const runner = memberOf();
@@ -28,7 +28,7 @@ const startInCluster = (count: number, leader = 'n2') => {
   return runner;
 };
 
-/** Creates a leader heartbeat with the checksum of the given view. */
+/** Creates a leader heartbeat with the checksum of the given membership view. */
 const beatOf = (leader: string, view: readonly string[]) =>
   receivedFrom(leader, {
     type: 'detector.beat',
@@ -47,7 +47,9 @@ const viewOf = (runner: Member) => runner.snapshot.context.view.map(([peer]) => 
 const announcements = (emitted: ReturnType<MachineRunner<never>['pass']>) =>
   sent(emitted).filter(({ message }) => message.type === 'membership.announce');
 
-/** Creates the leader's response with the part of its view that `id` belongs to. */
+/**
+ * Creates the leader's response with the segment of its membership view that node `id` falls into.
+ */
 const viewPart = (id: string, members: readonly string[], incarnation = 1) =>
   receivedFrom('n2', {
     type: 'membership.view',
@@ -80,7 +82,7 @@ describe('as the view grows,', () => {
       runner.pass(1_000);
       return announcements(runner.pass(600_000)).length;
     });
-    // The first interval started while the view was still smaller.
+    // The first announcement interval was computed while the node knew fewer members.
     expect(counts).toEqual([120, 30, 5]);
   });
 

@@ -1,7 +1,7 @@
 /**
- * Tests how a node reacts when others know a newer incarnation of it: it checks that no other node
- * has its id, and then restarts with a higher incarnation. This happens when a node loses its disk
- * and its host's clock is set back.
+ * Tests how a node reacts when its peers have seen a newer incarnation of it. The node checks that
+ * no other node has its id, and then restarts with a higher incarnation. This happens when a node
+ * loses its disk and its host's clock is set back.
  */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
@@ -14,7 +14,8 @@ import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-run
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 
 /**
- * Creates a peer's report that it knows incarnation `known` of n1, in response to incarnation 1.
+ * Creates a peer's response to incarnation 1 of n1, which reports that the peer has already seen
+ * incarnation `known`.
  */
 const incarnationReport = (known: number, rest: Partial<Only<Message, 'membership.life'>> = {}) =>
   receivedFrom('n2', {

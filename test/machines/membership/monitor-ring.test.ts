@@ -1,6 +1,7 @@
 /**
- * Tests the properties of the monitor ring: all nodes agree on it, every node has monitors,
- * partitions of any shape are detected, and a join or leave affects few nodes.
+ * Tests the ring that determines which nodes monitor each other's heartbeats. All nodes compute the
+ * same ring, every node is monitored, any network partition is detected, and a join or leave
+ * affects few nodes.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -84,8 +85,8 @@ describe.each(sizes)('in a ring of %i nodes,', (count) => {
 });
 
 /**
- * Returns the number of detection rounds until one side of a partition has removed all nodes of the
- * other side from its view.
+ * Returns the number of failure detection rounds until one side of a partition has removed all
+ * nodes of the other side from its membership view.
  */
 const rounds = (ids: readonly string[], isHere: (id: string) => boolean): number => {
   let ring = ringOf(ids);

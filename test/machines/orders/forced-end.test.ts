@@ -1,6 +1,6 @@
 /**
- * Tests that the duration of a forced sensor or input value is limited, regardless of who issued
- * the override and which end time it specifies.
+ * Tests that an override of a sensor or input has a maximum duration, regardless of who issued it
+ * and which end time it specifies.
  */
 import { expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';
@@ -20,8 +20,8 @@ const order = (kind: Order['order'], hours: number): Order => ({
 });
 
 /**
- * Restores the given orders on a node. Returns the orders that become active and the commands that
- * remove the others from the replicated state.
+ * Restores the given overrides on a node. Returns the overrides that become active, and the
+ * commands that remove the others from the replicated state.
  */
 const restoreOrders = (...orders: Order[]) => {
   const stored = { orders: [], index: 0, term: 0 };

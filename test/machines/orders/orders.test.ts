@@ -1,6 +1,6 @@
 /**
- * Tests which operator orders are active at an intersection, including after restarts, clock
- * corrections and older snapshots.
+ * Tests which operator overrides are active at an intersection, including after a restart, a clock
+ * correction or the restoration of an older snapshot.
  */
 import { describe, expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';
@@ -33,11 +33,13 @@ const orderChanges = (emitted: readonly Emitted[]): string[] =>
 
 const none = { orders: [], index: 0, term: 0 };
 
-/** Starts the orders machine with a wall clock that shows noon. */
+/** Starts the machine for operator overrides (`orders`) with the wall clock at noon. */
 const startNode = (stored = none as ReturnType<typeof recoverOrders>) => {
   const runner = new MachineRunner(ordersMachine, { intersection: crossroads, stored });
   let wallMs = NOON_MS;
-  /** Answers every request for the time of day, and returns all events that the machine emits. */
+  /**
+   * Responds to every request for the time of day, and returns all events that the machine emits.
+   */
   const answerClockRequests = (emitted: readonly Emitted[]): Emitted[] => {
     if (!emitted.some(({ type }) => type === 'clock.ask')) return [...emitted];
     const answer = { type: 'clock.told', minute: 0, wallMs: wallMs + runner.nowMs } as const;

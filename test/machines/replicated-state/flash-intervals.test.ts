@@ -1,6 +1,6 @@
 /**
- * Tests when the log allows all cabinets of a shared intersection to flash amber or go dark (a
- * flash interval, `right.rest`).
+ * Tests when the replicated state accepts a `right.rest` command, which lets all cabinets of a
+ * shared intersection flash amber or go dark for an interval.
  */
 import { describe, expect, test } from 'vitest';
 import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';

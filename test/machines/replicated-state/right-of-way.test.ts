@@ -273,7 +273,8 @@ describe('settling', () => {
     const settleMs = computeSettlingTimeMs(lan());
     const drift = lan().clockDriftPpmMax / 1e6;
     const litMs = lan().rightHorizonMs + lan().clockBoundMsMax;
-    // Worst case: the node's clock is as fast as allowed, and the timescale is as slow as allowed.
+    // Worst case: the node's clock runs as fast as the drift bound allows, and the leader's clock
+    // runs as slow as it allows.
     expect(settleMs / (1 + drift)).toBeGreaterThanOrEqual(litMs / (1 - drift));
   });
 });

@@ -12,7 +12,10 @@ import { admissions } from './rights-intersection.ts';
 export const C = 200;
 export const H = 45_000;
 export const PPM = 1000;
-/** The minimum gap between conflicting rights on one timescale: twice the clock bound. */
+/**
+ * The minimum gap between conflicting rights of way that are timed by the same leader's clock:
+ * twice the clock error bound.
+ */
 export const GAP = 2 * C;
 
 export type Kind<K extends Command['kind']> = Extract<Command, { kind: K }>;
@@ -91,8 +94,8 @@ export const problemText = (state: State, command: Command) =>
   validateCommand(state, command).join('; ');
 
 /**
- * The four nodes are admitted and registered. The timescale of term 1 starts at 1000 ms and equals
- * true time.
+ * The four nodes are admitted and registered. The timescale (leader's clock) of term 1 starts at
+ * 1000 ms and equals real time.
  */
 export const UP: readonly Command[] = [
   ...admissions,

@@ -75,14 +75,14 @@ export class Clock {
     ];
   }
 
-  /** Returns the clock reading at the given true time. */
+  /** Returns the clock reading at the given real time. */
   at(trueMs: number): number {
     const [first, second] = this.#parts as [Part, Part];
     const { atMs, ms, rate } = trueMs < second.atMs ? first : second;
     return ms + (trueMs - atMs) * rate;
   }
 
-  /** Returns the true time at which the clock reads `shownMs`. */
+  /** Returns the real time at which the clock reads `shownMs`. */
   when(shownMs: number): number {
     const [first, second] = this.#parts as [Part, Part];
     const { atMs, ms, rate } = shownMs < second.ms ? first : second;

@@ -1,10 +1,10 @@
 /**
  * A randomised simulation that tests the right-of-way rules. It models one shared intersection with
- * four nodes, two clusters that compete to serve it, leader clocks with the maximum allowed drift,
- * and lamps that are lit whenever a holder could consider its right valid. Conflicts are measured
- * in true time, which no simulated node knows. Messages are never forged, but may be delayed,
- * duplicated or lost. The rules are a parameter, so that a copy with a deliberate fault can run in
- * the same simulations.
+ * four nodes, and two clusters that compete to control it. Leader clocks have the maximum allowed
+ * drift, and lamps are lit whenever a node could consider its right of way valid.
+ * Conflicts are measured in real time, which no simulated node can read. Messages are never forged,
+ * but may be delayed, duplicated or lost. The rules are a parameter, so that a copy with an
+ * injected bug can run in the same simulations.
  */
 import type * as DistrictState from '../../../machines/replicated-state/apply-command.ts';
 import type * as Rights from '../../../machines/replicated-state/right-of-way.ts';
@@ -35,7 +35,10 @@ interface Cluster {
   term: number;
   sinceMs: number;
   readonly clocks: Map<number, Clock>;
-  /** For each node, the last true time in this term at which the leader knew it to be present. */
+  /**
+   * For each node, the last real time in this term at which the leader had confirmation that the
+   * node was active in its cluster.
+   */
   seen: Record<string, number>;
 }
 
@@ -45,19 +48,19 @@ interface Holder {
   incarnation: number;
   group: Cluster;
   /**
-   * The cluster in which the node last settled, according to its store. `settlesMs` is the time at
-   * which the node settles in its current cluster.
+   * The cluster in which the node last completed the waiting period after joining, according to its
+   * store. `settlesMs` is the time at which the waiting period in its current cluster ends.
    */
   record: string;
   settlesMs: number;
   /**
-   * The end time of each right that the node has released. Other nodes learn of a release only when
-   * it is committed.
+   * The end time of each right of way that the node has released. Other nodes learn of a release
+   * only when it is committed.
    */
   cuts: Map<string, number>;
 }
 
-/** A true-time interval during which a signal group may be lit. */
+/** An interval of real time during which a signal group may be lit. */
 interface Lit {
   readonly group: string;
   readonly permissive: boolean;
@@ -134,7 +137,7 @@ export class RightsSimulation {
 
   /**
    * Advances time by a random amount, or occasionally to the exact time at which all nodes have
-   * settled.
+   * completed the waiting period after joining.
    */
   #advanceTime(): void {
     const soon = this.#holders.map(({ settlesMs }) => settlesMs).filter((ms) => ms > this.#nowMs);
@@ -166,7 +169,9 @@ export class RightsSimulation {
     else this.#deliver();
   }
 
-  /** Appends a command to a cluster's log, and applies it on all holders immediately. */
+  /**
+   * Appends a command to a cluster's log, and immediately applies it on all nodes of that cluster.
+   */
   #append(at: Cluster, command: Command): boolean {
     const isValid = this.#rules.state.validateCommand(at.state, command).length === 0;
     at.state = this.#rules.state.apply(at.state, command);
@@ -176,7 +181,7 @@ export class RightsSimulation {
     return true;
   }
 
-  /** Clears a holder's local record of a release once the release is committed. */
+  /** Clears a node's local record of a released right of way once the release is committed. */
   #clearRelease(at: Cluster, { node, incarnation, term, group: of, fromMs }: Release): void {
     const holder = this.#holders.find(
       (one) => one.node === node && one.incarnation === incarnation,
@@ -209,8 +214,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Elects a new leader, whose clock defines the next timescale. `knows` selects the earlier
-   * timescale that the leader has an estimate of.
+   * Elects a new leader, whose clock becomes the cluster's next time base (timescale). `knows`
+   * selects the earlier timescale whose current time the new leader can estimate.
    */
   #electLeader(at: Cluster, knows: 'newest' | 'any' | 'none'): void {
     const rng = this.#rng;
@@ -252,12 +257,15 @@ export class RightsSimulation {
     this.#recordPresence(holder);
   }
 
-  /** Records on the leader that the node is present. */
+  /** Records on the leader that the node has confirmed that it is active in the cluster. */
   #recordPresence({ group: at, node, ...holder }: Holder): void {
     if (holder.settlesMs <= this.#nowMs && holder.record === at.name) at.seen[node] = this.#nowMs;
   }
 
-  /** Attempts random grants that start as early and last as long as the rules might allow. */
+  /**
+   * Attempts random grants that start as early and last as long as the right-of-way rules could
+   * allow.
+   */
   #grant(at: Cluster): void {
     const rng = this.#rng;
     const clock = at.clocks.get(at.term) as Clock;
@@ -286,7 +294,10 @@ export class RightsSimulation {
     }
   }
 
-  /** Generates a second grant for the same command, at or below the minimum gap from the first. */
+  /**
+   * Generates a second grant for the same command. The gap between the two grants is at most the
+   * required minimum.
+   */
   #adjacentGrant({ untilMs: endMs }: Grant, ends: readonly number[]): Grant {
     const rng = this.#rng;
     const fromMs = endMs + rng.pick([0, 1, 2]) * this.#timing.clockBoundMsMax;
@@ -340,7 +351,8 @@ export class RightsSimulation {
     holder.incarnation += 1;
     holder.cuts = new Map();
     holder.group = this.#clusters.find((other) => other !== holder.group) as Cluster;
-    // The node measures the settling time on a clock that is as fast as allowed.
+    // The node measures the waiting period after joining on a clock that runs as fast as the drift
+    // bound allows.
     const waitMs = this.#rules.rights.computeSettlingTimeMs(this.#timing) / (1 + this.#drift);
     holder.settlesMs = holder.record === holder.group.name ? this.#nowMs : this.#nowMs + waitMs;
     if (this.#isSettled(holder)) this.#submit(holder.group, this.#enter(holder));
@@ -369,7 +381,7 @@ export class RightsSimulation {
   }
 
   /**
-   * Records the longest intervals in which a holder could light its signal groups, assuming the
+   * Records the longest intervals in which a node could light its signal groups, assuming the
    * maximum clock error.
    */
   #recordLitIntervals(holder: Holder): void {
@@ -380,7 +392,7 @@ export class RightsSimulation {
       const key = keyOf(at, interval);
       const clock = at.clocks.get(interval.term) as Clock;
       const endMs = Math.min(interval.untilMs, cuts.get(key) ?? Infinity);
-      if (endMs <= interval.fromMs) continue; // An empty right is never lit.
+      if (endMs <= interval.fromMs) continue; // A right of way of zero duration never lights a lamp.
       const untilMs = clock.when(endMs + boundMs);
       const who = `${node}.${incarnation} by ${key}`;
       const lit = this.#lit.get(who);
@@ -393,8 +405,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Releases the remainder of a right. The holder changes its lamps first, and then submits the
-   * release.
+   * Releases the remainder of a right of way. The node changes its lamps first, and then submits
+   * the release.
    */
   #release(holder: Holder): void {
     if (!this.#isFollowing(holder)) return;
@@ -405,12 +417,12 @@ export class RightsSimulation {
     if (cuts.has(key)) return;
     const clock = at.clocks.get(interval.term) as Clock;
     const boundMs = this.#timing.clockBoundMsMax;
-    // The holder's earliest possible estimate of the current time. Its lamp is off from then on.
+    // The node's lower bound on the current time. Its green is off from that time on.
     const shownMs = clock.at(this.#nowMs) - boundMs;
     const { fromMs, group: id, term } = interval;
     const lateMs = this.#rng.chance(0.5) ? 0 : this.#rng.next() * 500;
-    // A lamp driver follows the latest incarnation. Intervals that it has already lit remain
-    // recorded.
+    // A lamp driver accepts commands only from the latest incarnation. Greens that it has already
+    // shown remain recorded.
     const litKeys = Array.from({ length: incarnation }, (_, k) => `${node}.${k + 1} by ${key}`);
     const shows = litKeys.flatMap((who) => this.#lit.get(who) ?? []);
     const hasBegun = shows.some((lit) => lit.fromMs <= this.#nowMs);

@@ -32,7 +32,10 @@ export const timescale = (
   driftPpm: timing.clockDriftPpmMax,
 });
 
-/** Creates a right of way, by default for signal group N on the timescale of term 1. */
+/**
+ * Creates a right of way. By default, it is for signal group N and is timed by the leader's clock
+ * of term 1.
+ */
 export const interval = (
   fromMs: number,
   untilMs: number,

@@ -1,6 +1,6 @@
 /**
- * Tests how a node uses its rights of way: settling, registering, following the log, and the
- * sequences that it sends to its lamp driver.
+ * Tests how a node uses its rights of way: it waits after joining a cluster, registers, follows the
+ * replicated log, and sends sequences to its lamp driver.
  */
 import { describe, expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
@@ -168,7 +168,8 @@ describe('registration', () => {
     expect(only(runner.send(synced()), 'holder.outlived')).toEqual([]);
     runner.pass(10 * timing.retryMs);
     expect(activeStateOf(runner).standing).toBe('entering');
-    // An earlier incarnation in the log is normal.
+    // A log entry from an earlier incarnation of the node does not supersede the current
+    // incarnation.
     const later = new MachineRunner(holderMachine, { ...input, incarnation: 5, settled: 'g' });
     later.send(formed);
     expect(only(later.send(enter(4)), 'holder.outlived')).toEqual([]);
@@ -382,7 +383,8 @@ describe('releasing a right of way', () => {
     runner.pass(2_000);
     runner.send(call);
     expect(lastTimelineOfN(runner)).toContain('green 4750');
-    // The driver showed start-up red first, so it rejects this early end of the green.
+    // The lamp driver started the green late because of its start-up all-red, so it rejects ending
+    // the green this early.
     while (runner.nowMs < 7_000) {
       runner.send(refused);
       runner.pass(timing.retryMs);

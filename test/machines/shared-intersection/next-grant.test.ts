@@ -22,7 +22,9 @@ import {
   timing,
 } from './four-node-intersection.ts';
 
-/** Duration of the start-up red that a driver shows between flashing and its first green. */
+/**
+ * Duration of the start-up all-red that a lamp driver shows between flashing and its first green.
+ */
 const START_UP_MS = computeStartUpRedMs(crossing);
 
 const outlook = (state: State, nowMs: number, more: Partial<ScheduleView> = {}): ScheduleView => ({
@@ -91,7 +93,7 @@ describe('the schedule', () => {
     expect(minLookaheadMs(crossing, timing)).toBe(ahead);
     let state = fillSchedule(replicatedState(), 10_000);
     for (let nowMs = 10_000; nowMs < 120_000; nowMs += timing.retryMs) {
-      // Check before granting, because the previous run was `retryMs` ago and commits take time.
+      // Check before granting, because the scheduler last ran `retryMs` ago and commits take time.
       expect(lastOf(state).greenUntilMs).toBeGreaterThanOrEqual(nowMs + ahead);
       state = fillSchedule(state, nowMs);
     }

@@ -21,8 +21,8 @@ const call = (id: string, more: Partial<Call> = {}): Call => ({
 });
 
 /**
- * Applies each command at its time. The returned `at` gives the id of the call that has precedence
- * at a given time.
+ * Applies each command at its timestamp. The returned function `at` gives the id of the preemption
+ * call that has precedence at a given time.
  */
 const applyCalls = (...commands: readonly [nowMs: number, command: Command][]) => {
   let state: State = replicatedState();

@@ -36,8 +36,8 @@ const joined = (peer: string) =>
   }) as const;
 
 /**
- * Starts node n1n as settled, with the other nodes in its membership view and the given replicated
- * state.
+ * Starts node n1n with the given replicated state and with the other nodes in its membership view.
+ * Its waiting period after joining the cluster is already over.
  */
 const startNode = (state: State = replicatedState()): Runner => {
   const runner = new MachineRunner(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
@@ -56,7 +56,8 @@ const newest = (state: State = replicatedState()): State => ({
 });
 
 /**
- * Starts a leader with an open timescale that knows the intersection's other nodes to be present.
+ * Starts a leader whose clock is the cluster's current time base. The intersection's other nodes
+ * have confirmed to it that they are active.
  */
 const scheduling = (state = newest()): Runner => {
   const runner = startNode(state);

@@ -15,7 +15,7 @@ const subscribe = (forMs = 60_000) =>
 const shown = (lamps: Record<string, 'red' | 'green'>) => ({ type: 'lamps.shown', lamps }) as const;
 
 /**
- * Creates a committed grant for a stage on timescale 1 that starts at `atMs` on the node's clock.
+ * Creates a committed grant for a stage in term 1. The grant starts at `atMs` on the node's clock.
  */
 const grant = (stage: string, atMs: number, more: { plan?: string; call?: string } = {}) => {
   const fromMs = atMs + OFFSET_MS;

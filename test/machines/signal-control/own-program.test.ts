@@ -1,7 +1,7 @@
 /**
- * Tests the timetable of an intersection's own program. For any arrangement of greens, the lamps
- * must follow the timetable to the second and return to it after calls. The real lamp driver must
- * reject no sequence, and the safety checker must find no violation.
+ * Tests the fixed-time program of an intersection. For any arrangement of greens, the lamps must
+ * follow the program's timetable to the second and return to it after calls. The real lamp driver
+ * must reject no sequence, and the safety checker must find no violation.
  *
  * @module-tag long
  */
@@ -22,7 +22,10 @@ const SLACK_MS = 1800;
 const time = (offsetMs: number) =>
   ({ type: 'timekeeper.synced', offsetMs, boundMs: 0, term: 1, isOwn: false }) as const;
 
-/** Tolerance around each timetable change, within which either lamp state is accepted. */
+/**
+ * Tolerance around each scheduled lamp change, within which both the old and the new lamp state are
+ * accepted.
+ */
 const LATE_MS = 450;
 
 /**

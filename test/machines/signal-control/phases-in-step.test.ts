@@ -23,8 +23,8 @@ import {
 } from './two-stage-intersection.ts';
 
 /**
- * Returns the total time by which a plan's splits fall short of the minimum greens, and the total
- * time by which they exceed them.
+ * Returns two totals over the stages of a plan: the green time missing to reach the minimum greens,
+ * and the green time in excess of the minimum greens.
  */
 const computeSlack = (intersection: Intersection, { splits }: Plan['intersections'][number]) => {
   const stages = splits.flatMap(
@@ -74,7 +74,8 @@ describe('with a plan and cluster time', () => {
       runner.pass(5 * 60_000);
       for (const { stage, greenMs } of greensOf(runner)) {
         expect(greenMs).toBeGreaterThanOrEqual(stage === 'A' ? 5200 : 8200);
-        // The plan gives A more than its maximum green. B is extended only up to its maximum.
+        // The plan gives stage A more than its maximum green. Stage B is extended only up to its
+        // maximum green.
         expect(greenMs).toBeLessThanOrEqual(stage === 'A' ? 20_000 + LATE_MS : 30_000);
       }
     }

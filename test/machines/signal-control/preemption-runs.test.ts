@@ -61,8 +61,9 @@ const startRun = (seed: number) => {
 type Run = ReturnType<typeof startRun>;
 
 /**
- * Runs until `group` is green and held, and returns the elapsed time in milliseconds. A green that
- * is about to end when the call arrives ends first.
+ * Runs until the preemption holds `group` in green, and returns the elapsed time in milliseconds.
+ * If the group's green is about to end when the call arrives, the next green is the one that
+ * counts.
  */
 const untilGreen = ({ path, intersection }: Run, group: string): number => {
   const sinceMs = path.clock.now();

@@ -274,7 +274,8 @@ describe('a transit vehicle', () => {
     const runner = inStep();
     runner.send(priority('b'));
     pass(runner, 25_000);
-    // The green lasts its minimum of 5.2 s plus half of the remaining 14.8 s of the planned 20 s.
+    // The planned green is 20 s and the minimum is 5.2 s. The shortened green lasts the minimum
+    // plus half of the 14.8 s difference.
     expect(beginOf(runner, 'B')).toBeCloseTo(12_600 + 5000, -2);
   });
 

@@ -110,7 +110,8 @@ describe('a leading vehicle that stays stopped while its lane has green', () => 
       estimateAfter('lanes', times(seconds, [both]), { a: 'green', b: 'red' })?.lanes[0]
         ?.vehicles[0];
     expect(first(2)?.groups).toHaveLength(1);
-    // No vehicle has left for three seconds, and the first vehicle has been stopped for four.
+    // No vehicle has departed for three seconds, and the first vehicle has been stopped for four
+    // seconds.
     expect(first(8)?.groups).toEqual(['b']);
   });
 
@@ -157,7 +158,8 @@ describe('a departing vehicle', () => {
           a: 'green',
         }),
       );
-    // Two seconds after the expected arrival, the counted vehicle is assumed to be a new one.
+    // If a vehicle is still counted two seconds after its expected arrival, it is assumed to be a
+    // different vehicle that has just entered the lane.
     expect(at(0)).toEqual([0]);
     expect(at(2)).toEqual([11]);
   });

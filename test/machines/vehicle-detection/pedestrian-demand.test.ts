@@ -1,5 +1,6 @@
 /**
- * Tests how detected pedestrians call a crossing, and how crossings without a sensor are served.
+ * Tests how detected pedestrians place a call for a crossing, and how crossings without a sensor
+ * are served.
  */
 import { describe, expect, test } from 'vitest';
 import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';

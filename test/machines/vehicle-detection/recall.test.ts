@@ -14,7 +14,7 @@ import { findViolations, SensedIntersection } from '../signal-control/sensed-int
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 import { greensOf } from '../signal-control/two-stage-intersection.ts';
 
-/** Returns the test intersection with the given overrides for its signal groups. */
+/** Returns the test intersection with the given settings applied to its signal groups. */
 const recalling = (of: Readonly<Record<string, Partial<Group>>>): Intersection => ({
   ...junction,
   groups: junction.groups.map((group) => ({ ...group, ...of[group.id] })),
@@ -124,7 +124,7 @@ describe('a signal group on minimum recall', () => {
 
   test('can be a pedestrian crossing, which is then served in every cycle without a call', () => {
     const walk = { kind: 'pedestrian' as const };
-    // Vehicles keep arriving for `a`, with gaps in which its green can end.
+    // Vehicles keep arriving at signal group `a`, with headways that allow its green to gap out.
     const coming: Demand = (second) => (second % 20 < 10 ? ['a'] : []);
     const walks = (recall: Partial<Group>) => {
       const { stages } = runClosedLoop(80, { recall: { b: { ...walk, ...recall } }, coming });

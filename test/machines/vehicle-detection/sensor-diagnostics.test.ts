@@ -106,7 +106,8 @@ const recall = (waitedS: unknown) => [
 describe('an inactive sensor', () => {
   test('fails after five times its longest gap, and its signal groups are put on recall', () => {
     const street = new Street('loops');
-    // The gaps last 79 s, so the sensor fails after 395 s without activity.
+    // The gaps between vehicles last 79 s, so the sensor is declared faulty after 5 × 79 s = 395 s
+    // without activity.
     street.report(30 * MINUTE, every(80, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
     street.report(350, () => silentLoop);
     expect(street.diagnostics).toEqual([]);

@@ -1,4 +1,7 @@
-/** Tests when a street is reported as full, and which signal groups are then treated as blocked. */
+/**
+ * Tests when spillback is reported for a street, and which signal groups are then treated as
+ * blocked.
+ */
 import { describe, expect, test } from 'vitest';
 import {
   applyFullStreets,

@@ -25,7 +25,10 @@ const envelope = {
 const anyMessage = (random: Random, type: MessageType): Message =>
   ({ ...(example(random, messages[type].payload) as object), type }) as Message;
 
-/** Decodes `bytes` and asserts that the result is a short rejection or a serialisable message. */
+/**
+ * Decodes `bytes` and asserts that the result is either a short error reason or a serialisable
+ * message.
+ */
 const checkDecode = (bytes: Uint8Array): string => {
   const decoded = decode(bytes);
   if ('refused' in decoded) {
@@ -153,7 +156,7 @@ describe('the decoder', () => {
 describe('limits on structure and size', () => {
   const decodePayload = (payload: string) =>
     decode(utf8.encode(JSON.stringify(envelope).replace('"payload":{}', `"payload":${payload}`)));
-  /** The envelope and the payload are the first two levels. */
+  /** The envelope and the payload count as the first two nesting levels. */
   const nestedTo = (levels: number) => `{"x":${'['.repeat(levels - 2)}${']'.repeat(levels - 2)}}`;
 
   test('32 levels of nesting are accepted and 33 are rejected', () => {

@@ -1,4 +1,4 @@
-/** Tests which plans are due on which days, and which plan hours conflict. */
+/** Tests which plans are scheduled on which days, and which time-of-day ranges conflict. */
 import { describe, expect, test } from 'vitest';
 import { getDayNames } from '../../../actors/bus/clock.ts';
 import {

@@ -1,6 +1,6 @@
 /**
- * Tests the numbers that identify parts of a district in external systems, and that they do not
- * affect the description that nodes use.
+ * Tests the numeric ids by which external systems refer to parts of a district. These ids must not
+ * affect the intersection descriptions that nodes use.
  */
 import { describe, expect, test } from 'vitest';
 import { formatProblemPath } from '../../../protocol/assert.ts';

@@ -37,7 +37,8 @@ describe('timetable validation', () => {
       { fromS: 0, untilS: 20, permissive: true },
       { fromS: 20, untilS: 30 },
     ];
-    // The protected green starts after the oncoming amber and red clearance have ended.
+    // The protected green starts after the amber and red clearance of the oncoming traffic have
+    // ended.
     expect(problems({ through: [{ fromS: 0, untilS: 15 }], left, side })).toEqual([]);
   });
 

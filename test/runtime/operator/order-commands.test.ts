@@ -1,5 +1,6 @@
 /**
- * Tests which commands an operator order produces, and when the lamps count as following the order.
+ * Tests which log commands an operator override produces, and when the lamp states count as
+ * complying with the override.
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
@@ -50,8 +51,8 @@ test('an order counts as applied when the node reports it with the same end time
 
 describe('whether the lamps follow an order', () => {
   /**
-   * Checks whether two signal groups that show `lamps` follow the order. `flash` overrides their
-   * configured flash colour.
+   * Checks whether two signal groups that show `lamps` comply with the override. `flash` replaces
+   * their configured flash colour.
    */
   const follow = (
     order: 'flash' | 'dark' | 'normal',
@@ -68,7 +69,7 @@ describe('whether the lamps follow an order', () => {
   test.each([
     ['flash', ['flashingAmber', 'flashingRed'], true],
     ['flash', ['flashingAmber', 'red'], false],
-    // All groups flashing red indicates a fault, not an ordered flash.
+    // If all signal groups flash red, the cause is a fault and not an operator override.
     ['flash', ['flashingRed', 'flashingRed'], false],
     ['dark', ['dark', 'dark'], true],
     ['dark', ['dark', 'amber'], false],

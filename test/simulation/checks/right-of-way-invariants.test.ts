@@ -12,7 +12,10 @@ import { createSharedDistrict } from '../../../simulation/district/shared-distri
 
 const DARK_MS = 4_250;
 
-/** Sets up the invariants with a manual clock and two nodes: the timekeeper n1n, and n1e. */
+/**
+ * Sets up the invariants with a manual clock and two nodes, n1n and n1e. The clock of n1n defines
+ * cluster time.
+ */
 const setUp = () => {
   let nowMs = 0;
   const watched = new Invariants(createSharedDistrict([4]).intersections, () => nowMs);
@@ -40,7 +43,8 @@ const setUp = () => {
   }
   let index = 0;
   /**
-   * Commits on both nodes a right of way for a signal group during this interval of virtual time.
+   * Commits, on both nodes, a right of way for a signal group in the given interval of virtual
+   * time.
    */
   const grant = (group: string, fromMs: number, untilMs: number) => {
     index += 1;

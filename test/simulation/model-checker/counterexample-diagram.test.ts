@@ -61,7 +61,7 @@ test('shows lost and duplicated messages', async () => {
 
 type Described = ReturnType<StateSpace['describe']> & { readonly move: number };
 
-/** Returns the first move from a state that satisfies the predicate. */
+/** Returns the first transition from the given state that satisfies the predicate. */
 const pick = (
   space: StateSpace,
   state: Int32Array,

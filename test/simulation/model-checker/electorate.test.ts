@@ -1,5 +1,6 @@
 /**
- * Model-checks the electorate with a timed model in which voters may fail and recover at any time.
+ * Model-checks voter set management (`electorate`) with a timed model in which voters may fail and
+ * recover at any time.
  */
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';

@@ -1,11 +1,10 @@
 /**
- * Compares the model checker's pure node with real actors. Both run the same machines, connected by
- * the real event bus, and receive the same stimuli. The same events must pass over the bus in the
- * same order, and the same delays and timers must be pending afterwards.
- *
+ * Compares the model checker's side-effect-free model of a node with real actors. Both run the same
+ * machines, connected by the real event bus, and receive the same stimuli. The same events must
+ * pass over the bus in the same order, and the same delays and timers must be pending afterwards.
  * The actors' clock jumps forward at every stimulus, because in an untimed model any timeout may
- * expire at any point. The pure node omits data that matters only in a timed model, so tickets and
- * timestamps are not compared.
+ * expire at any point. The modelled node omits data that matters only in a timed model, so request
+ * ids (`ticket`) and timestamps are not compared.
  */
 
 import { expect, test } from 'vitest';
@@ -44,7 +43,7 @@ const { setup: nodes } = replicaModel({
   bounds: { crashes: 1, drops: 1, duplicates: 1, timeouts: 1, beats: 1, requests: 1, letters: 1 },
 });
 const names = Object.keys(nodes.machines);
-/** The observations that must be equal for the pure node and the real actors. */
+/** The observations that must be equal for the modelled node and the real actors. */
 interface Observation {
   readonly events: readonly string[];
   readonly timers: readonly string[];
@@ -164,9 +163,10 @@ class ActorNode {
 }
 
 /**
- * Returns the candidates for the next stimulus: mostly deliveries and writes, sometimes timeouts or
- * client requests. As in every model, clients send requests only to the leader, because a forwarded
- * request would carry a ticket, and tickets are not compared.
+ * Returns the candidates for the next stimulus: mostly message deliveries and disk writes,
+ * sometimes timeouts or client requests. As in every model, clients send requests only to the
+ * leader, because a forwarded request would carry a request id (`ticket`), and these ids are not
+ * compared.
  */
 const choicesOf = (view: NodeView, inFlight: readonly Envelope[], chance: Random): Stimulus[] => {
   const { local } = view;
@@ -186,8 +186,8 @@ const choicesOf = (view: NodeView, inFlight: readonly Envelope[], chance: Random
 };
 
 /**
- * Runs one sequence of stimuli on both the pure nodes and the real actors. Returns the number and
- * the types of the events that passed over the buses.
+ * Runs one sequence of stimuli on both the modelled nodes and the real actors. Returns the number
+ * and the types of the events that passed over the buses.
  */
 const runSequence = (
   model: NodeModel,

@@ -6,9 +6,9 @@ import type { Model } from '../../../simulation/model-checker/model.ts';
 import { models } from '../../../simulation/model-checker/models/all-models.ts';
 
 /**
- * Minimum number of states per second of CPU time. This is half the rate of the slowest search
- * (rights of way) while the other core is also busy. `npx greenwave check rights-called` prints
- * that rate.
+ * Minimum search rate, in states per second of CPU time. It is half the rate that the slowest
+ * search (rights of way) reaches while a second core is busy. `npx greenwave check rights-called`
+ * prints the rate of that search.
  */
 const RATE_MIN = 10_000;
 

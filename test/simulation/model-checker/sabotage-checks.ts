@@ -1,6 +1,7 @@
 /**
- * The model checker searches that must detect deliberate faults. Each search is small and runs on a
- * copy of the source. Its opening steps bring the nodes into the state in which the fault matters.
+ * The model checker searches that must detect injected bugs. Each search is small and runs on a
+ * copy of the source. It starts with fixed steps that bring the nodes into the state in which the
+ * bug has an effect.
  */
 
 import { logKey } from '../../../machines/consensus/log.ts';
@@ -187,7 +188,10 @@ interface RightsOptions {
   readonly within: Partial<Bounds>;
 }
 
-/** Creates a rights-of-way model with one leader, and a preemption if the bounds allow requests. */
+/**
+ * Creates a right-of-way model with one leader. The model includes a preemption call if the search
+ * bounds allow requests.
+ */
 const rightsWith = ({ rights }: CopiedModels, { within, ...options }: RightsOptions): Model =>
   rights.rightsModel({
     name: 'sabotaged rights',

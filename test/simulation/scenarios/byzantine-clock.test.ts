@@ -11,7 +11,7 @@ import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { Impersonator } from './impersonator.ts';
 import { LIT_MS } from './shared-scenarios.ts';
 
-/** Offset of the forged time, which is sent in both directions. */
+/** Offset by which the forged timestamps are ahead of or behind cluster time. */
 const OFF_MS = 3_600_000;
 
 test('unsolicited time responses are ignored, and shared intersections keep operating', async () => {

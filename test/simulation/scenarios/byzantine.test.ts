@@ -89,8 +89,8 @@ test('an attacker can raise the term by at most one maximum step per second, eve
   await sendRepeatedly(run, 5_000, climb);
   expect(latestTerm(city)).toBeGreaterThan(3 * TERM_STEP_MAX);
   expect(latestTerm(city)).toBeLessThan(bound());
-  // The restarted node has persisted its term, and catches up with the others at one step per
-  // second.
+  // The restarted node has persisted its term. It catches up with the other nodes by at most
+  // `TERM_STEP_MAX` terms per second.
   expect(termIn(city, 'n2')).toBeGreaterThanOrEqual(before);
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(latestTerm(city)).toBeLessThan(bound());

@@ -27,7 +27,7 @@ import { LIT_MS } from './shared-scenarios.ts';
 
 /**
  * The target timing: shorter heartbeat intervals, a longer lease, and lower values for the
- * parameters that a timescale records.
+ * parameters that are recorded with each leader's time base (timescale).
  */
 const to: Timing = {
   ...lan(),
@@ -137,8 +137,8 @@ describe('the cluster configuration of a running district', () => {
       command.kind === 'contract.switch' ? [command.absent] : [],
     );
     expect(over[0]).toContain(away);
-    // The offline node keeps its store, which contains at most the first phase. The former leader
-    // has only its district file.
+    // The offline node keeps its store, which contains at most the first phase of the configuration
+    // change. The former leader loses its store and has only its district file.
     city.restart(away);
     city.restart(leader, { wipe: true });
     await runUntil(city, 20_000, isInForceEverywhere(city));
@@ -158,8 +158,8 @@ describe('the cluster configuration of a running district', () => {
     await expectSettled(city);
     expect(isInForceEverywhere(city)()).toBe(true);
     const found = eventsOfType('contract.changed').filter(({ t }) => t >= sinceMs);
-    // Each node emits the event once, at startup. No node reverts to the old configuration while it
-    // replays its log.
+    // Each node emits `contract.changed` once, at startup. No node reverts to the old configuration
+    // while it replays its log.
     expect(found.map(({ node }) => node).sort()).toEqual([...city.ids]);
     expect(found[0]?.event.changes).toContain('beatMs 320 → 250');
     expectNoNodeLost(run, city.ids);
@@ -251,8 +251,8 @@ test('a configuration change interrupts no green at shared intersections, and th
   const leader = leaderOf(city) as string;
   city.kill(leader);
   await city.run(city.now() + 40_000);
-  // The wiped node's district file still has the longer horizon, which determines how long the node
-  // waits.
+  // The district file of the node that lost its disk still has the longer `rightHorizonMs`, which
+  // determines how long the node waits after joining.
   city.restart(leader, { wipe: true });
   const startedMs = city.now();
   expect(newest()).toMatchObject({ horizonMs: 40_000, clockBoundMs: 190 });

@@ -1,6 +1,7 @@
 /**
- * Twenty of the fifty intersection-hours of `npm run test:seeds`. A district has either intersections
- * of two and three nodes, or one of four. Some districts bootstrap as separate clusters.
+ * Simulates 20 of the 50 intersection-hours (intersections × simulated hours) of `npm run
+ * test:seeds`. A district has either shared intersections with two and three nodes, or one shared
+ * intersection with four nodes. Some districts bootstrap as separate clusters.
  */
 import { test } from 'vitest';
 import { HALF_HOUR_MS_MAX, type HalfHour, HalfHours } from './half-hours.ts';

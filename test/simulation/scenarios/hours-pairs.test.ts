@@ -1,6 +1,7 @@
 /**
- * Thirty of the fifty intersection-hours of `npm run test:seeds`. Each district has two
- * intersections of two nodes each, which yields the most intersection-hours per unit of CPU time.
+ * Simulates 30 of the 50 intersection-hours (intersections × simulated hours) of `npm run
+ * test:seeds`. Each district has two shared intersections with two nodes each, which yields the
+ * most intersection-hours per unit of CPU time.
  */
 import { test } from 'vitest';
 import { HALF_HOUR_MS_MAX, HalfHours } from './half-hours.ts';

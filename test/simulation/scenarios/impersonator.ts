@@ -18,7 +18,7 @@ import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 
 /**
- * Distance by which the first forged counter is ahead of the real node's counter. The real node
+ * Amount by which the first forged message counter exceeds the real node's counter. The real node
  * takes a while to reach that value, and its messages stay within the receivers' replay window.
  */
 const AHEAD = 600;
@@ -90,7 +90,10 @@ export class Impersonator {
     return this.#port.close();
   }
 
-  /** Registers an unknown sender as a member of the existing cluster in its first incarnation. */
+  /**
+   * Creates the record for a sender that has not been observed, assuming that it is in its first
+   * incarnation and belongs to the existing cluster.
+   */
   #unknownSender(as: string): LastSeen {
     const [some] = this.#known.values();
     const group = some?.group ?? '';

@@ -184,7 +184,8 @@ test('a preemption call at any time gets its green within one minimum green and 
     // If the group is already green, there is no wait to measure.
     if (lampBefore !== 'green') waits.push(greenMs);
   }
-  // The limit covers a 4 s pedestrian green, its 5 s clearance, and timer lateness on both sides.
+  // The time limit allows for a 4 s pedestrian green, its 5 s clearance, and late timers in the
+  // node and the lamp driver.
   expect(Math.max(...waits)).toBeLessThan(10_500);
   expect(quantile(commits, 0.99)).toBeLessThan(100);
   expect(waits.length).toBeGreaterThan(10);

@@ -1,5 +1,5 @@
 /**
- * Tests a leader failure at a time when the change that removes a voter has reached only that
+ * Tests a leader failure while the log entry that removes a voter has been replicated only to that
  * voter.
  */
 import { expect, test } from 'vitest';
@@ -36,8 +36,8 @@ test('a removed voter becomes leader if no other node has the entry that removes
   await city.run(city.now() + 1_000);
   const four = votersAt(city, led);
   const out = four.findLast((id) => id !== led) ?? '';
-  // The failed voter restarts, so there is one voter too many. The leader's change reaches only the
-  // voter that it removes.
+  // The failed voter restarts, so there is one voter too many. The leader's voter change is
+  // replicated only to the voter that it removes.
   const others = four.filter((id) => id !== led && id !== out);
   for (const id of others) city.cut(led, id);
   city.restart(dead);

@@ -83,8 +83,8 @@ test('a voter in a busy loop of election timers is detected quickly', async () =
     city.start();
     await city.run(10_000);
     const [lost = '', gone = ''] = city.ids.filter((id) => id !== leaderOf(city));
-    // The wiped node's new store cannot become a voter, and the leader steps down. The node tries
-    // to start an election only because its id is still in the voter list.
+    // The node that lost its disk cannot become a voter with its new store, and the leader steps
+    // down. The node tries to start an election only because its id is still in the voter list.
     city.kill(gone);
     city.kill(lost);
     city.restart(lost, { wipe: true });

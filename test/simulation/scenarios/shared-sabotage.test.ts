@@ -39,7 +39,8 @@ const apart: Run = async (cityModule) => {
   return city;
 };
 /**
- * The clock error is half of the delay: just within the bound at 330 ms, and beyond it at 700 ms.
+ * The clock error is half of the asymmetric network delay. With a delay of 330 ms, the error is
+ * just within the allowed bound; with 700 ms, it exceeds the bound.
  */
 const smallSkew: Run = (cityModule) => skewClocks(cityModule, 330);
 const largeSkew: Run = (cityModule) => skewClocks(cityModule, 700);
@@ -98,8 +99,8 @@ test.each<[string, Run, Sabotage, string[]]>([
       replace: 'if (timescale === newest) return interval.untilMs + boundsMs;',
       by: 'if (timescale === newest) return interval.untilMs - 6_000 + boundsMs;',
     },
-    // A right of way that has ended is removed from the replicated state, so its holder drops it
-    // too.
+    // An expired right of way is removed from the replicated state, so the node that held it also
+    // discards it.
     ['never two greens', 'greens are kept'],
   ],
   [

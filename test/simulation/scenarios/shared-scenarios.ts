@@ -38,9 +38,9 @@ export const separateClusters = async ({ createSimulation }: SimulationModule) =
 };
 
 /**
- * Simulates two intersections with asymmetric network delays. The nodes of the second intersection
- * misestimate the clock of a leader at the first by half of `ms`. The error has opposite signs on
- * the two streets.
+ * Simulates two intersections with asymmetric network delays. The leader is at the first
+ * intersection, and the nodes of the second misestimate its clock by half of `ms`. The error has
+ * opposite signs on the two streets.
  */
 export const skewClocks = async ({ createSimulation }: SimulationModule, ms: number) => {
   const clockDriftPpmMax = 100;
@@ -78,9 +78,9 @@ export const callsAndLeaderChanges = async ({ createSimulation }: SimulationModu
 };
 
 /**
- * Suspends the host of one node until shortly before its green, so that its lamp driver lights the
- * green late, after the initial red. A preemption call for another signal group follows shortly
- * afterwards.
+ * Suspends the host of one node until shortly before its green, so that its lamp driver starts the
+ * green late, after the start-up all-red. A preemption call for another signal group follows
+ * shortly afterwards.
  */
 export const lateGreen = async ({ createSimulation }: SimulationModule) => {
   let lamps: Lamps = {};
@@ -102,8 +102,8 @@ export const lateGreen = async ({ createSimulation }: SimulationModule) => {
   const [group, id] = leaderOf(city) === 'n1n' ? ['S', 'n1s'] : ['N', 'n1n'];
   city.suspend(id, 4_800);
   await until(group);
-  // The call is delayed so that the node releases its green before the schedule stops waiting for
-  // the release.
+  // The preemption call is delayed so that the node releases its right of way before the leader's
+  // scheduler stops waiting for the release.
   await city.run(city.now() + 2_800);
   const call = { id: 'fire', intersection: 'x1', group: 'E', forS: 30 };
   city.place(id).propose({ kind: 'preempt.call', ...call });

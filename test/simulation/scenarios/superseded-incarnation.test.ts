@@ -15,8 +15,8 @@ import { LIT_MS } from './shared-scenarios.ts';
 /** Amount by which the wall clock is set back. */
 const BACK_MS = 600_000;
 /**
- * Time until the node may command its lamps: two consecutive incarnations each listen for
- * duplicates of the node's id.
+ * Time until the node may control its lamps. It covers two checks for a duplicate node id, one in
+ * each of two consecutive incarnations.
  */
 const READY_MS_MAX = 2 * 2 * lan().joinAnnounceMs + 100;
 /**
@@ -89,8 +89,8 @@ test('a node at a shared intersection returns to service although the log has re
   wipeAndSetClockBack(city, id);
   await city.run(sinceMs + READY_MS_MAX);
   expect(isReady(city, id)).toBe(true);
-  // Like every node that lost its disk, this node completes the waiting period before it gets its
-  // next green.
+  // Like every node that lost its disk, this node must complete the waiting period after joining
+  // the cluster before it gets its next green.
   await city.run(sinceMs + computeSettlingTimeMs(lan()) + SERVES_MS_MAX);
   expect(acceptedIncarnation(city, id)).toBe(incarnationOf(city, id));
   expect(incarnationOf(city, id)).toBeGreaterThan(former);

@@ -1,6 +1,6 @@
 /**
- * Tests which interpreter runs the machines. This file runs in the `virtual` project, which uses
- * the stepper, and in the `reference` project, which must not use it.
+ * Tests which interpreter runs the machines. This file runs in two Vitest projects: `virtual` uses
+ * compiled machines, and `reference` must use XState's own interpreter.
  */
 import { expect, type TestContext, test } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';

@@ -1,6 +1,6 @@
 /**
- * Runs each step of a machine with both XState and the compiled stepper, and records any
- * differences.
+ * Runs each step of a machine with both XState's interpreter and the compiled machine, and records
+ * any differences.
  */
 import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
 import { canonicalText } from '../../../simulation/canonical-text.ts';

@@ -79,7 +79,7 @@ const setUp = async (seed: number, isLeader: boolean) => {
 };
 const advance = (city: Simulation, ms: number) => city.run(city.now() + ms);
 
-/** Pairs of a seed and whether the copied node is the leader. */
+/** Test cases, each with a seed and a flag that is true if the copied node is the leader. */
 const CASES = [1, 2].flatMap((seed) => [true, false].map((leads) => [seed, leads] as const));
 
 test.each(CASES)(

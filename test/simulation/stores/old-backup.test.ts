@@ -47,8 +47,8 @@ const setUp = async (seed: number, nodes: number) => {
 const SEEDS = [1, 2, 3];
 
 /**
- * Returns matchers for the reports of both nodes when the leader lacks entries that `node` has
- * committed.
+ * Returns matchers for the reports that the leader and `node` emit when the leader lacks entries
+ * that `node` has committed.
  */
 const lost = (leader: string, node: string, index: number) =>
   [leader, node]

@@ -1,4 +1,4 @@
-/** Districts for tests of the queue model, and a run of the model with fixed-time lamps. */
+/** Test districts for the queue model, and a helper that runs the model with fixed-time signals. */
 import { fileURLToPath } from 'node:url';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

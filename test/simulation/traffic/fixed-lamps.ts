@@ -8,7 +8,9 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 
 export interface FixedLamps {
-  /** The lamp states, each with the time from which it is shown. They cover all times from 0. */
+  /**
+   * The lamp states, each with its start time. The first starts at time 0, and there are no gaps.
+   */
   readonly changes: readonly { readonly atMs: number; readonly lamps: Lamps }[];
   at(atMs: number): Lamps;
 }

@@ -23,7 +23,7 @@ test('the leader’s statechart highlights its active state, and rewinding shows
   const taken = page.locator('.edge-label.taken');
   expect(await taken.allInnerTexts()).toHaveLength(1);
   expect(await taken.textContent()).toContain('hasMajority');
-  // Any other node is in the following state.
+  // Every other node is a follower (state `following`).
   const nodes = await page
     .locator('.chart-node option')
     .evaluateAll((all) => all.map((one) => (one as HTMLOptionElement).value));

@@ -12,8 +12,9 @@ import {
 import { BrowserFixture, open, readIntersections, rewindTo, waitForLeader } from './chromium.ts';
 
 /**
- * Limit on the gzipped size of everything that loads until the simulation runs. It is meant to catch
- * accidents, such as ELK in the main bundle. Raise it if it gets in the way of clear code.
+ * Limit on the gzipped size of everything that is loaded before the simulation starts. It is meant
+ * to catch mistakes, such as including the ELK layout engine in the main bundle. Raise it if it
+ * gets in the way of clear code.
  */
 const PAGE_BYTES_MAX = 480_000;
 
@@ -26,8 +27,8 @@ test('everything that the web UI loads to start a simulation stays below the siz
   page.on('response', (response) => responses.push(response));
   await page.goto(fixture.url);
   await waitForLeader(page);
-  // Read the bodies only now, for the responses so far: a later response could still be in progress
-  // when the page closes.
+  // Read only the bodies of the responses received so far, because a later response could still be
+  // in progress when the page closes.
   const bodies = await Promise.all(responses.map((response) => response.body()));
   const sizes = bodies.map((body) => gzipSync(body).length);
   expect(sizes.length).toBeGreaterThan(3);

@@ -1,4 +1,4 @@
-/** Tests how individual journal lines update the view of a district. */
+/** Tests how individual journal lines update the web UI's model of a district. */
 import { expect, test } from 'vitest';
 import { mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';

@@ -6,7 +6,7 @@ import { type FaultNote, parseFaultNote } from '../../../visualizer/model/fault-
 import { faultFreeNetwork } from '../../../visualizer/model/network-view.ts';
 import { simulateJournal } from '../simulated-journal.ts';
 
-/** Matches the notes that do not affect the view. */
+/** Matches the journal notes that do not affect the state displayed in the web UI. */
 const UNDRAWN = /^disk of /;
 
 const journal = await simulateJournal(4, 20_000, (city) => {

@@ -60,7 +60,8 @@ test('the oldest lines are dropped when the limit is exceeded, and later views a
   for (const atMs of instants.filter((at) => at >= history.firstMs)) {
     expect(history.at(atMs)).toEqual(viewAt(journal, atMs));
   }
-  // A time before the first retained line returns the oldest keyframe.
+  // A query for a time before the first retained journal line returns the oldest state snapshot
+  // (keyframe).
   expect(history.at(0).t).toBeLessThanOrEqual(history.firstMs);
 });
 

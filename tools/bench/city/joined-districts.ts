@@ -1,8 +1,9 @@
 /**
- * Simulates two adjacent districts that exchange traffic, in virtual time. The districts consist of
- * intersections a3 and a4 of the bundled arterial. Each has its own network, replicated log and
- * gateway, which joins as an observer like a real gateway. The gateways communicate over a
- * simulated message bus, and a single queue model moves the vehicles of both districts.
+ * Simulates two adjacent districts that exchange traffic, in virtual time. One district contains
+ * intersection a3 of the bundled arterial, and the other contains a4. Each has its own network,
+ * replicated log and gateway. Like a real gateway, each gateway is a non-voting observer. The
+ * gateways communicate over a simulated message bus, and a single queue model moves the vehicles of
+ * both districts.
  */
 import { readFileSync } from 'node:fs';
 import { createNode, type GreenwaveNode } from '../../../actors/node.ts';
@@ -24,9 +25,7 @@ import { QueueSensors } from '../../../simulation/traffic/queue-sensors.ts';
 /** Wall-clock time of both gateways at the start of the simulation. */
 const START_TIME_MS = Date.UTC(2026, 0, 5, 8);
 const STEP_MS = 1_000;
-/**
- * Interval at which messages between the districts are delivered, and thus their maximum latency.
- */
+/** Delivery interval for messages between the districts. It is also their maximum latency. */
 const DELIVERY_INTERVAL_MS = 250;
 
 /** Returns a district with both intersections, which is later split in two. */

@@ -16,8 +16,8 @@ import type {
 const SUMMARY_INTERVAL_MS = 10_000;
 const LOG_INTERVAL_MS = 60_000;
 /**
- * Interval between the events of a district (alarms, overrides, calls and plan changes). This rate
- * exceeds the peak rate of a real district.
+ * Interval between the simulated events of a district (alarms, overrides, calls and plan changes).
+ * The resulting rate exceeds the peak rate of a real district.
  */
 const EVENT_INTERVAL_MS = 30_000;
 /**

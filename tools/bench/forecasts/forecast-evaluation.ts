@@ -2,10 +2,10 @@
  * Compares signal forecasts with the actual lamp changes, in a simulated district with traffic from
  * the queue model.
  *
- * Forecast bounds hold only until a disturbance: a command, a fault, or a change of plan or control
- * mode. The run therefore records the disturbances at each intersection. A forecast is marked as
- * disturbed if one occurred between the forecast and the lamp change, because the node could not
- * have predicted it.
+ * A node cannot predict disturbances: commands, faults, and changes of plan or control mode. The
+ * earliest and latest times in a forecast are valid only if no disturbance occurs. The run
+ * therefore records the disturbances at each intersection, and flags each forecast that was
+ * followed by one before the lamp change.
  */
 
 import { followsPhases } from '../../../actors/observability/node-forecast.ts';
@@ -43,23 +43,26 @@ export interface ForecastOutcome {
   readonly isDisturbed: boolean;
 }
 
-/** Start times of the traffic and of forecast recording, which excludes the cluster bootstrap. */
+/**
+ * Start times of the traffic and of forecast recording. Recording starts after the cluster has
+ * bootstrapped.
+ */
 const TRAFFIC_START_MS = 5_000;
 const RECORDING_START_MS = 60_000;
 const STEP_MS = 1_000;
 /**
- * Number of steps between recorded forecasts. Forecasts are read shortly after the sensor readings
- * of a step.
+ * Number of one-second simulation steps between recorded forecasts. Each forecast is read shortly
+ * after that step's sensor readings.
  */
 const STEPS_PER_FORECAST = 3;
 const FORECAST_OFFSET_MS = 137;
 /**
- * Margin for the time that a command takes to reach its intersection, and for the delay until this
- * run detects a disturbance.
+ * Time margin around a disturbance. It covers the time that a command takes to reach its
+ * intersection, and the delay until the benchmark detects the disturbance.
  */
 const DISTURBANCE_MARGIN_MS = 1_200;
 
-/** True if the lamp change occurred within the forecast's bounds. */
+/** True if the lamp change occurred between the forecast's earliest and latest times. */
 export const isWithinBounds = ({ expected, actualMs }: ForecastOutcome): boolean =>
   expected.earliestMs <= actualMs && actualMs <= (expected.latestMs ?? Number.POSITIVE_INFINITY);
 
@@ -168,7 +171,7 @@ class EvaluationRun {
   }
 
   /**
-   * Detects disturbances that this run did not cause directly: changes of plan or control mode, and
+   * Detects disturbances that the benchmark did not inject: changes of plan or control mode, and
    * lamps that no longer follow the controller.
    */
   #detectDisturbances(): void {

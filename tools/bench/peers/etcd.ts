@@ -13,7 +13,7 @@ import { MeasuredProcess } from '../processes/measured-process.ts';
 import { createTempFolder, findFreePorts, removeTempFolder } from '../processes/scratch.ts';
 import { buildGoProgram } from './go-program.ts';
 
-/** Interval between attempts while the cluster has no leader. */
+/** Interval between write attempts while the cluster has no leader. */
 const RETRY_INTERVAL_MS = 10;
 
 /**

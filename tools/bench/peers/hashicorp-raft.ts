@@ -44,7 +44,9 @@ class RaftNode {
 export class HashicorpRaftCluster implements MeasuredCluster {
   readonly #folder: string;
   readonly #nodes: readonly RaftNode[];
-  /** The node that most recently reported its first commit as leader. */
+  /**
+   * The current leader: the node that most recently reported its first commit after an election.
+   */
   #leader: RaftNode | undefined;
   #onCommitted = () => {};
   #onLoadFinished = (_: LoadResult) => {};

@@ -1,11 +1,11 @@
 /**
- * Computes the upper bound on the time from a preemption call to its green at an intersection with
- * one node. `docs/traffic-control.md` states the formula and its assumptions.
+ * Computes the upper bound on the time from a preemption call to its green at a single-node
+ * intersection. `docs/traffic-control.md` states the formula and its assumptions.
  *
- * In the worst case the call arrives just too late to replace the next stage change, and that change
- * cannot be redirected because a conflicting group stays green through it (`redirectChange` in
- * `stage-choice.ts`). The change completes, the new stage runs for its minimum green, and a second
- * change leads to the called group.
+ * In the worst case, the call arrives just after the controller has committed to the next stage
+ * change. That change cannot be redirected, because a conflicting signal group stays green during
+ * it (`redirectChange` in `stage-choice.ts`). The change completes, the new stage runs for its
+ * minimum green, and a second stage change gives green to the requested signal group.
  */
 import { RED_REVERT_MS } from '../../../machines/intersection-model/stage-sequence.ts';
 import { TIMER_MARGIN_MS } from '../../../machines/signal-control/splits.ts';

@@ -7,14 +7,20 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { preemptionBoundMs } from './bound.ts';
 
-/** Time for the cluster to bootstrap and for all signals to leave their start-up red. */
+/**
+ * Time allowed for the cluster to bootstrap and for the all-red start-up interval to end at every
+ * signal.
+ */
 const START_UP_MS = 30_000;
 /**
  * Upper limit of the uniformly distributed pause before a call. It equals one cycle of the bundled
  * district's plan.
  */
 const PAUSE_MS_MAX = 70_000;
-/** Time by which a call outlasts the bound, so that a late green is also measured. */
+/**
+ * Time that a preemption call stays active beyond the upper bound on its response time, so that a
+ * late green is also measured.
+ */
 const OVERRUN_MS = 5000;
 
 export interface PreemptionSample {
@@ -24,15 +30,15 @@ export interface PreemptionSample {
   /** Time from the command until the intersection's node has received the committed call. */
   readonly latencyMs: number;
   /**
-   * Time from the command to the start of the green that is then held. It is 0 if the signal group
-   * stayed green throughout, and infinite if it was not green at the end of the call.
+   * Time from the command to the start of the preemption green. It is 0 if the signal group stayed
+   * green throughout, and infinite if it was not green at the end of the call.
    */
   readonly responseMs: number;
 }
 
 /**
- * Calls every vehicle signal group once, in random order and at random times. Calls at one
- * intersection do not overlap. Each call is submitted at a random node.
+ * Requests preemption once for every vehicle signal group, in random order and at random times.
+ * Calls at one intersection do not overlap. Each call is submitted at a random node.
  *
  * @throws If the simulation violates an invariant, such as lamp safety.
  */
@@ -101,6 +107,9 @@ export const simulatePreemptions = async (
   return samples;
 };
 
-/** True if the green started later than the bound plus the command latency, or never started. */
+/**
+ * True if the green never started, or if the response time exceeded its upper bound plus the
+ * command latency.
+ */
 export const exceedsBound = ({ responseMs, latencyMs, boundMs }: PreemptionSample): boolean =>
   !Number.isFinite(responseMs + latencyMs) || responseMs > latencyMs + boundMs;

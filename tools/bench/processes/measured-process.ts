@@ -50,7 +50,8 @@ export class MeasuredProcess {
     }
     child.on('close', () => {
       running.delete(child);
-      // No caller waits for a server to exit, so an unexpected exit has to abort the benchmark.
+      // Abort the benchmark if a server exits unexpectedly, because no caller awaits its exit and
+      // would notice.
       if (!this.#isExitExpected)
         throw new Error([`${program} exited unexpectedly:`, ...lastLines].join('\n'));
     });

@@ -1,4 +1,7 @@
-/** Measures a single-node district from the start of its process to its first commit. */
+/**
+ * Measures the time and resources that a single-node district needs from process start to its first
+ * commit.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';

@@ -59,7 +59,8 @@ const measureIdle = async ({ createCity, town }: Library): Promise<number[]> => 
 };
 
 /**
- * Measures the simulation speed of nine nodes at the highest fault level of `greenwave simulate`.
+ * Measures the simulation speed of nine nodes at the highest fault injection rate of `greenwave
+ * simulate`.
  */
 const measureWithFaults = async ({ simulate }: Library): Promise<number[]> => {
   const speeds: number[] = [];

@@ -1,6 +1,7 @@
 /**
- * `npm run bench`: parses the options, runs the selected parts and prints their results. It exits
- * with 1 if a guard fails or a preemption exceeds its bound.
+ * `npm run bench`: parses the options, runs the selected benchmarks and prints their results. It
+ * exits with code 1 if a regression check fails or a preemption response time exceeds its upper
+ * bound.
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { FigureTable } from '../figure-table.ts';
@@ -55,8 +56,13 @@ const command = new Command('bench')
   )
   .option('--kills <n>', 'number of failovers for each system', parseCount, 11)
   .option('--loads <n>', 'number of throughput and start-up samples for each system', parseCount, 5)
-  .option('--calls <n>', 'lamps: minimum number of samples for each command', parseCount, 20)
-  .option('--seeds <n>', 'preemption: number of simulations', parseCount, 20)
+  .option(
+    '--calls <n>',
+    'minimum number of samples per command in the "lamps" benchmark',
+    parseCount,
+    20,
+  )
+  .option('--seeds <n>', 'number of simulations in the "preemption" benchmark', parseCount, 20)
   .option('--no-peers', 'skip etcd, Serf and hashicorp/raft')
   .parse();
 const { only, compare, ...options } = command.opts<

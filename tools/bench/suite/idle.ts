@@ -14,7 +14,10 @@ const SETTLE_MS = 5000;
 /** Duration of the measurement, long enough to include one full state sync of Serf. */
 const IDLE_S = 30;
 
-/** Takes one sample per follower. All clusters run at the same time, under the same host load. */
+/**
+ * Takes one sample per follower. All clusters run at the same time, so that they see the same host
+ * load.
+ */
 export const measureIdle = async (
   run: BenchRun,
   nodes: number,

@@ -1,4 +1,4 @@
-/** The state and helper functions that all parts of a benchmark run share. */
+/** The state and helper functions that all benchmarks in a run share. */
 import type { FigureTable, Samples } from '../figure-table.ts';
 import type { GuardResult } from '../guards.ts';
 import { formatInstallHint, isInstalled, type PeerName } from '../peers/installed-peers.ts';
@@ -19,7 +19,7 @@ export interface BenchRun {
   readonly baseline: Revision | undefined;
   /** The current revision, followed by the baseline if there is one. */
   readonly revisions: readonly Revision[];
-  /** The first of the discovery ports that this run uses. */
+  /** The lowest node discovery port that this benchmark run uses. */
   readonly port: number;
   readonly table: FigureTable;
   readonly guardResults: GuardResult[];

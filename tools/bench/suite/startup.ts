@@ -10,7 +10,10 @@ import type { StartupCost } from '../processes/measured-cluster.ts';
 import { startNode } from '../processes/node-start.ts';
 import { type BenchRun, log, sampleAlternately, selectPeers } from './run.ts';
 
-/** Measures a single-node cluster from the start of its process to its first commit. */
+/**
+ * Measures the time and resources that a single-node cluster needs from process start to its first
+ * commit.
+ */
 export const measureNodeStart = (run: BenchRun): Promise<Samples<StartupCost>> => {
   log('start-up of one node …');
   const startPeer = { etcd: startEtcd, 'hashicorp/raft': startRaftNode };
@@ -45,5 +48,8 @@ export const benchStartup = async (run: BenchRun): Promise<void> => {
     { label: 'one node, resident memory at first commit', unit: 'MB' },
     mapSamples(starts, ({ residentMB }) => residentMB),
   );
-  table.addEach({ label: 'greenwave up to a leader', unit: 'ms' }, await measureDistrictStart(run));
+  table.addEach(
+    { label: 'greenwave up, time to first leader', unit: 'ms' },
+    await measureDistrictStart(run),
+  );
 };

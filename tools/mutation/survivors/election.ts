@@ -1,6 +1,6 @@
 /** Equivalent mutants, which behave exactly like the election machine. */
 const equivalent = {
-  'Equivalent: the next transition accepts the message as coming from a leader, with the same effect.':
+  'Equivalent: the next candidate transition also treats the message as coming from a leader, and has the same effect.':
     [
       'isFromCurrentLeader: is always false',
       'isFromCurrentLeader: without event.leader === event.from',
@@ -30,7 +30,7 @@ export const election = {
   },
   byHand: {
     ...equivalent,
-    'Only a faulty peer or the node itself would send this message. The test tables have no such sender; test/simulation/scenarios/byzantine.test.ts sends such messages to complete nodes.':
+    'Only a faulty peer or the node itself would send such a message, and the generated tests use neither as a sender. test/simulation/scenarios/byzantine.test.ts covers these messages on complete nodes.':
       [
         'isFromLeader: without event.from !== context.id',
         'isFromLeader: without event.term === context.term',
@@ -43,7 +43,7 @@ export const election = {
         'replica.prepare: guard removed (4)',
         'election.vote: guard removed (4)',
       ],
-    'The follower only resets its election timeout, and no test case waits for the original timeout to expire.':
+    'The mutant only makes the follower reset its election timeout, and no test case waits for the original timeout to expire.':
       [
         'isFromCurrentLeader: without event.term === context.term',
 
@@ -72,7 +72,7 @@ export const election = {
     'No test case lets the election timeout expire on a node that was never a voter.': [
       'isVoter: is always true',
     ],
-    'Stale state from an earlier term, pre-vote or attempt affects only the next election, and no test case runs that long.':
+    'The mutant leaves stale state from an earlier term, pre-vote or election attempt. That state affects only the next election, and no test case runs that long.':
       [
         'advanceTerm: pendingVote is not assigned',
         'recordLeader: lostLeader is not assigned',

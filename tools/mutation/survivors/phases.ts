@@ -1,6 +1,6 @@
 /** Equivalent mutants, which behave exactly like the signal controller machine. */
 const equivalent = {
-  'Equivalent: the state is never entered without an intersection or a next stage. The check only narrows the type for the compiler.':
+  'Equivalent: the intersection and the next stage are always defined in this state. The check only narrows the type for the compiler.':
     [
       'isShared: without intersection !== null',
       'canStillSwitch: without !next',
@@ -12,9 +12,8 @@ const equivalent = {
     'always: guard removed (3)',
     'always: target undecided removed',
   ],
-  'Equivalent: the `clearing` state immediately detects the operator override of the lamps.': [
-    'orders.changed: .ordered becomes phases.startUp.clearing',
-  ],
+  'Equivalent: the `clearing` state immediately detects the operator override, with the same result.':
+    ['orders.changed: .ordered becomes phases.startUp.clearing'],
   'Equivalent: the new target is the initial state of the original target.': [
     'lamps.refused: .startUp becomes phases.startUp.waiting',
   ],
@@ -27,12 +26,12 @@ const equivalent = {
 export const phases = {
   generated: {
     ...equivalent,
-    'No test case runs for the several minutes that it takes for wrong predictions to disable the adaptive planner.':
+    'No test case runs long enough (several minutes) for inaccurate predictions to disable the adaptive planner.':
       ['checkForecast: forecasts is not assigned', 'entry: action checkForecast removed'],
     'No test case changes the set of calls to serve at the start of a green.': [
       'calls: ...callsToServe(remaining, next, event.… is not assigned',
     ],
-    'No test case continues until the green of a stage that an operator requested earlier.': [
+    'No test case runs until a stage that an operator requested earlier turns green.': [
       'orders.changed: action updateCalls removed (3)',
       'on: action updateCalls removed',
       'actions: action updateCalls removed',
@@ -40,13 +39,13 @@ export const phases = {
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
       ['clock.due: guard removed (3)'],
-    'The substituted target state immediately reaches the same decision.': [
+    'The mutant’s target state immediately makes the same decision as the original one.': [
       'clock.due: held becomes phases.green.sensing',
     ],
   },
   byHand: {
     ...equivalent,
-    'The test cases check emitted events, and this state emits none.': [
+    'The test cases check only emitted events, and the affected state emits none.': [
       'hasNoIntersection: is always false',
       'lamps.ready: target awaitingRightOfWay removed',
     ],

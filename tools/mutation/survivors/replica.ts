@@ -12,13 +12,13 @@ const equivalent = {
       'hasLeaderUpdate: > becomes >= (3)',
       'detector.beat: guard removed',
     ],
-  'Equivalent: the state that is entered instead immediately transitions to the correct one.': [
+  'Equivalent: the mutant’s target state immediately transitions to the correct state.': [
     'election.elected: target backup removed',
   ],
 };
 
 const returnsToBackup = {
-  'A replica that has a complete snapshot returns from `catchingUp` to `backup` in the same step.':
+  'A replica that has a complete snapshot returns from `catchingUp` to `backup` (follower) while processing the same event.':
     ['election.advanced: backup becomes replica.catchingUp'],
 };
 
@@ -51,7 +51,7 @@ export const replica = {
       'election.elected: action followLeader removed (2)',
       'election.elected: action dropPartialSnapshot removed',
     ],
-    'No test case elects another leader before the old leader has seen the new term, or re-elects the same leader, because the term change always arrives first.':
+    'In every test case the term change arrives before the election result. No test case therefore notifies a leader that it was replaced or re-elected while it is still in its old term.':
       [
         'election.elected: guard removed (6)',
         'election.elected: guard removed (7)',
@@ -63,7 +63,7 @@ export const replica = {
         'election.elected: action followLeader removed (4)',
         'election.elected: target draining removed',
       ],
-    'No test case checks how a leader that is shutting down handles later terms and completed writes, or requests a snapshot from it.':
+    'No test case sends a higher term, a write completion or a snapshot request to a leader that is shutting down.':
       [
         'election.advanced: action advanceTerm removed (3)',
         'actions: action handleWriteCompleted removed (2)',

@@ -37,7 +37,8 @@ export class GreenEndReader {
     const ends = isReset ? [] : this.#ends.filter(({ atMs }) => atMs >= span.fromMs);
     for (const line of lines) {
       if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
-      // A right of way at a shared intersection has a fixed end time, which counts as a force-off.
+      // At a shared intersection, each green is granted with a fixed end time, so it counts as a
+      // force-off.
       const reason = isShared(intersection) ? 'forceOff' : (line.event.endedBy ?? 'forceOff');
       if (nodes.includes(line.node)) ends.push({ atMs: line.t, reason });
     }

@@ -11,7 +11,7 @@ import type { Approach } from './approaches.ts';
 
 /**
  * Distance upstream of the stop line at which vehicles are detected, in metres. A vehicle that
- * enters closer than this is detected where it enters.
+ * enters the road closer to the stop line is detected at its entry point.
  */
 const SETBACK_M = 120;
 
@@ -36,7 +36,10 @@ export class PassageReader {
   #passages: Passage[][] = [];
   #tracked = new Map<number, TrackedVehicle>();
 
-  /** Returns, for each approach, the passages of the vehicles that arrived within `span`. */
+  /**
+   * Returns, for each approach, the arrival and stop line crossing times of the vehicles that
+   * arrived within `span`.
+   */
   read(history: History, approaches: readonly Approach[], span: TimeRange): Passage[][] {
     const { isReset, lines } = this.#reader.read(history, [approaches], span);
     if (isReset) {
@@ -80,7 +83,10 @@ export class PassageReader {
     }
   }
 
-  /** Records a vehicle's departure at the midpoint between its last report and the current one. */
+  /**
+   * Estimates a vehicle's departure time as halfway between the last report that included it and
+   * the current report.
+   */
   #recordDeparture(id: number, { passage, lastMs }: TrackedVehicle, ms: number): void {
     if (passage) passage.leftMs = (lastMs + ms) / 2;
     this.#tracked.delete(id);

@@ -173,8 +173,8 @@ const buildDirection = (
 };
 
 /**
- * Returns the direction from which traffic approaches the `k`-th intersection. For the first
- * intersection, the street is assumed to extend straight back.
+ * Returns the direction from which traffic approaches the `k`-th intersection. The street is
+ * assumed to continue in a straight line upstream of the first intersection.
  */
 const computeUpstreamDirection = (
   graph: StreetGraph,

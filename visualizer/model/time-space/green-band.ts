@@ -45,16 +45,16 @@ const intersectSpans = (spans: readonly TimeRange[], others: readonly TimeRange[
 
 export interface BandExtent {
   /**
-   * Number of stop lines that the bands pass through. Covers every stop line if a full-length band
-   * exists.
+   * Number of stop lines that the green bands pass through. It equals the corridor's total if a
+   * band runs through the whole corridor.
    */
   readonly stops: number;
   readonly bands: readonly TimeRange[];
 }
 
 /**
- * Returns the bands through all stop lines. If there are none, returns the bands through the
- * longest initial run of stop lines that has one.
+ * Returns the green bands through all stop lines. If there are none, returns the bands through as
+ * many consecutive stop lines as possible, starting from the first.
  */
 export const findLongestBands = (stopLines: readonly StopLineGreens[]): BandExtent => {
   for (let stops = stopLines.length; stops > 1; stops -= 1) {
@@ -84,7 +84,8 @@ export const computePlannedBand = (way: CorridorDirection, plan: Plan): PlannedB
     travelMs,
   }));
   const { stops, bands } = findLongestBands(stopLines);
-  // Cap the width at one cycle. Otherwise a permanent green would span all three examined cycles.
+  // Cap the bandwidth at one cycle. Otherwise a signal that is always green would give a band three
+  // cycles wide, the whole search range.
   const widths = bands
     .filter(({ fromMs, toMs }) => fromMs < cycleMs && toMs > 0)
     .map(({ fromMs, toMs }) => Math.min(cycleMs, toMs - fromMs));

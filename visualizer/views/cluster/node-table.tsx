@@ -16,7 +16,7 @@ const COLUMNS: readonly (readonly [string, string])[] = [
   ['Role', 'The node’s role in the cluster; V marks a voter'],
   ['Term', 'The latest election term known to the node'],
   ['Commit', 'The highest log index that the node knows to be committed'],
-  ['View', 'Peers in the node’s membership view, out of all other running nodes'],
+  ['View', 'Number of peers that the node lists as members, out of all other running nodes'],
   ['φ', 'The failure detector’s suspicion level for the node, and how many peers suspect it'],
   ['Incarnation', 'The node’s incarnation number, which increases with every restart'],
   ['Clock', 'Maximum offset between the node’s clock and cluster time'],
@@ -115,8 +115,8 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
 };
 
 /**
- * Formats the size of a node's membership view. Returns a dash for an observer's journal, which
- * records neither membership views nor machine states.
+ * Formats the size of a node's membership list. Returns a dash if the journal comes from an
+ * observer, which records neither membership lists nor machine states.
  */
 const formatViewSize = ({ view, machines }: NodeView, runningCount: number): string => {
   const isObserverJournal = Object.keys(machines).length === 0 && runningCount > 1;

@@ -1,6 +1,6 @@
 /**
- * Draws the map: streets, traffic, signals, nodes and network faults. Positions are to scale.
- * Signals are not: they are enlarged as far as the spacing of the intersections allows.
+ * Draws the map: streets, traffic, signals, nodes and network faults. Positions are to scale, but
+ * signals are drawn as large as the spacing of the intersections allows.
  */
 
 import { drawBadge } from '../../elements/badge.ts';
@@ -116,7 +116,8 @@ const drawSignalHeads = (
       housingRadius * 0.5,
     );
     context.fill();
-    // Inferred lamps are drawn smaller, because the real lamp may already be amber.
+    // Lamp states that are inferred from the stage are drawn smaller, because the real lamp may
+    // already be amber.
     const lampSize = isInferred ? lampRadius * 0.7 : lampRadius;
     drawLamp(context, position, { lamp, radius: lampSize, paint, isLit });
   }

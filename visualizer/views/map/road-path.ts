@@ -1,8 +1,8 @@
 /**
  * Maps vehicle positions on a road to pixel coordinates.
  *
- * Intersections are drawn enlarged, which leaves less space for roads than their true length needs.
- * The first part of each road is therefore drawn as the path across the upstream intersection, from
+ * Intersections are drawn enlarged, so roads must be drawn shorter than their true length. The
+ * first part of each road is therefore drawn as the path across the upstream intersection, from
  * stop line to exit. The remainder is mapped linearly between that exit and the next stop line.
  */
 
@@ -18,9 +18,12 @@ import {
 import { ENTRY_SECTION_RATIO } from '../../model/traffic-view.ts';
 import type { MapScene } from './scene.ts';
 
-/** Distance from the centre of an intersection to its exits, in intersection radii. */
+/** Distance from the centre of an intersection to its exits, as a multiple of its radius. */
 const EXIT_DISTANCE_RADII = 0.9;
-/** Road length assigned to the path across an intersection, as a fraction of its drawn length. */
+/**
+ * Length of road that is mapped onto the path across an intersection, as a fraction of that path's
+ * drawn length.
+ */
 const CROSSING_LENGTH_RATIO = 0.5;
 const MIN_CROSSING_LENGTH_M = 15;
 
@@ -35,11 +38,14 @@ export interface RoadPath {
   /** Width of one lane, in pixels. */
   readonly laneWidth: number;
   readonly crossingM: number;
-  /** Returns the pose on the straight section at `m` metres from the start of the road. */
+  /**
+   * Returns the position and heading on the straight section, `m` metres from the start of the
+   * road.
+   */
   at(lane: number, m: number): Pose;
   /**
-   * `stop` returns the pose at a lane's stop line, and `exit` the pose where the lane leaves the
-   * upstream intersection.
+   * `stop` returns the position and heading at a lane's stop line. `exit` returns them at the point
+   * where the lane leaves the upstream intersection.
    */
   stop(lane: number): Pose;
   exit(lane: number): Pose;
@@ -106,8 +112,8 @@ const translate = ({ x, y }: Vector, heading: Vector, distancePx: number): Vecto
 });
 
 /**
- * Interpolates the pose on the curve across an intersection, from a stop line to an exit.
- * `fraction` ranges from 0 to 1.
+ * Interpolates the position and heading on the curve across an intersection, from a stop line to an
+ * exit. `fraction` ranges from 0 to 1.
  */
 export const interpolateTurn = (from: Pose, to: Pose, fraction: number): Pose => {
   const controlPoint = findControlPoint(from, to);

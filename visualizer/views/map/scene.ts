@@ -1,6 +1,7 @@
 /**
- * The static geometry of the map, computed once per district: intersections, streets, nodes, and
- * the block length that limits the size of signals so that neighbours do not overlap.
+ * The static geometry of the map, computed once per district: intersections, streets, nodes and the
+ * typical distance between intersections. That distance limits the drawn size of signals, so that
+ * neighbouring intersections do not overlap.
  */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -28,7 +29,9 @@ export interface MapScene {
   readonly blockM: number;
 }
 
-/** Block length to assume if the district has only one intersection. */
+/**
+ * Distance between intersections to assume for scaling if the district has only one intersection.
+ */
 const DEFAULT_BLOCK_LENGTH_M = 160;
 
 export const buildMapScene = ({ intersections, links }: Streets): MapScene => {

@@ -20,7 +20,10 @@ import { buildMapScene, type MapScene } from './scene.ts';
 import { findBoundaryRoadLengthM } from './streets.ts';
 
 const PAN_STEP_PX = 60;
-/** Padding around the outermost intersections for their approaches and labels, in block lengths. */
+/**
+ * Padding around the outermost intersections for their approaches and labels, as a multiple of the
+ * typical distance between intersections.
+ */
 const PADDING_BLOCKS = 0.45;
 
 export class MapSession {
@@ -46,7 +49,7 @@ export class MapSession {
     this.#addListeners();
     this.#disposers.push(
       effect(() => {
-        // Reading the signals subscribes this effect to them.
+        // Reading the Preact signals subscribes this effect to their changes.
         void model.frame.value;
         void model.selection.value;
         this.#needsRedraw = true;

@@ -4,7 +4,10 @@ import type { RoadRecord } from '../../../protocol/journal/traffic-lines.ts';
 import { STOP_LINE_RADII, toPane } from '../../model/geometry.ts';
 import type { MapRenderState } from './draw.ts';
 
-/** Returns the length of the longest boundary road in metres, or 0 if there is no traffic data. */
+/**
+ * Returns the length in metres of the longest road that crosses the district boundary, or 0 if
+ * there is no traffic data.
+ */
 export const findBoundaryRoadLengthM = (roads: readonly RoadRecord[]): number =>
   roads.reduce(
     (longestM, { towards, lengthM }) => (towards ? Math.max(longestM, lengthM) : longestM),
@@ -17,7 +20,8 @@ export const drawStreets = (
   { radius, street }: { readonly radius: number; readonly street: number },
 ): void => {
   const path = new Path2D();
-  // If there is traffic data, draw boundary roads with their length in the traffic model.
+  // If there is traffic data, roads that cross the district boundary are drawn with the length that
+  // they have in the traffic model.
   const boundaryRoadM = findBoundaryRoadLengthM(playback.district.traffic?.roads ?? []);
   const stubLengthPx = Math.max(
     radius * 2,

@@ -7,7 +7,10 @@ import { formatStateValue } from '../statecharts/implementation-names.ts';
 import { type Effect, findDirectEffects } from './chain.ts';
 import { collectExchanges, type Exchange } from './exchange.ts';
 
-/** Time window after a message in which to search for its effects. It allows for a slow disk. */
+/**
+ * Time window after a message in which to search for its effects. It is long enough to include
+ * effects that are delayed by a slow disk write.
+ */
 const LOOKAHEAD_MS = 5_000;
 /** Time window before the displayed time in which to search for the selected message. */
 const LOOKBACK_MS = 60_000;

@@ -62,7 +62,10 @@ export interface ExchangeQuery {
   /** The state of the district before the first line. */
   readonly district: DistrictView;
   readonly lines: readonly JournalLine[];
-  /** The time of the last line. Messages sent shortly before this time may still arrive. */
+  /**
+   * The timestamp of the last journal line. Messages sent shortly before this time may still be in
+   * transit.
+   */
   readonly untilMs: number;
   readonly includesType: (type: string) => boolean;
 }
@@ -81,8 +84,8 @@ export const collectExchanges = ({
     // Journals written by earlier versions have no message ids.
     else if (line.id !== undefined && includesType(line.type)) addLine(partials, line, presence);
   }
-  // Drop messages that have no send line even though the sender is in this journal: they were sent
-  // before the first line of the range.
+  // Drop a message if the journal covers its sender but has no record of the send. Such a message
+  // was sent before the requested range.
   const inRange = [...partials.values()].filter(
     ({ hasSendLine, from }) => hasSendLine || !presence.hasJournal(from),
   );
@@ -116,7 +119,8 @@ const addLine = (
     for (const node of expected) existing.expected.add(node);
     return;
   }
-  // Each node's journal uses its own pipe, so a receiver's line may precede the sender's.
+  // Each node writes its journal to a separate pipe, so a receive may be read before the matching
+  // send.
   const { deliveries, repeated } = existing ?? createFromReceiveLine(line);
   const { type, node: from, peer: to, t: sentAtMs, bytes, cause, contents } = line;
   partials.set(key, {

@@ -14,9 +14,12 @@ export interface PresenceChange {
 }
 
 export interface PresenceTracker {
-  /** Processes a journal line that is not a message line. */
+  /** Processes a journal line that does not record a sent or received message. */
   observe(line: JournalLine): void;
-  /** Returns the nodes that are expected to receive a message sent at the current position. */
+  /**
+   * Returns the nodes that are expected to receive a message sent at the current position in the
+   * journal.
+   */
   expectedReceiversOf(message: { readonly node: string; readonly peer: string }): string[];
   /** Returns true if this journal records the messages that the node sends. */
   hasJournal(node: string): boolean;
@@ -29,7 +32,7 @@ export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): P
   for (const { node, standing } of nodes.values()) {
     if (standing === 'up' || standing === 'stalled') running.add(node);
   }
-  // An observer's journal records no machine states.
+  // A journal without machine states was written by an observer, such as `greenwave watch`.
   const isObserverJournal = [...nodes.values()].every(
     ({ machines }) => Object.keys(machines).length === 0,
   );
@@ -55,7 +58,8 @@ export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): P
 };
 
 /**
- * Returns the node and its running status if the journal line reveals them, otherwise undefined.
+ * Returns a node id and whether that node is running, or undefined if the journal line does not
+ * indicate this.
  */
 const readPresence = (line: JournalLine): Omit<PresenceChange, 'atMs'> | undefined => {
   const { node } = line;

@@ -91,8 +91,8 @@ interface RowPositions {
 }
 
 /**
- * Assigns rows to events that share a timestamp and returns the lowest row. The events are in send
- * order, so causes are positioned before their effects.
+ * Assigns diagram rows to events that share a timestamp and returns the bottom row. The events are
+ * in send order, so causes are positioned above their effects.
  */
 const assignRows = (
   events: readonly Event[],

@@ -23,9 +23,9 @@ export const listActiveStates = (value: unknown): ReadonlySet<string> => {
  * Returns the transitions that may have been taken between two state values.
  *
  * A journal records a machine's new state but not the trigger, so all candidates are returned.
- * `eventType` is the last event before the change that the machine handles. If there is none,
- * delayed and eventless transitions are preferred. `always` transitions are taken immediately, so
- * their intermediate states never appear in a journal.
+ * `eventType` is the most recent event that the machine handles and that preceded the state change.
+ * If there is none, delayed and eventless transitions are preferred. `always` transitions are taken
+ * immediately, so their intermediate states never appear in a journal.
  */
 export const inferTransitions = (
   chart: Chart,

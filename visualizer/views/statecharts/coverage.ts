@@ -9,7 +9,7 @@ import coverageFile from './coverage.json' with { type: 'json' };
 /** One machine's entry in `coverage.json`. */
 export interface CoverageReport {
   readonly machine: string;
-  /** The number of tests that end at each chart element, keyed by element name. */
+  /** The number of generated tests that cover each statechart element, keyed by element name. */
   readonly counts: Readonly<Record<string, number | undefined>>;
   readonly uncovered: readonly {
     readonly kind: string;
@@ -19,8 +19,8 @@ export interface CoverageReport {
 }
 
 /**
- * Coverage status of a chart element. `partly` means that it is covered but one outcome of its
- * guard is not. `excused` means that no test can cover it.
+ * Coverage status of a statechart element. `partly` means that it is covered but one outcome of its
+ * guard is not. `excused` means that no test can cover it, for a recorded reason.
  */
 export type CoverageStatus = 'whole' | 'partly' | 'excused' | 'missing';
 const WORST_FIRST: readonly CoverageStatus[] = ['missing', 'partly', 'excused', 'whole'];
@@ -41,7 +41,10 @@ const statusOf = ({ counts, uncovered }: CoverageReport, name: string): Coverage
   return uncoveredOutcomes.every(({ reason }) => reason !== undefined) ? 'whole' : 'partly';
 };
 
-/** Returns the coverage name of each transition. Branches that share a trigger are numbered. */
+/**
+ * Returns the name of each transition in the coverage data. Transitions that share a trigger are
+ * numbered.
+ */
 const nameTransitions = ({ transitions }: Chart): ReadonlyMap<ChartTransition, string> => {
   const seen = new Map<string, number>();
   return new Map(

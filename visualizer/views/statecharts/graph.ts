@@ -64,7 +64,8 @@ export const LAYOUT_OPTIONS = {
   'elk.json.edgeCoords': 'ROOT',
   'elk.edgeRouting': 'ORTHOGONAL',
   'elk.edgeLabels.inline': 'true',
-  // Search from the initial states, so that the edges leading back to them are the ones reversed.
+  // Break cycles by depth-first search from the initial states, so that the layout reverses only
+  // the edges that lead back towards them.
   'elk.layered.cycleBreaking.strategy': 'DEPTH_FIRST',
   'elk.layered.nodePlacement.strategy': 'NETWORK_SIMPLEX',
   'elk.spacing.nodeNode': '22',
@@ -89,7 +90,8 @@ export const buildChartGraph = (chart: Chart, { showsDetails }: GraphOptions): C
     const lines = transitions.flatMap((part) => buildLabelLines(part, showsDetails));
     const texts = lines.map((line) => line.text);
     const { width, height } = estimateTextSize(texts);
-    // ELK ignores labels without text, and does not measure labels that already have a size.
+    // The ELK layout engine ignores labels without text, and does not measure labels that already
+    // have a size.
     const text = texts.join(' ');
     const size = { width: width + 2 * LABEL_PAD_PX, height: height + 2 * LABEL_PAD_PX };
     const labels = lines.length > 0 ? [{ id: `${id} label`, text, ...size }] : [];

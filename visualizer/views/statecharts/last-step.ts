@@ -40,7 +40,10 @@ export const findLastStep = (
   return { atMs, from, to, taken };
 };
 
-/** Returns the type of the last event before the transition that the machine handles. */
+/**
+ * Returns the type of the most recent event that preceded the transition, among the event types
+ * that the machine handles.
+ */
 export const findTriggeringEvent = (
   lines: readonly JournalLine[],
   chart: Chart,

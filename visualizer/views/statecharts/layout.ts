@@ -1,8 +1,9 @@
 /**
- * Lays out a chart horizontally and vertically, and picks the layout that fits the pane better.
+ * Computes a horizontal and a vertical layout of a statechart, and picks the one that fits the pane
+ * better.
  *
  * The layout engine (ELK) runs in a worker, so that it does not block the UI. The worker is loaded
- * only when the first chart is opened, because users would notice its 1.6 MB at startup.
+ * only when the first chart is opened, because its 1.6 MB would noticeably slow down startup.
  */
 import ElkEngine, {
   type ELK,

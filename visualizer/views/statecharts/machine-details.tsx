@@ -1,6 +1,6 @@
 /**
- * Shows the details of a machine that the statechart does not: its last transition, the events that
- * it currently handles, and its context.
+ * Shows the details of a machine that are not visible in its statechart: its last transition, the
+ * events that it currently handles, and its context.
  */
 import { useEffect, useState } from 'preact/hooks';
 import { formatTimestamp } from '../../view-model/format.ts';
@@ -79,7 +79,10 @@ interface ContextProps {
   readonly machine: string;
 }
 
-/** Maximum difference between the time a context was fetched and the displayed time. */
+/**
+ * A fetched machine context is shown only if its timestamp is within this tolerance of the
+ * displayed time.
+ */
 const MAX_CONTEXT_AGE_MS = 500;
 
 const Context = ({ model, playback, node, machine }: ContextProps) => {

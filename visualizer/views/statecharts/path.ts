@@ -19,7 +19,10 @@ export const buildRoundedPath = (points: readonly Point[]): string => {
   return [`M${formatPoint(first)}`, ...parts].join(' ');
 };
 
-/** Returns the point one corner radius from `bend` towards `other`, but at most halfway there. */
+/**
+ * Returns the point that lies one corner radius from `bend` in the direction of `other`, limited to
+ * half the distance between them.
+ */
 const stepTowards = (bend: Point, other: Point): Point => {
   const length = Math.hypot(other.x - bend.x, other.y - bend.y);
   const fraction = length === 0 ? 0 : Math.min(CORNER_RADIUS_PX, length / 2) / length;

@@ -1,7 +1,7 @@
 /**
  * Draws the time-space diagram, with distance to scale on the vertical axis and time on the
- * horizontal axis. The timing strips of the upward direction are above each intersection's line,
- * and those of the downward direction are below it.
+ * horizontal axis. The signal state bars for traffic moving up the diagram are above each
+ * intersection's line, and those for the opposite direction are below it.
  */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -16,7 +16,10 @@ import type { BandScene, TimeSpaceScene, WayScene } from './scene.ts';
 import { ACTUAL_BAR_PX, Hatching, PLANNED_BAR_PX, StripBar } from './strip-bar.tsx';
 import { TrajectoryLines } from './trajectory-lines.tsx';
 
-/** The gap between a strip and its line, and the minimum distance between two intersections. */
+/**
+ * The gap between a signal state bar and its intersection's line, and the minimum vertical spacing
+ * of intersections, in pixels.
+ */
 const GAP_PX = 1;
 const ROW_PX = 2 * (ACTUAL_BAR_PX + PLANNED_BAR_PX + GAP_PX) + 8;
 const MAX_HEIGHT_PX = 6000;
@@ -149,7 +152,8 @@ const toCssBox = (plot: { x: number; y: number; width: number; height: number })
 });
 
 /**
- * Computes a frame tall enough to separate the two closest intersections, up to `MAX_HEIGHT_PX`.
+ * Computes a plot area tall enough to separate the two closest intersections, up to
+ * `MAX_HEIGHT_PX`.
  */
 const computeFrame = ({ stops }: Corridor, size: Size): Frame => {
   const lengthM = stops.at(-1)?.distanceM ?? 1;
@@ -190,7 +194,10 @@ const Bands = ({ scene, x, y, wayIndex }: BandProps) => {
   );
 };
 
-/** Labels each green band with its bandwidth, between two intersections, if the label fits. */
+/**
+ * Labels each green band with its bandwidth. The label is drawn between two intersections, and
+ * omitted if it does not fit.
+ */
 const BandwidthLabels = ({ scene, x, y, wayIndex, frame }: BandProps & { frame: Frame }) => {
   const stops = scene.way.stops.slice(0, scene.reach);
   const k = Math.max(1, Math.floor(stops.length / 2));
@@ -217,8 +224,8 @@ const BandwidthLabels = ({ scene, x, y, wayIndex, frame }: BandProps & { frame: 
 };
 
 /**
- * Returns the label lines of an intersection: its distance along the corridor, and its offset or,
- * if it is not following the plan, its control mode.
+ * Returns the label lines of an intersection: its distance along the corridor and its offset. If
+ * the intersection is not following the plan, its control mode replaces the offset.
  */
 const describeIntersection = (district: DistrictView, id: string, distanceM: number): string[] => {
   const node = [...district.nodes.values()].find(({ intersection }) => intersection === id);

@@ -1,4 +1,4 @@
-/** Draws the timing strips of all signal groups of one intersection on a time axis. */
+/** Draws the signal states of all signal groups of one intersection as bars on a time axis. */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { LampChange } from '../../../simulation/traffic/lamp-strip.ts';

@@ -9,8 +9,8 @@ import type { LampChange, TimeRange } from '../../../simulation/traffic/lamp-str
 import type { History } from '../../model/history.ts';
 
 /**
- * Maximum difference between wall-clock and monotonic time that is treated as a correction of the
- * wall clock.
+ * A difference between wall-clock and monotonic time up to this limit is attributed to a wall-clock
+ * correction.
  */
 const MAX_CLOCK_CORRECTION_MS = 1_000;
 
@@ -28,13 +28,14 @@ export class LampRecording {
    * range.
    */
   read(history: History, requested: TimeRange): ReadonlyMap<string, readonly LampChange[]> {
-    // Stop at the end of the journal: lines may still arrive for later times that are displayed.
+    // Clamp the range to the end of the journal, because lines for later times may still arrive.
     const span = { fromMs: requested.fromMs, toMs: Math.min(requested.toMs, history.lastMs) };
     const { fromMs, toMs } = this.#span;
     const extendsPrevious = span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
     const canResume = history === this.#history && extendsPrevious;
     if (!canResume) this.#reset(history, span);
-    // Re-read the last timestamp, because lines that arrive late are assigned to it.
+    // Re-read the lines at the last timestamp, because out-of-order lines are assigned that
+    // timestamp.
     this.#add(history, { fromMs: canResume ? toMs - 1 : span.fromMs, toMs: span.toMs });
     for (const changes of this.#changes.values()) {
       const first = changes.findLastIndex(({ atMs }) => atMs <= span.fromMs);

@@ -1,11 +1,12 @@
 /**
- * Builds the data for the time-space diagram of a corridor at the displayed time: timing strips,
- * green bands and bandwidths, in journal time and metres. `diagram.tsx` renders it. Bands that
- * extend past the displayed time are continued using planned greens.
+ * Builds the data for the time-space diagram of a corridor at the displayed time: signal state
+ * bars, green bands and bandwidths. Times use the journal's clock, and distances are in metres.
+ * `diagram.tsx` renders the data. Bands that extend past the displayed time are continued using
+ * planned greens.
  *
- * A plan is defined in cluster time, which the journal reports with each `timekeeper.synced`. The
- * plan's timing is deliberately not inferred from stage changes, because every district would then
- * appear to follow its plan.
+ * A plan is defined in cluster time (the leader's clock), which the journal reports with each
+ * `timekeeper.synced` event. The plan's timing is deliberately not inferred from stage changes,
+ * because every district would then appear to follow its plan.
  */
 
 import type { Plan } from '../../../protocol/district/plan.ts';
@@ -32,12 +33,12 @@ const DEFAULT_CYCLE_S = 60;
 const MARGIN_RATIO = 0.05;
 
 /**
- * If the journal ends more than this long before the displayed time, lines are still outstanding
- * and the lamp states in the gap are unknown.
+ * If the journal ends more than this long before the displayed time, its latest lines have not
+ * arrived yet and the lamp states in the gap are unknown.
  */
 const MAX_JOURNAL_GAP_MS = 2000;
 
-/** The active plan and its timing, in journal time. */
+/** The active plan and its timing, converted to the journal's clock. */
 export interface Schedule extends Timetable {
   readonly sinceMs: number;
 }
@@ -52,7 +53,8 @@ export interface BandScene extends TimeRange {
   /** True if the band both starts and ends within the displayed time range. */
   readonly isWhole: boolean;
   /**
-   * True if the band's last vehicle has passed the last stop line, so the band is fully observed.
+   * True if a vehicle at the trailing edge of the green band has passed the last stop line, so the
+   * band is fully observed.
    */
   readonly isPast: boolean;
 }
@@ -74,7 +76,7 @@ export interface TimeSpaceScene {
   readonly nowMs: number;
   /**
    * The time up to which actual lamp states are known: the displayed time, or an earlier time if
-   * journal lines are still outstanding.
+   * the latest journal lines have not arrived yet.
    */
   readonly observedUntilMs: number;
   readonly schedule: Schedule | undefined;
@@ -178,7 +180,9 @@ const buildWayScene = (
   };
 };
 
-/** Returns the actual and planned timing strips for the given signal groups of an intersection. */
+/**
+ * Returns the actual and planned signal state bars for the given signal groups of an intersection.
+ */
 export const buildStrips = (
   { intersection, groups }: Pick<Stop, 'intersection' | 'groups'>,
   { changes, schedule, observedUntilMs, dataSpan }: Omit<StripContext, 'nowMs'>,

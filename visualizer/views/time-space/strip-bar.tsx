@@ -1,7 +1,7 @@
 /**
- * Draws signal timing strips. Each lamp state has its own shape as well as its colour: a solid bar
- * is green, a hollow bar is permissive green, a hatched bar is amber, a thin line is red, and a
- * dashed line is flashing. The thin bar alongside shows the planned green.
+ * Draws signal states over time as horizontal bars. Each lamp state has its own shape as well as
+ * its colour: a solid bar is green, a hollow bar is permissive green, a hatched bar is amber, a
+ * thin line is red, and a dashed line is flashing. The thin bar alongside shows the planned green.
  */
 
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
@@ -16,7 +16,10 @@ interface Props {
   readonly planned: readonly LampInterval[];
   /** Converts a time to an x coordinate in pixels. */
   readonly x: (ms: number) => number;
-  /** The y coordinate of the edge between the two bars. If `isUp`, the planned bar is above it. */
+  /**
+   * The y coordinate of the boundary between the actual and planned bars. If `isUp` is true, the
+   * planned bar is above the boundary.
+   */
   readonly y: number;
   readonly isUp: boolean;
 }

@@ -1,4 +1,7 @@
-/** Several controllers and measures are aggregated in one pass, and bins with gaps are omitted. */
+/**
+ * Events are aggregated for several controllers and measures in one pass, and time bins with
+ * missing data are omitted.
+ */
 import { expect, test } from 'vitest';
 import type { LogEvent } from '../../../../integrations/event-log/log-event.ts';
 import { actuations } from '../../../../integrations/event-log/measures/actuations.ts';

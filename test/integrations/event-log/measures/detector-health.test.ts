@@ -11,8 +11,8 @@ const DAY_MS = 24 * HOUR_MS;
 const FROM = Date.UTC(2026, 4, 1);
 
 /**
- * Computes the measure for five weeks of hourly counts: 12 by day and 4 by night, except in the
- * `unusual` hour.
+ * Computes the detector health measure for five weeks of hourly counts: 12 vehicles per hour by day
+ * and 4 by night, except in the `unusual` hour.
  */
 const rowsWith = (unusual: { readonly at: number; readonly total: number }): Row[] => {
   const rows: Row[] = [];

@@ -58,8 +58,8 @@ describe('arrival_on_green', () => {
       8:00:20 8 2
       8:00:21 82 1
       8:00:24 10 2`;
-    // The actuation before the first green counts as not on green, and the one at the exact start
-    // of green as on green.
+    // The actuation before the first green is not an arrival on green, but the actuation at the
+    // exact start of green is.
     expect(rowsOf(arrivalOnGreen, log, detectors)).toEqual([
       { TimeStamp, Phase: 2, Total_Actuations: 4, Percent_AOG: 0.5 },
     ]);
@@ -170,7 +170,7 @@ describe('phase_wait', () => {
       8:03:10 1 3, 1 4`;
     const phases = rowsOf(phaseWait, log).map(({ Phase }) => Phase);
     expect(phases).toEqual([1, 4]);
-    // A preemption without an end event excludes no waits.
+    // If a preemption has no end event, no phase waits are excluded from the measure.
     expect(rowsOf(phaseWait, log.replace('104 1', '105 1'))).toHaveLength(4);
   });
 });
@@ -196,9 +196,9 @@ test('full_ped counts walk services, actuations and unique actuations, and estim
     8:14:00 90 4
     8:20:00 67 4, 90 4
     8:30:00 1 2`;
-  // The first actuation in a log is not unique, and neither is one within 15 s of the previous one.
-  // The hourly totals of unique actuations are 3, 1 and 0. The estimate adds 1.1063 pedestrians per
-  // hour who cross without pressing the button.
+  // An actuation does not count as unique if it is the first in the log or follows the previous one
+  // within 15 s. The hourly totals of unique actuations are 3, 1 and 0. The estimate adds 1.1063
+  // pedestrians per hour who cross without pressing the button.
   const [quarter, hour] = [1.1063 / 4, 0.7167 * 3 + 0.0599 * 9];
   const rows = rowsOf(fullPed, log);
   const counts = { Phase: 4, PedServices: 1 };

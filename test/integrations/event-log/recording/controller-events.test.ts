@@ -1,6 +1,6 @@
 /**
- * A node's local events are converted to log events for terminations, calls, plans, detectors and
- * alarms.
+ * A node's local events are converted to controller log events for phase terminations, calls,
+ * plans, vehicle detectors and alarms.
  */
 import { expect, test } from 'vitest';
 import { createControllerEvents } from '../../../../integrations/event-log/recording/controller-events.ts';

@@ -125,7 +125,8 @@ test('a gap in an event log is reported once, with its start and end', () => {
   expect(state.apply(logChunk(2000, 3000))).toBeUndefined();
   const missing = { kind: 'logMissing', sinceMs: 3000, atMs: 5000 };
   expect(state.apply(logChunk(5000, 6000))).toMatchObject({ news: { happenings: [missing] } });
-  // Neither a duplicate chunk nor the next chunk reports the gap again.
+  // The gap in the events is reported only once: neither a duplicate chunk nor the next chunk
+  // reports it again.
   expect(state.apply(logChunk(5000, 6000))).toBeUndefined();
   expect(state.apply(logChunk(6000, 7000))).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 /**
- * Tests how the condition of a district is derived from its latest summary and the age of that
+ * Tests how the health status of a district is derived from its latest summary and the age of that
  * summary.
  */
 import { expect, test } from 'vitest';

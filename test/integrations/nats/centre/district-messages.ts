@@ -47,7 +47,8 @@ export const map = (district: string, points: readonly [number, number][]): Dist
 
 interface DeliveryOptions {
   /**
-   * The district whose subject carries the message. Defaults to the district named in the message.
+   * The district in whose NATS subject the message is published. Defaults to the district named in
+   * the message.
    */
   readonly on?: string;
   /** The district whose stream stored the message. If omitted, the message is delivered live. */
@@ -55,7 +56,7 @@ interface DeliveryOptions {
   readonly nowMs?: number;
 }
 
-/** Wraps a summary, map or event in the delivery that the control centre receives. */
+/** Wraps a summary, map or event in the envelope in which the control centre receives it. */
 export const createDelivery = (
   kind: 'summary' | 'map' | 'event',
   message: { readonly district: string; readonly id?: string },

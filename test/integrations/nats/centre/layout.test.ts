@@ -70,7 +70,7 @@ test('districts of any size do not overlap when laid out in rows', () => {
   const sizes = fc.array(fc.tuple(metres, metres), { minLength: 2, maxLength: 40 });
   fc.assert(
     fc.property(sizes, (all) => {
-      // Every district contains the origin, so none can keep its position.
+      // All districts overlap at the origin, so none can keep its original position on the map.
       const maps = all.map(([width, height], k) =>
         map(`d${k}`, [
           [-10, -10],

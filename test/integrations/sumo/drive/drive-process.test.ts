@@ -69,7 +69,7 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
     const outcome = await runScenario(config, { control: 'adaptive' });
     expect(outcome).toMatchObject({ unsafe: 0, findings: [], vehicles: own.vehicles });
     expect(outcome.meanDelayS).toBeLessThan(own.meanDelayS * 0.8);
-    // Less delay reduces emissions, but cannot eliminate them.
+    // Reducing vehicle delay lowers emissions, but cannot eliminate them.
     expect(outcome.co2Kg).toBeLessThan(own.co2Kg);
     expect(outcome.co2Kg).toBeGreaterThan(own.co2Kg / 2);
     expect(outcome.arrivalsOnGreenPercent).toBeGreaterThan(50);
@@ -163,8 +163,8 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
     ]);
     expect(second?.leader).not.toBe(first?.leader);
     expect(outcome.leaderlessS).toBeLessThan(10);
-    // The killed node's lamps complete the accepted sequence and then flash. Normal operation
-    // resumes soon after the restart.
+    // The killed node's lamp driver completes the last accepted sequence and then flashes. Normal
+    // operation resumes soon after the node restarts.
     const [flash, ...others] = outcome.flashing;
     expect(others).toEqual([]);
     expect(flash?.atS).toBeGreaterThan(60);

@@ -64,8 +64,8 @@ describe('importing a network', () => {
       ['S-r', 'W-s'],
       ['S-l', 'W-s'],
     ]);
-    // The right-of-way matrix has S-l yield to three more groups, but no stage of the network shows
-    // it as permissive.
+    // According to the right-of-way matrix, the left turn `S-l` yields to three more signal groups,
+    // but it is not permissive in any stage of the network.
     expect(west.yields).toEqual([
       ['E-l', 'W-r'],
       ['E-l', 'W-s'],

@@ -79,8 +79,8 @@ test('groups whose links yield in opposite directions are split, so that their s
 });
 
 test('no yield relation is created that would allow conflicting greens without right of way', () => {
-  // The first phase is safe because link 0 yields to 2 and link 1 is red. Link 1 does not yield, so
-  // the approach as a whole cannot.
+  // The first phase is safe because link 0 yields to link 2 and link 1 is red. Link 1 never yields,
+  // so links 0 and 1 cannot form one permissive signal group.
   const { groups, pairs } = buildGroups(light(['0 2'], ['grGG', 'Grrr', 'GGrr']));
   const ids = groups.map(({ id }) => id);
   const table = conflictsOf(pairs);

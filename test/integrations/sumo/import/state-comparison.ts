@@ -1,6 +1,6 @@
 /**
- * Runs a network's signal programs twice without traffic, once in SUMO alone and once with nodes
- * under fixed-time control, and compares the state of every traffic light in every second.
+ * Runs a network's signal programs twice without traffic: once in SUMO alone, and once with nodes
+ * under fixed-time control. Compares the state of every traffic light, second by second.
  */
 import { execFileSync } from 'node:child_process';
 import {
