@@ -140,7 +140,7 @@ const buildIntervals = (
 };
 
 const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => {
-  const { lamp, claim, dueMs, greenSinceMs, previousClaim: ended } = shown;
+  const { lamp, claim, dueMs, greenSinceMs, previousClaim } = shown;
   if (ALLOWED_TRANSITIONS[lamp] && claim !== 'none') {
     return [{ lamp, claim, fromMs: isGreen(lamp) ? greenSinceMs : dueMs, untilMs: nowMs }];
   }
@@ -148,7 +148,7 @@ const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => 
   const redFromMs = lamp === 'red' ? dueMs : nowMs;
   const previous: LampInterval = {
     lamp: 'amber',
-    claim: lamp === 'red' ? ended : 'none',
+    claim: lamp === 'red' ? previousClaim : 'none',
     fromMs: Number.NEGATIVE_INFINITY,
     untilMs: redFromMs,
   };

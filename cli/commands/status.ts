@@ -74,9 +74,9 @@ contract …
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
-    const { received: known, warnings, rejections } = await survey(district, options);
+    const { received, warnings, rejections } = await survey(district, options);
     // If no district file was given, also show other districts that use the same multicast address.
-    const status = computeStatus(known, file === shippedDistrict ? undefined : district);
+    const status = computeStatus(received, file === shippedDistrict ? undefined : district);
     const isRejected = rejections.length > 0;
     const needsAdvice = options.nats === undefined && !isRejected && isIsolated(status);
     const advice = needsAdvice ? [multicastAdvice(options.interface, district.discovery)] : [];

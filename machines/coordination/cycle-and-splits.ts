@@ -158,9 +158,9 @@ const allocateGreens = (
   const greens = stages.map(({ minS }) => minS);
   const needs = laneGroups
     .filter(({ ratio }) => ratio > 0)
-    .map(({ ratio, greenWeights: worth }) => ({
+    .map(({ ratio, greenWeights }) => ({
       needS: ratio * wholeS + startS,
-      worth: stages.map(({ stage }) => worth.get(stage.id) ?? 0),
+      worth: stages.map(({ stage }) => greenWeights.get(stage.id) ?? 0),
     }));
   type Need = (typeof needs)[number];
   const computeDeficit = ({ needS, worth }: Need) =>

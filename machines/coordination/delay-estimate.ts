@@ -91,7 +91,7 @@ const feeds = ({ toGroups }: Link, { groups }: LaneGroup) =>
   toGroups?.some((group) => groups.includes(group)) === true;
 
 const estimateLaneGroupDelayS = (
-  { perHour, ratio, greenWeights: worth }: LaneGroup,
+  { perHour, ratio, greenWeights }: LaneGroup,
   {
     windows,
     cycleS,
@@ -99,7 +99,7 @@ const estimateLaneGroupDelayS = (
   }: { windows: readonly StageWindow[]; cycleS: number; onGreen: number | null },
 ): number => {
   const greenS = windows.reduce(
-    (sum, window) => sum + (worth.get(window.stage.id) ?? 0) * window.greenS,
+    (sum, window) => sum + (greenWeights.get(window.stage.id) ?? 0) * window.greenS,
     -START_UP_LOSS_S,
   );
   const share = Math.min(1, Math.max(greenS / cycleS, 1e-3));

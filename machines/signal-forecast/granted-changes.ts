@@ -21,12 +21,12 @@ type HolderState = Pick<Holder, 'state' | 'estimates' | 'intersection' | 'sentTi
 
 /** Returns the forecast signal changes of each signal group that this node controls. */
 export const forecastGrantedChanges = (
-  { state, estimates, intersection, sentTimelines: shown }: HolderState,
+  { state, estimates, intersection, sentTimelines }: HolderState,
   at: number,
 ): ReadonlyMap<string, Changes> => {
   const right = rightOf(state, intersection?.id ?? '');
   const clock = estimates.find(({ term }) => term === right?.last.term);
-  if (!right || !clock || !shown) return new Map();
+  if (!right || !clock || !sentTimelines) return new Map();
   const { greenUntilMs, plannedMs, call } = right.last;
   // During a preemption, other nodes release their rights of way, so the preemption green can start
   // at any time.
@@ -38,7 +38,7 @@ export const forecastGrantedChanges = (
     isCalled: call !== undefined,
   };
   return new Map(
-    [...nextGreens(extractGreenIntervals(shown), at)].map(([group, green]) => [
+    [...nextGreens(extractGreenIntervals(sentTimelines), at)].map(([group, green]) => [
       group,
       forecastGroup(green, last),
     ]),

@@ -69,14 +69,15 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
   },
   election: (context, { ticketOffset, state }) => {
     const election = context as Election;
-    const { term, ticket, rejectedPreVote: refusedPoll, granted } = election;
+    const { term, ticket, rejectedPreVote, granted } = election;
     return {
       ...election,
       attempt: 0,
       lostLeader: null,
       followers: {},
       ticket: ticket - ticketOffset,
-      rejectedPreVote: refusedPoll !== null && refusedPoll.term > term ? refusedPoll : null,
+      rejectedPreVote:
+        rejectedPreVote !== null && rejectedPreVote.term > term ? rejectedPreVote : null,
       granted: state === 'prospective' || state.startsWith('candidate') ? granted : [],
     };
   },

@@ -140,9 +140,9 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
   // that is old enough to be retried is dropped. The offsets from a new leader's clock to earlier
   // leaders' clocks are read only until the log records the new timescale.
   schedule: (context, { nowMs = 0 }) => {
-    const { pendingProposals: asked, timescale, present, ...rest } = context as Schedule;
+    const { pendingProposals, timescale, present, ...rest } = context as Schedule;
     const oldestMs = nowMs - 2 * rest.timing.retryMs;
-    const pending = Object.entries(asked)
+    const pending = Object.entries(pendingProposals)
       .filter(([, { atMs }]) => timescale && atMs > oldestMs)
       .map(([subject, { atMs }]) => [subject, { ticket: 0, atMs }]);
     const isOpen = timescale && rest.state.timescales?.some(({ term }) => term === timescale.term);
@@ -158,12 +158,12 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
   // with one that lights a lamp. The modelled lamp driver replies immediately, so no request is
   // ever pending.
   holder: (context, { nowMs = 0 }) => {
-    const { sentTimelines: shown, litUntilMs, ...rest } = context as Holder;
+    const { sentTimelines, litUntilMs, ...rest } = context as Holder;
     const isLit = litUntilMs > nowMs;
     return {
       ...rest,
       ticket: 0,
-      sentTimelines: isLit ? shown : null,
+      sentTimelines: isLit ? sentTimelines : null,
       litUntilMs: isLit ? litUntilMs : 0,
     };
   },

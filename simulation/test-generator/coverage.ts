@@ -99,14 +99,14 @@ export const computeCoverage = (
       usedPrefixes.add(prefix);
       return { ...element, reason: unreachable[prefix] as string };
     });
-  const { expandedCount, steps: tried, depth, isExhausted } = exploration;
+  const { expandedCount, steps, depth, isExhausted } = exploration;
   return {
     machine: name,
     covered,
     uncovered,
     needless: Object.keys(unreachable).filter((prefix) => !usedPrefixes.has(prefix)),
     moments: expandedCount,
-    steps: tried.length,
+    steps: steps.length,
     depth,
     isExhausted,
   };

@@ -92,10 +92,10 @@ describe.each(Object.keys(TABLES))('for two signal groups %s', (relation) => {
   const expected = TABLES[relation] ?? [];
 
   test('the driver’s conflict table matches the expected one, in either argument order', () => {
-    const { hasConflict: clash } = createConflictTable(intersectionWith(relation));
+    const { hasConflict } = createConflictTable(intersectionWith(relation));
     const one = (group: string, lamp: Lamp) => ({ group, claim: claimOf(lamp) });
-    expect(tableOf((a, b) => clash(one('a', a), one('b', b)))).toEqual(expected);
-    expect(tableOf((a, b) => clash(one('b', b), one('a', a)))).toEqual(expected);
+    expect(tableOf((a, b) => hasConflict(one('a', a), one('b', b)))).toEqual(expected);
+    expect(tableOf((a, b) => hasConflict(one('b', b), one('a', a)))).toEqual(expected);
   });
 
   test('the safety checker reports exactly the forbidden pairs', () => {
@@ -108,14 +108,14 @@ describe.each(Object.keys(TABLES))('for two signal groups %s', (relation) => {
   });
 
   test('amber after a permissive green still counts as yielding', () => {
-    const { hasConflict: clash } = createConflictTable(intersectionWith(relation));
+    const { hasConflict } = createConflictTable(intersectionWith(relation));
     const claims = (lamp: Lamp, before: Claim) => ({ group: 'a', claim: claimOf(lamp, before) });
     for (const b of LAMPS) {
       const other = { group: 'b', claim: claimOf(b) };
-      const permissive = clash({ group: 'a', claim: 'yielding' }, other);
-      expect(clash(claims('amber', 'yielding'), other)).toBe(permissive);
-      expect(clash(claims('amber', 'protected'), other)).toBe(
-        clash(claims('green', 'none'), other),
+      const permissive = hasConflict({ group: 'a', claim: 'yielding' }, other);
+      expect(hasConflict(claims('amber', 'yielding'), other)).toBe(permissive);
+      expect(hasConflict(claims('amber', 'protected'), other)).toBe(
+        hasConflict(claims('green', 'none'), other),
       );
     }
   });
@@ -135,6 +135,8 @@ test('a lamp state counts as lit in plans exactly when it claims the road in the
 });
 
 test('a signal group never conflicts with itself', () => {
-  const { hasConflict: clash } = createConflictTable(intersectionWith('that conflict'));
-  expect(clash({ group: 'a', claim: 'protected' }, { group: 'a', claim: 'protected' })).toBe(false);
+  const { hasConflict } = createConflictTable(intersectionWith('that conflict'));
+  expect(hasConflict({ group: 'a', claim: 'protected' }, { group: 'a', claim: 'protected' })).toBe(
+    false,
+  );
 });

@@ -21,12 +21,13 @@ test('rejecting a message costs less than twice as much as accepting one, or six
     ...kind,
     median: summariseSamples(values).median,
   }));
-  for (const { description: what, isRejected, hasKeys, median, ratioMax } of costs) {
+  for (const { description, isRejected, hasKeys, median, ratioMax } of costs) {
     if (!isRejected) continue;
     const acceptedMedian =
       costs.find((one) => !one.isRejected && one.hasKeys === hasKeys)?.median ?? 0;
-    expect(median / acceptedMedian, `${what}, ${hasKeys ? 'with' : 'without'} keys`).toBeLessThan(
-      ratioMax,
-    );
+    expect(
+      median / acceptedMedian,
+      `${description}, ${hasKeys ? 'with' : 'without'} keys`,
+    ).toBeLessThan(ratioMax);
   }
 });

@@ -25,7 +25,7 @@ const createDistrictWith = (control: Control): District => {
  * violated.
  */
 const classifyForecasts = (all: readonly ForecastOutcome[]) => {
-  const known = all.filter(({ isDisturbed: isOvertaken }) => !isOvertaken);
+  const known = all.filter(({ isDisturbed }) => !isDisturbed);
   return { known, wrong: known.filter((one) => !isWithinBounds(one)) };
 };
 

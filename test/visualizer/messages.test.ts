@@ -41,7 +41,7 @@ const read = ({
     lines: journal.lines.filter(({ t }) => t > fromMs && t <= untilMs),
     untilMs,
     includesType: () => true,
-  }).filter(({ sentAtMs: saidMs }) => saidMs <= toMs);
+  }).filter(({ sentAtMs }) => sentAtMs <= toMs);
 
 const all = read({ fromMs: 0, toMs: UNTIL_MS });
 const rankOf = ({ kind }: JournalLine) => (kind === 'said' ? 1 : 0);
@@ -50,7 +50,7 @@ const toAll = (exchanges: readonly Exchange[]) => exchanges.filter(({ to }) => t
 test('each message appears once, with all its receivers', () => {
   expect(new Set(all.map(({ key }) => key)).size).toBe(all.length);
   const received = journal.lines.filter(({ kind }) => kind === 'heard').length;
-  expect(all.reduce((sum, { deliveries: taken }) => sum + taken.length, 0)).toBe(received);
+  expect(all.reduce((sum, { deliveries }) => sum + deliveries.length, 0)).toBe(received);
 });
 
 test('a message is reconstructed identically if its receivers’ lines precede its sender’s line', () => {
@@ -64,17 +64,22 @@ test('a message is reconstructed identically if its receivers’ lines precede i
   });
   const byKey = new Map(all.map((exchange) => [exchange.key, exchange]));
   expect(exchanges.length).toBe(all.length);
-  for (const { key, hasSendLine: isTold, sentAtMs: saidMs, deliveries: taken } of exchanges) {
+  for (const { key, hasSendLine, sentAtMs, deliveries } of exchanges) {
     const { sentAtMs: atMs, deliveries: by } = byKey.get(key) as Exchange;
-    expect({ key, isTold, saidMs, taken }).toEqual({ key, isTold: true, saidMs: atMs, taken: by });
+    expect({ key, isTold: hasSendLine, saidMs: sentAtMs, taken: deliveries }).toEqual({
+      key,
+      isTold: true,
+      saidMs: atMs,
+      taken: by,
+    });
   }
 });
 
 test('without faults, every running node receives every multicast message', () => {
   const faultFree = toAll(read({ fromMs: 4_000, toMs: 6_500 }));
   expect(faultFree.length).toBeGreaterThan(20);
-  for (const { from, deliveries: taken, missed } of faultFree) {
-    expect({ missed, count: taken.length, from }).toEqual({ missed: [], count: 3, from });
+  for (const { from, deliveries, missed } of faultFree) {
+    expect({ missed, count: deliveries.length, from }).toEqual({ missed: [], count: 3, from });
   }
 });
 
@@ -83,8 +88,8 @@ test('lost messages are marked as missed, and duplicates are marked as repeated'
   const missed = lossy.filter((exchange) => exchange.missed.length > 0);
   expect(missed.length).toBeGreaterThan(lossy.length * 0.4);
   expect(lossy.some(({ repeated }) => repeated.length > 0)).toBe(true);
-  for (const { from, deliveries: taken, missed: lost } of lossy) {
-    expect([...taken.map(({ node }) => node), ...lost, from].toSorted()).toEqual([
+  for (const { from, deliveries, missed: lost } of lossy) {
+    expect([...deliveries.map(({ node }) => node), ...lost, from].toSorted()).toEqual([
       'n1',
       'n2',
       'n3',
@@ -124,7 +129,7 @@ test('an observer’s journal shows the messages that it received', () => {
   expect(received).toHaveLength(lines.length);
   expect(
     received.every(
-      ({ deliveries: taken, hasSendLine: isTold }) => taken[0]?.node === 'watch' && !isTold,
+      ({ deliveries, hasSendLine }) => deliveries[0]?.node === 'watch' && !hasSendLine,
     ),
   ).toBe(true);
   expect(countMessagesByType(lines).get('detector.beat')).toBeGreaterThan(10);
@@ -142,9 +147,10 @@ test('messages of hidden types are counted but not shown', () => {
 
 test('later events are drawn lower: receivers below senders, and responses below requests', () => {
   const { sendY: sent, receiveY: received, instants } = layOutRows(all);
-  for (const { key, from, cause, deliveries: taken } of all) {
+  for (const { key, from, cause, deliveries } of all) {
     const y = sent.get(key) ?? Number.NaN;
-    for (const { node } of taken) expect(received.get(deliveryKey(key, node))).toBeGreaterThan(y);
+    for (const { node } of deliveries)
+      expect(received.get(deliveryKey(key, node))).toBeGreaterThan(y);
     const before = cause === undefined ? undefined : received.get(deliveryKey(cause, from));
     if (before !== undefined) expect(y).toBeGreaterThan(before);
   }

@@ -51,7 +51,7 @@ export const layOutIntersections = (
   const positions = indexPositions(intersections);
   return intersections.map((intersection) => {
     const surroundings = findSurroundings(intersection, links, positions);
-    const { centre: at, streets } = surroundings;
+    const { centre, streets } = surroundings;
     const entries = intersection.groups.map((group) => ({
       group,
       approaches: findApproaches(group, surroundings),
@@ -63,7 +63,7 @@ export const layOutIntersections = (
     const stubs = distinctDirections(approached).filter(
       (towards) => !streets.some((street) => dot(street, towards) > SAME_STREET_COSINE),
     );
-    return { id: intersection.id, at, heads, stubs };
+    return { id: intersection.id, at: centre, heads, stubs };
   });
 };
 

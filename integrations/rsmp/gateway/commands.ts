@@ -89,10 +89,10 @@ const requireDetector = ({ view: { detectors } }: CommandContext, number: number
   detectors.find((one) => one.number === number) ?? reject(`Unknown detector logic ${number}`);
 
 const requireGroup = (
-  { view: { ownNumbers: own, intersection } }: CommandContext,
+  { view: { ownNumbers, intersection } }: CommandContext,
   number: number,
 ): string =>
-  intersection.groups.find(({ id }) => own.groups.get(id) === number)?.id ??
+  intersection.groups.find(({ id }) => ownNumbers.groups.get(id) === number)?.id ??
   reject(`Unknown signal group ${number}`);
 
 /** Submits a single transit signal priority request for a signal group. */
@@ -141,8 +141,8 @@ const requestPriority: CommandHandler = async (context, values) => {
 
 export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>> = {
   M0001: async (context, { status, timeout = '0', intersection = '0' }) => {
-    const { ownNumbers: own } = context.view;
-    if (!['0', '1', `${own.device}`].includes(intersection)) {
+    const { ownNumbers } = context.view;
+    if (!['0', '1', `${ownNumbers.device}`].includes(intersection)) {
       reject(`Unknown intersection ${intersection}: this site has only one intersection`);
     }
     if (status === 'NormalControl') {

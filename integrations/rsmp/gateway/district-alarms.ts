@@ -55,10 +55,10 @@ export const toSxlAlarms = (
  */
 const toSensorAlarm = (
   { about = '', reason }: DistrictAlarm,
-  { ownNumbers: own, detectors }: IntersectionView,
+  { ownNumbers, detectors }: IntersectionView,
 ): Omit<RaisedAlarm, 'isAcknowledged'> => {
   const group = about.startsWith(CROSSING_SENSOR_PREFIX)
-    ? own.groups.get(about.slice(CROSSING_SENSOR_PREFIX.length))
+    ? ownNumbers.groups.get(about.slice(CROSSING_SENSOR_PREFIX.length))
     : undefined;
   if (group !== undefined) {
     return { component: { kind: 'group', number: group }, code: 'A0101', details: {} };

@@ -97,12 +97,12 @@ export class SiteRunner {
       nowMs: () => Date.now() + this.#clockOffsetMs,
     });
     const { id } = intersection;
-    const { ownNumbers: own, detectors } = this.view;
+    const { ownNumbers, detectors } = this.view;
     const names = createSiteNames(
       siteId,
-      { district: district.name, intersection: id, number: own.device },
+      { district: district.name, intersection: id, number: ownNumbers.device },
       {
-        groups: new Set(own.groups.values()),
+        groups: new Set(ownNumbers.groups.values()),
         detectors: new Set(detectors.map(({ number }) => number)),
       },
     );

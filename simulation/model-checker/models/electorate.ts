@@ -51,8 +51,8 @@ const isAlive = ({ peers, id }: Context, { node }: Voter): boolean =>
  * Returns true if a voter's status has been stable for `settleMs`. Implemented independently of the
  * machine, because the machine's logic is under test.
  */
-const hasSettled = ({ peers, electedAt: ledAt, id }: Context, { node }: Voter): boolean =>
-  node === id || (valueAt(peers, node)?.sinceAt ?? ledAt) <= -timing.settleMs;
+const hasSettled = ({ peers, electedAt, id }: Context, { node }: Voter): boolean =>
+  node === id || (valueAt(peers, node)?.sinceAt ?? electedAt) <= -timing.settleMs;
 
 const findVoterChange = ({ events }: Transition): readonly Voter[] | undefined =>
   events

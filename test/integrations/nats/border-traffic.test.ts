@@ -18,12 +18,12 @@ const includesBorderGroup = (groups: readonly string[] = []) =>
  */
 const usesBorderForecast = (districts: JoinedDistricts): boolean => {
   const context = districts.nodeAt('a4').stateOf('phases')?.context as Phases | undefined;
-  const { intersection, current: now, expected, walks = [] } = context ?? {};
-  if (!intersection || !now || !expected?.coming) return false;
+  const { intersection, current, expected, walks = [] } = context ?? {};
+  if (!intersection || !current || !expected?.coming) return false;
   const coming = expected.coming.filter(
     ({ vehicles }) => !vehicles.some(({ groups }) => includesBorderGroup(groups)),
   );
-  const view = { intersection, stage: now.stage, walks };
+  const view = { intersection, stage: current.stage, walks };
   const withForecast = planNextStage({ ...view, expected });
   const withoutForecast = planNextStage({ ...view, expected: { ...expected, coming } });
   return includesBorderGroup(withForecast?.green) && !includesBorderGroup(withoutForecast?.green);

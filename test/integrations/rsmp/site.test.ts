@@ -73,12 +73,12 @@ test.each([
 
 test('every status in the SXL is returned in the format that the SXL specifies', async () => {
   const harness = await connected();
-  for (const [code, { componentKind: of, values, until }] of Object.entries(statuses)) {
+  for (const [code, { componentKind, values, until }] of Object.entries(statuses)) {
     if (until !== undefined) continue;
     const sS = Object.entries(values).flatMap(([n, value]) =>
       typeof value === 'object' && value.until !== undefined ? [] : [{ sCI: code, n }],
     );
-    harness.send({ type: 'StatusRequest', cId: idOf(of), sS });
+    harness.send({ type: 'StatusRequest', cId: idOf(componentKind), sS });
     expect(harness.takeMessages()).toMatchObject([{ type: 'StatusResponse', sS }]);
   }
 });

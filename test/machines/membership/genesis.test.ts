@@ -111,17 +111,17 @@ describe('a node without a cluster', () => {
 
   test('does not wait indefinitely for nodes that have disappeared', () => {
     const node = runner({ expect: 1 });
-    const { emitted: told } = node;
+    const { emitted } = node;
     runSteps(node, [settled, sighted('a'), sighted('c')]);
     for (let step = 0; step < 40 && node.value !== 'formed'; step += 1) {
       runStep(node, retryMs);
       const write = only(
-        told.map(({ event }) => event),
+        emitted.map(({ event }) => event),
         'storage.write',
       ).at(-1);
       if (write) runStep(node, written(write.ticket));
     }
-    expect(told.at(-1)?.event).toMatchObject({ type: 'genesis.formed', voters: [voter('b')] });
+    expect(emitted.at(-1)?.event).toMatchObject({ type: 'genesis.formed', voters: [voter('b')] });
   });
 });
 

@@ -71,10 +71,10 @@ class ActorNode {
   /** The callback of each timer that XState has scheduled. */
   readonly #fires = new Map<object, () => void>();
 
-  constructor({ machines: concerns, inputs, startEvents }: NodeSetup, { node, disk }: NodeState) {
+  constructor({ machines, inputs, startEvents }: NodeSetup, { node, disk }: NodeState) {
     const effect = (onEvent: (event: BusEvent) => unknown) =>
       fromCallback<BusEvent>(({ receive }) => receive(onEvent));
-    const audience = createRoutingTable(concerns, {
+    const audience = createRoutingTable(machines, {
       clock: ['clock.wake'],
       storage: ['storage.write'],
     });
@@ -91,10 +91,10 @@ class ActorNode {
     });
     const input = inputs(node, disk);
     const logics: Record<string, AnyActorLogic> = {
-      bus: busActor(concerns, (event) => this.#put(event as Emitted)),
+      bus: busActor(machines, (event) => this.#put(event as Emitted)),
       clock: effect((event) => event.type === 'clock.wake' && this.#alarms.add(event.id)),
       storage: effect((event) => event.type === 'storage.write' && this.#writes.push(event)),
-      ...concerns,
+      ...machines,
     };
     const machine = createMachine({
       invoke: Object.entries(logics).map(([systemId, src]) => {
@@ -155,9 +155,9 @@ class ActorNode {
     return fresh.one;
   }
 
-  #fire({ actorId: concern, id }: Timer): void {
-    const due = this.#scheduled().find((timer) => timer.concern === concern && timer.id === id);
-    if (!due) throw new Error(`${concern} has no timer ${id}`);
+  #fire({ actorId, id }: Timer): void {
+    const due = this.#scheduled().find((timer) => timer.concern === actorId && timer.id === id);
+    if (!due) throw new Error(`${actorId} has no timer ${id}`);
     this.#fires.get(due.one)?.();
   }
 }
@@ -222,11 +222,11 @@ const runSequence = (
     }
     if (stimulus.kind === 'start') actors[node] = new ActorNode(nodes, before);
     else actors[node]?.take(stimulus);
-    const { timers, clockTimers: alarms } = outcome.local;
+    const { timers, clockTimers } = outcome.local;
     const pure: Observation = {
       events: outcome.events.map(comparable),
-      timers: timers.map(({ actorId: concern, id }) => `${concern} ${id}`).sort(),
-      alarms: [...alarms].sort(),
+      timers: timers.map(({ actorId, id }) => `${actorId} ${id}`).sort(),
+      alarms: [...clockTimers].sort(),
     };
     expect(actors[node]?.seen(), `stimulus ${count}: ${canonicalText(stimulus)}`).toEqual(pure);
     eventCount += pure.events.length;

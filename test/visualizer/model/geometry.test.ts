@@ -22,7 +22,7 @@ const side = ({ x, y }: { x: number; y: number }) =>
 const heads = ({ intersections, links }: Streets, id: string) => {
   const crossing = layOutIntersections(intersections, links).find((one) => one.id === id);
   return (crossing?.heads ?? [])
-    .filter(({ hasUnknownApproach: isLost }) => !isLost)
+    .filter(({ hasUnknownApproach }) => !hasUnknownApproach)
     .map(({ group, towards, lane }) => `${group} ${side(towards)}${lane}`)
     .sort();
 };
@@ -66,13 +66,13 @@ test('a dragged point follows the pointer, and north is up', () => {
 });
 
 test('the fitted map shows all intersections with a margin', () => {
-  const { layouts: crossings, blockM } = buildMapScene(createDistrict(200));
+  const { layouts, blockM } = buildMapScene(createDistrict(200));
   const camera = fitCamera(
-    crossings.map(({ at }) => at),
+    layouts.map(({ at }) => at),
     size,
     blockM / 2,
   );
-  for (const { at } of crossings) {
+  for (const { at } of layouts) {
     const { x, y } = toPane(camera, size, at);
     expect(x > 20 && y > 20 && x < size.width - 20 && y < size.height - 20).toBe(true);
   }

@@ -128,11 +128,11 @@ const drawSignalHeads = (
  * of their approach, and pedestrian heads beside the pedestrian crossing.
  */
 const computeHeadPosition = (
-  { towards, lane, kind, hasUnknownApproach: isLost }: Head,
+  { towards, lane, kind, hasUnknownApproach }: Head,
   centre: Vector,
   { radius, lamp }: MapDimensions,
 ): Vector => {
-  if (isLost) {
+  if (hasUnknownApproach) {
     const distance = radius * 1.42 + lane * lamp * 3.3;
     return { x: centre.x + towards.x * distance, y: centre.y - towards.y * distance };
   }

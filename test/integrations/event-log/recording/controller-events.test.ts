@@ -39,9 +39,9 @@ const eventsOf = (steps: readonly Step[], { intersection = x1, node = 'n1' } = {
   const own = numbers.intersections.get(intersection.id);
   if (!own) throw new Error('the intersection is not numbered');
   const recorded = { intersection, numbers: own, planNumber: createPlanNumberLookup(numbers) };
-  const { handle: see, collectDue: passed } = createControllerEvents(node, recorded);
+  const { handle, collectDue } = createControllerEvents(node, recorded);
   return steps
-    .flatMap(([atS, fact]) => [...passed(atS * 1000), ...see(fact, atS * 1000)])
+    .flatMap(([atS, fact]) => [...collectDue(atS * 1000), ...handle(fact, atS * 1000)])
     .map(({ at, code, parameter }) => `${at / 1000} ${code}:${parameter}`);
 };
 
