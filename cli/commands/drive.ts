@@ -39,6 +39,7 @@ import {
   summariseDriveSettings,
   toJsonResults,
 } from '../output/drive-text.ts';
+import { pluralise } from '../output/pluralise.ts';
 import { createProgressReporter } from '../output/progress.ts';
 import { SIMULATION_V8_FLAGS } from './simulate.ts';
 
@@ -230,7 +231,9 @@ const printImportWarnings = (warnings: readonly ImportWarning[]): void => {
   }
   const more = warnings.length - IMPORT_WARNINGS_SHOWN_MAX;
   if (more > 0)
-    process.stderr.write(`${more} more warnings omitted; run greenwave import to see all\n`);
+    process.stderr.write(
+      `${pluralise(more, 'more warning')} omitted; run greenwave import to see all\n`,
+    );
 };
 
 const createProgressPrinter = (): DriveOptions['onProgress'] => {

@@ -109,7 +109,7 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .action(async (args: string[], options: Options) => {
     const parsed = parseOrderArguments(args, options);
     const district = readDistrict(parsed.file);
-    const { wish: request } = parsed;
+    const { request } = parsed;
     if (!request) {
       const connectOptions = { ...options, onlyWatches: true };
       const orders = await withDistrict(district, connectOptions, async (observer) =>

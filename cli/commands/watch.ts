@@ -67,7 +67,7 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     const stopped = waitForStopSignal();
     try {
       const log = options.json ? printError : print;
-      log(`${district.name} is shown at ${pc.underline(server.url)} (press Ctrl-C to stop)`);
+      log(`Web UI: ${pc.underline(server.url)} (press Ctrl-C to stop)`);
       const keyring = loadAndWatchKeyring(district.name, options.interface, options, log);
       await watchDistrict(district, { ...options, keyring, write, stopped });
     } finally {

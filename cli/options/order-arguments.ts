@@ -12,7 +12,7 @@ export interface OrderArguments {
   /** The target intersection, or undefined for all intersections. */
   readonly intersection?: string;
   /** The requested override, or undefined to list the active overrides. */
-  readonly wish?: OrderSpec;
+  readonly request?: OrderSpec;
   readonly file: string;
 }
 
@@ -76,7 +76,7 @@ export const parseOrderArguments = (
   }
   return {
     ...(!all && first !== undefined && { intersection: first }),
-    wish: parseRequest(order as OrderSpec['order'], operands),
+    request: parseRequest(order as OrderSpec['order'], operands),
     file,
   };
 };

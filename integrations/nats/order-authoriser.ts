@@ -110,17 +110,17 @@ export class OrderAuthoriser {
       if (acceptsUnsignedOrders) return undefined;
       return (
         `${district} has no operator key, so its gateway is read-only. Create keys for the district ` +
-        '(greenwave key), or start greenwave city with --unsigned-orders to accept orders from anyone'
+        '(greenwave key), or start greenwave city with --unsigned-orders to accept commands from anyone'
       );
     }
     if (!keys.isOperator) {
       return (
-        `the gateway of ${district} is read-only because it has no key to sign orders: create one ` +
+        `the gateway of ${district} is read-only because it has no key to sign commands: create one ` +
         'with greenwave key limit, and pass it to greenwave city with --key-file'
       );
     }
     if (isSigned) return undefined;
-    return `${district} accepts only signed orders: specify an operator key with --key-file`;
+    return `${district} accepts only signed commands: specify an operator key with --key-file`;
   }
 
   /**
@@ -147,20 +147,20 @@ export class OrderAuthoriser {
     const objection = this.findObjection(proof !== undefined);
     if (objection !== undefined) return objection;
     if (order.district !== district)
-      return `the order is addressed to ${order.district}, but this district is ${district}`;
+      return `the command is addressed to ${order.district}, but this district is ${district}`;
     const signer = keys?.hasOperators
       ? keys.verifySigner(buildSignedText(order), proof ?? '', grant)
       : { limits: undefined };
-    if (!signer) return `the order has no valid signature from an operator of ${district}`;
+    if (!signer) return `the command has no valid signature from an operator of ${district}`;
     const issued = this.#nonces.get(nonce);
     if (!issued) {
       return 'unknown nonce: it has expired, or this gateway did not issue it';
     }
-    if (issued.isUsed) return 'replayed order: its nonce has already been used';
+    if (issued.isUsed) return 'replayed command: its nonce has already been used';
     issued.isUsed = true;
     const ageMs = nowMs - issued.atMs;
     if (ageMs > lifetimeMs) {
-      return `the order expired: it arrived after ${formatSeconds(ageMs)}, but its lifetime was ${formatSeconds(lifetimeMs)}`;
+      return `the command expired: it arrived after ${formatSeconds(ageMs)}, but its lifetime was ${formatSeconds(lifetimeMs)}`;
     }
     if (!isAllowedRemotely(command)) return `${command.kind} is not an operator command`;
     const violation = signer.limits && checkKeyLimits(signer.limits, command, state);

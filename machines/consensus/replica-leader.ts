@@ -93,7 +93,7 @@ const validateProposal = (replica: Replica, command: Command): ProposalResult =>
     // assumes that all earlier grants were proposed before its own term began. Grants issued by
     // other leaders are therefore rejected.
     return reject([
-      `the command uses the timescale of term ${command.term}, but the current term is ${term}`,
+      `the command uses the leader clock of term ${command.term}, but the current term is ${term}`,
     ]);
   }
   if (command.kind === 'contract.prepare') {

@@ -272,7 +272,7 @@ const validateCallTarget = (
   const groups = found.groups.map(({ id }) => id);
   return groups.includes(group)
     ? []
-    : [`no group ${group} at ${intersection}; it has ${groups.join(', ')}`];
+    : [`unknown signal group ${group} at ${intersection}; valid groups: ${groups.join(', ')}`];
 };
 
 const describeUnknownIntersection = (

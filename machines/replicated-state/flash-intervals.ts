@@ -54,7 +54,7 @@ export const validateOrderReady = (
   { intersection, node, incarnation }: OrderReadyCommand,
 ): string[] => {
   if (!findFlashOrder(state, intersection))
-    return [`no flashing or dark order is active at ${intersection}`];
+    return [`no flashing or dark override is active at ${intersection}`];
   return registeredIncarnationOf(state, node) === incarnation
     ? []
     : [`this incarnation of ${node} is not registered`];
@@ -108,9 +108,10 @@ export const validateFlashInterval = (
   const newest = newestTimescaleOf(state);
   if (!intersection || !isShared(intersection))
     return [`no shared intersection ${command.intersection}`];
-  if (term !== newest?.term) return [`timescale ${term} is not the newest`];
+  if (term !== newest?.term)
+    return [`the grant uses the leader clock of term ${term}, which is not the latest`];
   if (nowMs < newest.startMs)
-    return [`the grant time ${nowMs} ms is before the start of its timescale`];
+    return [`the grant time ${nowMs} ms is before the start of the leader clock of term ${term}`];
   const problems: string[] = [];
   for (const node of nodesOf(intersection)) {
     const sinceMs =
@@ -119,7 +120,7 @@ export const validateFlashInterval = (
       problems.push(`${node} has not left normal signal operation`);
     if (untilMs > Math.min(sinceMs, nowMs) + newest.horizonMs) {
       problems.push(
-        `the end time ${untilMs} ms is more than one horizon after ${node} was last known to be present`,
+        `the end time ${untilMs} ms is more than rightHorizonMs after ${node} was last known to be in this cluster`,
       );
     }
   }

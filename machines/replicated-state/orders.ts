@@ -65,7 +65,7 @@ export const endOrders = (state: State, command: EndOrderCommand): State =>
 export const validateOrderEnd = ({ orders = [] }: State, command: EndOrderCommand): string[] =>
   orders.some((active) => isEndedBy(command, active))
     ? []
-    : [`no active ${command.order ?? 'operator'} order at ${command.intersection}`];
+    : [`no active ${command.order ?? 'operator'} override at ${command.intersection}`];
 
 /** Returns the reasons why an operator override is invalid for an existing intersection. */
 export const validateOrder = (
@@ -102,6 +102,6 @@ export const validateOrder = (
   }
   const activeOrders = orders.filter((active) => active.intersection === intersection);
   if (activeOrders.length >= ORDERS_MAX)
-    problems.push(`the intersection already has the maximum of ${ORDERS_MAX} active orders`);
+    problems.push(`the intersection already has the maximum of ${ORDERS_MAX} active overrides`);
   return problems;
 };

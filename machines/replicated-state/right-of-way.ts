@@ -163,7 +163,7 @@ export const validateTimescaleOpening = (state: State, opening: OpenTimescaleCom
       'the horizon, clock bound or drift differs from the active cluster configuration',
     );
   if (newest && term <= newest.term)
-    problems.push(`timescale ${term} is not newer than timescale ${newest.term}`);
+    problems.push(`the leader clock of term ${term} is not newer than that of term ${newest.term}`);
   if (to && !state.timescales?.some((timescale) => timescale.term === to.term)) {
     problems.push(`no timescale ${to.term}`);
   }
@@ -218,20 +218,21 @@ export const validateGrantCommand = (state: State, command: GrantCommand): strin
   if (!intersection || !isShared(intersection)) {
     return [`no shared intersection ${command.intersection}`];
   }
-  if (term !== newest?.term) return [`timescale ${term} is not the newest`];
+  if (term !== newest?.term)
+    return [`the grant uses the leader clock of term ${term}, which is not the latest`];
   if (nowMs < newest.startMs)
-    return [`the grant time ${nowMs} ms is before the start of its timescale`];
+    return [`the grant time ${nowMs} ms is before the start of the leader clock of term ${term}`];
   const problems: string[] = [];
   if (orderedLamps(state.orders?.filter((one) => one.intersection === intersection.id) ?? [])) {
-    problems.push(`a flashing or dark order is active at ${intersection.id}`);
+    problems.push(`a flashing or dark override is active at ${intersection.id}`);
   }
   const endMs = Math.max(...grants.map(({ untilMs }) => untilMs));
   const nodes = nodesOf(intersection);
   const latestEndMs = computeMajorityPresenceMs(state, command, nodes) + newest.horizonMs;
   if (endMs > latestEndMs) {
     problems.push(
-      `the end time ${endMs} ms is more than one horizon after ` +
-        `a majority of ${nodes.join(', ')} was last known to be present`,
+      `the end time ${endMs} ms is more than rightHorizonMs after ` +
+        `a majority of ${nodes.join(', ')} was last known to be in this cluster`,
     );
   }
   for (const grant of grants)
@@ -279,7 +280,7 @@ const validateGrant = (
   { intersection, grant }: { intersection: Intersection; grant: Grant },
 ): string[] => {
   const { group, fromMs, untilMs } = grant;
-  if (!intersection.groups.some(({ id }) => id === group)) return [`no group ${group}`];
+  if (!intersection.groups.some(({ id }) => id === group)) return [`unknown signal group ${group}`];
   const problems: string[] = [];
   const intervals = rightOf(state, intersection.id)?.intervals ?? [];
   const groupRights = intervals.filter(

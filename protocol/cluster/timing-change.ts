@@ -114,7 +114,7 @@ export const checkTimingChange = (from: Timing, to: Timing): Problem[] => {
   const report = (key: keyof Timing, message: string) =>
     problems.push({ path: ['timing', key], message });
   if (listTimingChanges(from, to).length === 0) {
-    problems.push({ path: ['timing'], message: 'is identical to the timing in effect' });
+    problems.push({ path: ['timing'], message: 'no value differs from the active configuration' });
   }
   for (const key of RIGHT_OF_WAY_KEYS) {
     if (to[key] <= from[key]) continue;

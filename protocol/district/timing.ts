@@ -231,23 +231,24 @@ export const checkTiming = (timing: Timing): Problem[] => {
 export const contractDigest = (contract: Contract): string => digestOf(contract);
 
 /**
- * Lists the keys in which two configurations differ, each formatted like `timing.beatMs: 320 here,
- * 321 there`.
+ * Lists the keys in which two configurations differ, each formatted as the actual value and
+ * the expected value, such as `timing.beatMs: 321 instead of 320`.
  */
-export const contractDifferences = (here: unknown, there: unknown): string[] => {
+export const contractDifferences = (expected: unknown, actual: unknown): string[] => {
   const flatten = (value: unknown, prefix = ''): [string, unknown][] =>
     value !== null && typeof value === 'object'
       ? Object.entries(value).flatMap(([key, inner]) =>
           flatten(inner, prefix ? `${prefix}.${key}` : key),
         )
       : [[prefix, value]];
-  const ours = new Map(flatten(here));
-  const theirs = new Map(flatten(there));
-  const formatValue = (value: unknown) => (value === undefined ? 'absent' : JSON.stringify(value));
+  const ours = new Map(flatten(expected));
+  const theirs = new Map(flatten(actual));
+  const formatValue = (value: unknown) =>
+    value === undefined ? 'no value' : JSON.stringify(value);
   return [...new Set([...ours.keys(), ...theirs.keys()])]
     .filter((key) => formatValue(ours.get(key)) !== formatValue(theirs.get(key)))
     .sort()
     .map(
-      (key) => `${key}: ${formatValue(ours.get(key))} here, ${formatValue(theirs.get(key))} there`,
+      (key) => `${key}: ${formatValue(theirs.get(key))} instead of ${formatValue(ours.get(key))}`,
     );
 };

@@ -27,7 +27,7 @@ export const requireGroup = (
   const groups = found.groups.map(({ id }) => id);
   if (groups.includes(group)) return;
   throw new OperatorError(
-    `unknown signal group ${group} at ${intersection}; it has ${groups.join(', ')}`,
+    `unknown signal group ${group} at ${intersection}; valid groups: ${groups.join(', ')}`,
   );
 };
 

@@ -26,5 +26,5 @@ export const faultNotes = {
   drift: (id: string, ppm: number) => `clock of ${id} drifts by ${ppm} ppm`,
   weather: (faults: Partial<Faults>) => `network ${JSON.stringify(faults)}`,
   // The web UI does not parse this message, so it may be reworded.
-  demand: (perHour: number) => `demand of ${Math.round(perHour)} vehicles an hour`,
+  demand: (perHour: number) => `demand set to ${Math.round(perHour)} vehicles per hour`,
 };

@@ -389,7 +389,7 @@ export class Simulation {
 
   /** Multiplies the write latency of a node's disk by `times`. Pass 1 to restore normal speed. */
   slow(id: string, times: number): void {
-    this.#recordFault(`disk of ${id} is ${times} × as slow`);
+    this.#recordFault(`disk of ${id} is slowed by a factor of ${times}`);
     this.place(id).disk.slowness = times;
   }
 

@@ -48,7 +48,7 @@ const listBehaviours = (
 ): string[] => {
   const { entered, emitted, contextChanges } = outcome;
   const { after, when } = step;
-  const varies = when.type === 'hear' ? (when.varies ?? []) : [];
+  const varies = when.type === 'receive' ? (when.varies ?? []) : [];
   const guardOutcomes = after.visited.filter(
     (name) => !exploration.instrumented.transitionNames.has(name),
   );

@@ -21,7 +21,7 @@ export type Values =
   | readonly unknown[]
   | ((context: Context, partialEvent: Fields) => readonly unknown[]);
 
-type EventMove = Move & { readonly type: 'hear' };
+type EventMove = Move & { readonly type: 'receive' };
 
 /**
  * Describes the inputs and events with which the test generator explores a machine. The package
@@ -179,7 +179,7 @@ export const createMoveGenerator = (
         ...types.flatMap((type) =>
           generateExamples(SCHEMAS[type] ?? NO_FIELDS, valuesFor(context, type)).map(
             ({ object, varies }): EventMove => ({
-              type: 'hear',
+              type: 'receive',
               event: { type, ...object },
               ...(varies.length > 0 && { varies }),
             }),
@@ -188,7 +188,7 @@ export const createMoveGenerator = (
         // Count each hand-written example event as a separate variation, because each one targets a
         // specific case.
         ...(typeof events === 'function' ? events(context) : events).map(
-          (event, k): EventMove => ({ type: 'hear', event, varies: [`example ${k}`] }),
+          (event, k): EventMove => ({ type: 'receive', event, varies: [`example ${k}`] }),
         ),
       ]);
     cache.set(context, eventMoves);

@@ -10,12 +10,12 @@ import { type Effect, InstrumentedMachine, type StepResult } from './instrumente
 export type MachineEvent = EventObject & Readonly<Record<string, unknown>>;
 
 /**
- * An input to a run: the machine receives an event (`hear`), the next timer fires (`wait`), or time
+ * An input to a run: the machine receives an event (`receive`), the next timer fires (`wait`), or time
  * passes without firing timers (`stall`).
  */
 export type Move =
   | {
-      readonly type: 'hear';
+      readonly type: 'receive';
       readonly event: MachineEvent;
       /**
        * The fields in which the event differs from the default example of its type, or the index of
@@ -107,7 +107,7 @@ export class MachineRun {
   apply(runState: RunState, move: Move): RunState {
     if (move.type === 'stall')
       return { ...withoutEffects(runState), nowMs: runState.nowMs + move.ms };
-    if (move.type === 'hear') return this.#step(runState, move.event);
+    if (move.type === 'receive') return this.#step(runState, move.event);
     const next = nextTimer(runState);
     if (!next) return withoutEffects(runState);
     const nowMs = Math.max(runState.nowMs, next.atMs);

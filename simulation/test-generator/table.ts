@@ -56,13 +56,13 @@ const expandMoves = (names: readonly string[]): string[] =>
   });
 
 export const formatMove = (move: Move, nameOfEvent: (event: MachineEvent) => string): string => {
-  if (move.type === 'hear') return nameOfEvent(move.event);
+  if (move.type === 'receive') return nameOfEvent(move.event);
   return move.type === 'wait' ? 'wait' : `stall ${move.ms}`;
 };
 
 const parseMove = (name: string, { events }: Words): Move => {
   const event = events[name];
-  if (event) return { type: 'hear', event };
+  if (event) return { type: 'receive', event };
   if (name === 'wait') return { type: 'wait' };
   const [, ms] = /^stall (\d+)$/.exec(name) ?? [];
   if (ms === undefined)

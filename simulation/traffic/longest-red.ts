@@ -52,7 +52,7 @@ export class RedWaitTracker {
    */
   inLine = 0;
   longestInLineS = 0;
-  inLinePlace = '';
+  longestInLineAt = '';
 
   /**
    * Records one simulation step, given the lamp states during the step and the road users near a
@@ -100,7 +100,7 @@ export class RedWaitTracker {
       const waitedS = this.#nowS - before.sinceS;
       if (waitedS > this.longestInLineS) {
         this.longestInLineS = waitedS;
-        this.inLinePlace = signalKey;
+        this.longestInLineAt = signalKey;
       }
     }
     return [[id, { ...before, greens, reds }]];

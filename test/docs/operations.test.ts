@@ -45,16 +45,12 @@ const sources = [
 const REPORTING_FUNCTIONS = [
   'discardSequences',
   'disconnect',
-  'drop',
   'end',
   'enterLatch',
   'fail',
-  'latchTo',
   'log',
   'logError',
-  'lose',
   'markLost',
-  'miss',
   'onError',
   'onFatalError',
   'onRejected',
@@ -68,8 +64,6 @@ const REPORTING_FUNCTIONS = [
   'reportLoss',
   'reportOnce',
   'safeReport',
-  'tell',
-  'trouble',
   'troubled',
 ];
 const REPORTING_CALL = new RegExp(`\\b(?:${REPORTING_FUNCTIONS.join('|')})\\(`, 'g');
@@ -175,7 +169,7 @@ describe('docs/operations.md', () => {
     const { address, port, tcpPort } = discoveryDefault;
     expect(operationsPage).toContain(`ip daddr ${address} udp dport ${port} accept`);
     expect(operationsPage).toContain(`tcp dport ${tcpPort}-${tcpPort + 9} accept`);
-    expect(operationsPage).toContain(`version ${PROTOCOL_VERSION} alone`);
+    expect(operationsPage).toContain(`supports only protocol version ${PROTOCOL_VERSION}.`);
   });
 
   test('explains the systemd unit settings whose purpose is not obvious', () => {

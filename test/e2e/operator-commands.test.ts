@@ -100,7 +100,7 @@ describe('greenwave preempt', () => {
     sandbox.file('empty.json', { id: 'empty', cycleS: 12, intersections: [] });
     const cases = [
       ['plan empty.json FILE', 'contains no intersections; the district has x1, x2, x3'],
-      ['preempt x1 up FILE', 'unknown signal group up at x1; it has NS, EW'],
+      ['preempt x1 up FILE', 'unknown signal group up at x1; valid groups: NS, EW'],
       ['preempt x9 NS FILE', 'unknown intersection x9; the district has x1, x2, x3'],
       ['plan', 'specify a plan file, a change'],
       ['plan FILE FILE --cycle 12', 'these options apply to the active plan; remove'],
@@ -112,7 +112,7 @@ describe('greenwave preempt', () => {
       ['preempt x1', 'specify an intersection and a signal group'],
       ['preempt x1 up FILE --local', 'unknown signal group up at x1; valid groups: NS, EW'],
       ['preempt --route x1 FILE', 'x1 is not of the form INTERSECTION:GROUP'],
-      ['priority x1 up FILE', 'unknown signal group up at x1; it has NS, EW'],
+      ['priority x1 up FILE', 'unknown signal group up at x1; valid groups: NS, EW'],
       ['call x1 up FILE', 'unknown signal group up at x1; valid groups: NS, EW'],
     ] as const;
     const refusals = await Promise.all(

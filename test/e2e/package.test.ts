@@ -117,7 +117,7 @@ test('a program type-checks with plain tsc, without a `types` option', () => {
 test('the example project compiles against the package’s types, and its simulation has no safety violations', () => {
   run('npm', ['run', 'build']);
   expect(run('node', ['dist/city.js'])).toMatch(
-    /^ten minutes, \d{2,} changes of lamps, 0 unsafe\n$/,
+    /^simulated ten minutes: \d{2,} lamp changes, 0 safety violations\n$/,
   );
 });
 
@@ -184,9 +184,9 @@ const parseLamps = (printed: string): Record<string, Lamp>[] =>
 test('the example project’s node runs its stages on the custom lamp driver', async () => {
   const folder = home('embedded', 15);
   const lamps = start('lamps', folder);
-  await lamps.waitForOutput('x1: every bulb follows');
+  await lamps.waitForOutput('x1: all bulbs match their commanded state');
   const node = start('node', folder);
-  await node.waitForOutput('n1 leads');
+  await node.waitForOutput('n1 is the leader');
   await node.waitForOutput('stage ew');
   await lamps.waitForOutput('EW green');
   expect(await node.stop()).toBe(0);

@@ -34,10 +34,13 @@ test('a node with a different cluster configuration is rejected, and both sides 
   const mismatchedNode = sandbox.start('node', sandbox.file('other.json', other), 'n7', '--json');
   await waitForRejection(
     mismatchedNode,
-    new RegExp(`timing.beatMs: ${beatMs + 1} here, ${beatMs} there`),
+    new RegExp(`timing.beatMs: ${beatMs} instead of ${beatMs + 1}\\b`),
   );
   for (const node of run.nodes.values()) {
-    await waitForRejection(node, new RegExp(`timing.beatMs: ${beatMs} here, ${beatMs + 1} there`));
+    await waitForRejection(
+      node,
+      new RegExp(`timing.beatMs: ${beatMs + 1} instead of ${beatMs}\\b`),
+    );
     expect([...viewOf(node)]).not.toContain('n7');
   }
   expect(mismatchedNode.code).toBeUndefined();
@@ -54,9 +57,9 @@ test('a node with a different description of its intersection is rejected, and b
   for (const group of changed.intersections[index]?.groups ?? []) group.amberS = 4;
   const marks = new Map([...run.nodes].map(([name, node]) => [name, node.lines.length]));
   const restarted = sandbox.start('node', sandbox.file('changed.json', changed), id, '--json');
-  await waitForRejection(restarted, /groups\.0\.amberS: 1 here, 4 there/);
+  await waitForRejection(restarted, /groups\.0\.amberS: 4 instead of 1\b/);
   const leader = run.nodes.get(run.leader) as Process;
-  await waitForRejection(leader, /groups\.0\.amberS: 1 here, 4 there/);
+  await waitForRejection(leader, /groups\.0\.amberS: 4 instead of 1\b/);
   // The node may be rejected before it has announced itself to all peers, in which case it never
   // enters their membership views.
   const from = marks.get(run.leader);

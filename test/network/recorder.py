@@ -35,7 +35,7 @@ import json
 import sys
 
 from recorder_rights import judge_agreed, judge_rights
-from recorder_words import GREEN, KINDS, LATE_MS, LIT, OUT, STAMP_MS, Findings, commanders, runs
+from recorder_protocol import GREEN, KINDS, LATE_MS, LIT, OUT, STAMP_MS, Findings, commanders, runs
 
 # Maximum error of a node's estimate of the leader's clock, unless the district file overrides it.
 CLOCK_BOUND_MS = 200

@@ -11,7 +11,7 @@ earlier term constrains the later one.
 """
 import json
 
-from recorder_words import GREEN, LATE_MS, LIT, STAMP_MS, commanders, runs
+from recorder_protocol import GREEN, LATE_MS, LIT, STAMP_MS, commanders, runs
 
 # To determine when each granted green was due, the leader's clock offset is estimated by matching
 # granted greens with recorded ones. An estimate requires at least this many matches.

@@ -49,7 +49,7 @@ export type BenchReport =
       readonly planned: number;
     }
   | { readonly kind: 'loaded'; readonly seconds: number; readonly latenciesMs: number[] }
-  | { readonly kind: 'bytes'; readonly id: string; readonly said: number }
+  | { readonly kind: 'bytes'; readonly id: string; readonly bytesSent: number }
   /** CPU time and number of bus events since the process started. */
   | {
       readonly kind: 'cost';
@@ -177,7 +177,7 @@ const runLoad = (plan: Plan, count: number, inFlight: number) => {
 
 process.on('message', (request: BenchRequest) => {
   if (request.kind === 'load') runLoad(request.plan, request.count, request.inFlight);
-  else if (request.kind === 'bytes') sendReport({ kind: 'bytes', id, said: bytesSent });
+  else if (request.kind === 'bytes') sendReport({ kind: 'bytes', id, bytesSent });
   else {
     const { user, system } = process.cpuUsage();
     sendReport({ kind: 'cost', id, cpuMicros: user + system, events });

@@ -177,7 +177,7 @@ export class Cluster implements MeasuredCluster, IdleCluster {
     for (const id of this.ids) {
       const report = this.waitForReport('bytes', (bytes) => bytes.id === id);
       this.send(id, { kind: 'bytes' });
-      sent.set(id, (await report).said);
+      sent.set(id, (await report).bytesSent);
     }
     return sent;
   }

@@ -69,7 +69,7 @@ const SCREENSHOTS: readonly Screenshot[] = [
         .locator('[data-type="election.claim"]')
         .first()
         .getAttribute('data-exchange');
-      const sendMarker = page.locator(`[data-key="${key}"] .said`);
+      const sendMarker = page.locator(`[data-key="${key}"] .send-marker`);
       await sendMarker.evaluate((dot) => dot.scrollIntoView({ block: 'center' }));
       await sendMarker.click({ force: true });
     },

@@ -1,6 +1,6 @@
 /**
  * Generates mutants from a machine's source by changing a guard, a transition target, an assignment
- * or an action. Each mutant contains exactly one change, like a typical editing mistake.
+ * or an action. Each mutant contains exactly one change, like a typical editing error.
  */
 import { parseAst } from 'vite';
 

@@ -45,10 +45,13 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
       return;
     }
     case 'said':
-      updateNode(district, line, ({ said }) => ({ ...running, said: updateRate(said, line) }));
+      updateNode(district, line, ({ sent }) => ({ ...running, sent: updateRate(sent, line) }));
       return;
     case 'heard':
-      updateNode(district, line, ({ heard }) => ({ ...running, heard: updateRate(heard, line) }));
+      updateNode(district, line, ({ received }) => ({
+        ...running,
+        received: updateRate(received, line),
+      }));
       return;
     case 'state':
       applyState(district, line);

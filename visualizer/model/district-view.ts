@@ -83,8 +83,8 @@ export interface NodeView {
   readonly machines: Readonly<Record<string, unknown>>;
   /** Time and source state of each machine's most recent transition. */
   readonly steps: Readonly<Record<string, LastTransition>>;
-  readonly said: Rate;
-  readonly heard: Rate;
+  readonly sent: Rate;
+  readonly received: Rate;
   readonly trouble: string | undefined;
 }
 
@@ -174,8 +174,8 @@ export const createNodeView = (node: string, intersection: string | undefined): 
   view: new Map(),
   machines: {},
   steps: {},
-  said: initialRate,
-  heard: initialRate,
+  sent: initialRate,
+  received: initialRate,
   trouble: undefined,
 });
 

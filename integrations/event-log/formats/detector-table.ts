@@ -48,7 +48,7 @@ const parseDetector = ({ location, values }: Entry): Detector => {
     const value = parseIntegerCell(values[column]);
     if (Number.isInteger(value) && value >= 0) return value;
     throw new LogError(
-      `${location}: ${column} must be a whole number, but is “${values[column] ?? ''}”; correct the row`,
+      `${location}: ${column} must be an integer, but is “${values[column] ?? ''}”; correct the row`,
     );
   };
   const purpose = String(values.Function ?? '').trim();

@@ -106,6 +106,6 @@ const requireInteger = (
   const number = parseIntegerCell(values[column]);
   if (Number.isInteger(number)) return number;
   throw new LogError(
-    `${getLocation()}: ${column} must be a whole number, but is “${values[column] ?? ''}”; correct or delete the row`,
+    `${getLocation()}: ${column} must be an integer, but is “${values[column] ?? ''}”; correct or delete the row`,
   );
 };

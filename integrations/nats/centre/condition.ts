@@ -17,8 +17,8 @@ export type Condition = (typeof CONDITIONS)[number];
 const ABNORMAL_STATES = {
   latched: { text: 'flashing red after a fault', condition: 'urgent' },
   unserved: { text: 'without a node', condition: 'trouble' },
-  dark: { text: 'dark by operator order', condition: 'trouble' },
-  flashing: { text: 'flashing by operator order', condition: 'trouble' },
+  dark: { text: 'dark by operator override', condition: 'trouble' },
+  flashing: { text: 'flashing by operator override', condition: 'trouble' },
   preempted: { text: 'green for an emergency vehicle', condition: 'well' },
 } as const satisfies Partial<Record<keyof Summary, { text: string; condition: Condition }>>;
 

@@ -52,7 +52,7 @@ const ORDER_RATE = { aSecond: 100, atOnce: 500 };
 const LOG_LINE_RATE = { aSecond: 1, atOnce: 10 };
 
 const UNSIGNED_ORDERS_WARNING =
-  'WARNING: anyone who can reach the NATS server can send unsigned orders (--unsigned-orders)';
+  'WARNING: anyone who can reach the NATS server can send unsigned commands (--unsigned-orders)';
 
 /**
  * Validates the fields that all queries and operator commands share, including those of future
@@ -118,7 +118,7 @@ export class OperatorService {
       this.#authoriser.findObjection(true) ??
         (acceptsUnsignedOrders
           ? UNSIGNED_ORDERS_WARNING
-          : 'accepting orders from the control centre'),
+          : 'accepting commands from the control centre'),
     );
   }
 

@@ -197,7 +197,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
     longestRedAt: redWaits.place,
     waitedInLine: redWaits.inLine,
     longestInLineS: redWaits.longestInLineS,
-    longestInLineAt: redWaits.inLinePlace,
+    longestInLineAt: redWaits.longestInLineAt,
     unsafe: unsafe.length + unlisted + (unsafe.length === 0 ? violations.length : 0),
     findings: [
       ...unsafe.map(({ t, intersection, message }) => `${intersection} at ${t} ms: ${message}`),

@@ -153,7 +153,7 @@ const parseCut: FaultParser = ({ text, what, atS, untilS }, nodes, reportProblem
       if (untilS === undefined || untilS === Number.POSITIVE_INFINITY) return;
       simulation.at(simulation.now() + (untilS - atS) * 1000, () => {
         forEachDirection((from, to) => simulation.mend(from, to));
-        report(`restore ${cut.length} links`);
+        report(`restore ${cut.length} ${cut.length === 1 ? 'link' : 'links'}`);
       });
     },
   };

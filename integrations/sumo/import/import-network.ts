@@ -91,7 +91,8 @@ const withGroupNumber = ({ id, kind, ...rest }: Group, number: number | undefine
 
 const formatNoLightError = ([first, ...others]: readonly Warning[]): string => {
   if (!first) return 'no traffic light controls a movement';
-  const more = others.length > 0 ? ` (and ${others.length} more warnings)` : '';
+  const noun = others.length === 1 ? 'warning' : 'warnings';
+  const more = others.length > 0 ? ` (and ${others.length} more ${noun})` : '';
   return `no traffic light can be imported: ${first.place} ${first.message}${more}`;
 };
 

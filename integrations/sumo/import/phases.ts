@@ -230,10 +230,9 @@ const describeLink = ({ signals }: Light, index: number): string => {
   return `link ${index} (${movement?.from ?? '?'} → ${movement?.to ?? '?'})`;
 };
 
-const formatList = (conflicts: readonly string[]): string => {
-  const more = conflicts.length - CONFLICTS_SHOWN_MAX;
-  return [
-    ...conflicts.slice(0, CONFLICTS_SHOWN_MAX),
-    ...(more > 0 ? [`and ${more} more pairs`] : []),
-  ].join(', ');
+const formatList = (items: readonly string[]): string => {
+  const more = items.length - CONFLICTS_SHOWN_MAX;
+  return [...items.slice(0, CONFLICTS_SHOWN_MAX), ...(more > 0 ? [`and ${more} more`] : [])].join(
+    ', ',
+  );
 };

@@ -121,7 +121,8 @@ export class ByteReader {
 
   #advance(count: number): number {
     const start = this.#offset;
-    if (count > this.remaining) this.fail(`unexpected end of message; expected ${count} bytes`);
+    if (count > this.remaining)
+      this.fail(`unexpected end of message; expected ${count} ${count === 1 ? 'byte' : 'bytes'}`);
     this.#offset = start + count;
     return start;
   }

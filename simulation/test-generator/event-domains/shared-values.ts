@@ -15,7 +15,7 @@ export const self = { id: 'b', store: 'sb', timing };
 export const voters = ['a', 'b', 'c'].map(voter);
 export const state: State = initialState(voters);
 
-export const receive = (event: MachineEvent): Move => ({ type: 'hear', event });
+export const receive = (event: MachineEvent): Move => ({ type: 'receive', event });
 export const wait: Move = { type: 'wait' };
 export const stall = (ms: number): Move => ({ type: 'stall', ms });
 

@@ -15,24 +15,24 @@ const read = (line: string) => {
 test.each([
   ['', { file: shippedDistrict }],
   ['town.json', { file: 'town.json' }],
-  ['a3 flash', { intersection: 'a3', wish: { order: 'flash' }, file: shippedDistrict }],
-  ['a3 flash town.json', { intersection: 'a3', wish: { order: 'flash' }, file: 'town.json' }],
-  ['--all dark town.json', { wish: { order: 'dark' }, file: 'town.json' }],
+  ['a3 flash', { intersection: 'a3', request: { order: 'flash' }, file: shippedDistrict }],
+  ['a3 flash town.json', { intersection: 'a3', request: { order: 'flash' }, file: 'town.json' }],
+  ['--all dark town.json', { request: { order: 'dark' }, file: 'town.json' }],
   [
     'a3 stage s2',
-    { intersection: 'a3', wish: { order: 'stage', of: 's2' }, file: shippedDistrict },
+    { intersection: 'a3', request: { order: 'stage', of: 's2' }, file: shippedDistrict },
   ],
   [
     'a3 stage --next town.json',
-    { intersection: 'a3', wish: { order: 'stage' }, file: 'town.json' },
+    { intersection: 'a3', request: { order: 'stage' }, file: 'town.json' },
   ],
   [
     'a3 sensor e1 empty town.json',
-    { intersection: 'a3', wish: { order: 'sensor', of: 'e1', on: false }, file: 'town.json' },
+    { intersection: 'a3', request: { order: 'sensor', of: 'e1', on: false }, file: 'town.json' },
   ],
   [
     'a3 input call:N normal',
-    { intersection: 'a3', wish: { order: 'input', of: 'call:N' }, file: shippedDistrict },
+    { intersection: 'a3', request: { order: 'input', of: 'call:N' }, file: shippedDistrict },
   ],
 ])('greenwave order %s is parsed', (line, expected) => {
   expect(read(line)).toEqual(expected);

@@ -36,7 +36,7 @@ beforeAll(async () => {
   run = await startDistrict(sandbox, district, () => ['--key-file', nodes]);
   gateway = sandbox.start('city', run.file, '--nats', server.url, '--key-file', limited);
   await gateway.until('orders', () =>
-    gateway.stdout.includes('accepting orders from the control centre'),
+    gateway.stdout.includes('accepting commands from the control centre'),
   );
 }, 120_000);
 afterAll(async () => {
@@ -79,7 +79,7 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
         limitMs: 10_000,
         keys: undefined,
       });
-      expect(answer).toEqual({ refusal: 'replayed order: its nonce has already been used' });
+      expect(answer).toEqual({ refusal: 'replayed command: its nonce has already been used' });
     }
     expect((await greenwave('order', run.file)).json()).toEqual({ orders: [] });
   }, 120_000);
@@ -111,7 +111,7 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
     const elsewhere = sandbox.file('other.json', crossroads(2, discoveryPort(23), 'elsewhere'));
     const cases: [readonly string[], string][] = [
       [['priority', 'x1', 'EW', run.file, '--key-file', operator], 'does not permit this command'],
-      [['preempt', 'x1', 'EW', run.file], 'accepts only signed orders'],
+      [['preempt', 'x1', 'EW', run.file], 'accepts only signed commands'],
       [['preempt', 'x1', 'up', run.file, '--key-file', operator], 'unknown signal group up at x1'],
       [
         ['preempt', 'x1', 'NS', run.file, '--clear', '--key-file', operator],

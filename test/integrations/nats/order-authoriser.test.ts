@@ -76,7 +76,7 @@ describe('an order from the control centre', () => {
     const validator = createValidator(gateway);
     const order = signed(operator, validator.issueNonce(0) ?? '');
     expect(validator.checkOrder(order, { nowMs: 10, state })).toBeUndefined();
-    expect(validator.checkOrder(order, { nowMs: 20, state })).toContain('replayed order');
+    expect(validator.checkOrder(order, { nowMs: 20, state })).toContain('replayed command');
   });
 
   const rejections: [string, ReturnType<typeof rejectionOf>, string][] = [
@@ -88,7 +88,7 @@ describe('an order from the control centre', () => {
     [
       'for another district',
       rejectionOf((number) => signed(ring(operators, 'village'), number, { district: 'village' })),
-      'the order is addressed to village, but this district is town',
+      'the command is addressed to village, but this district is town',
     ],
     [
       'signed for another district and readdressed to this one',
@@ -124,7 +124,7 @@ describe('an order from the control centre', () => {
     [
       'without a signature',
       rejectionOf((number) => signed(undefined, number)),
-      'accepts only signed orders',
+      'accepts only signed commands',
     ],
     [
       'with a command that only nodes may issue',
@@ -189,7 +189,7 @@ describe('a gateway', () => {
     const validator = createValidator(undefined, true);
     const order = signed(undefined, validator.issueNonce(0) ?? '');
     expect(validator.checkOrder(order, { nowMs: 1, state })).toBeUndefined();
-    expect(validator.checkOrder(order, { nowMs: 2, state })).toContain('replayed order');
+    expect(validator.checkOrder(order, { nowMs: 2, state })).toContain('replayed command');
     const closed = createValidator(undefined);
     const other = signed(undefined, closed.issueNonce(0) ?? '');
     expect(closed.checkOrder(other, { nowMs: 1, state })).toContain(

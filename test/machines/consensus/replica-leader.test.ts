@@ -157,7 +157,7 @@ describe('a leader', () => {
       emits: [
         sends('a', {
           type: 'replica.answer',
-          problems: ['the command uses the timescale of term 0, but the current term is 1'],
+          problems: ['the command uses the leader clock of term 0, but the current term is 1'],
           transient: false,
         }),
         { type: 'replica.refused' },

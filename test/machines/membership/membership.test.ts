@@ -147,8 +147,8 @@ describe('a peer leaves the view', () => {
 
 describe('an incompatible node', () => {
   const other: Contract = { ...contract(), timing: { ...contract().timing, beatMs: 321 } };
-  const here = 'a different cluster configuration: timing.beatMs: 320 here, 321 there';
-  const there = 'a different cluster configuration: timing.beatMs: 321 here, 320 there';
+  const here = 'a different cluster configuration: timing.beatMs: 321 instead of 320';
+  const there = 'a different cluster configuration: timing.beatMs: 320 instead of 321';
 
   test('is rejected, and both sides report the differing configuration keys once per incarnation', () => {
     const ours = memberOf();

@@ -144,7 +144,7 @@ describe('the replicated state', () => {
     };
     expect(kinds(state(admit, until(5), end))).toEqual([]);
     expect(validateCommand(state(admit, until(5), until(6)), end)).toEqual([
-      `no active flash order at ${intersectionId}`,
+      `no active flash override at ${intersectionId}`,
     ]);
   });
 

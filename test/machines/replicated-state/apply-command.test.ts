@@ -191,11 +191,11 @@ describe('preemptions', () => {
   });
 
   test.each<[Command, RegExp]>([
-    [call('a', { group: 'up' }), /^no group up at x1; it has NS, EW$/],
+    [call('a', { group: 'up' }), /^unknown signal group up at x1; valid groups: NS, EW$/],
     [call('a', { intersection: 'x9' }), /^no intersection x9 in this district; it has x1$/],
     [
       { kind: 'priority.call', id: 't', intersection: 'x1', group: 'up', forS: 9 },
-      /^no group up at x1; it has NS, EW$/,
+      /^unknown signal group up at x1; valid groups: NS, EW$/,
     ],
     [clear('a'), /^no active preemption with id a$/],
   ])('%j is rejected', (command, reason) => {

@@ -80,13 +80,13 @@ describe('a flash interval', () => {
       'beyond the horizon',
       all,
       rest(2_000, 41_001),
-      'more than one horizon after n1 was last known to be present',
+      'more than rightHorizonMs after n1 was last known to be in this cluster',
     ],
     [
       'while one node is absent',
       all,
       rest(2_000, 20_000, -25_000),
-      'more than one horizon after n2 was last known to be present',
+      'more than rightHorizonMs after n2 was last known to be in this cluster',
     ],
     [
       'too close to a green',
@@ -119,7 +119,7 @@ describe('a green', () => {
     const end: Command = { kind: 'order.end', intersection: 'x' };
     const flashing = stateWith(...all, rest(2_000, 9_000));
     expect(validateCommand(flashing, green(12_000, 20_000))).toEqual([
-      'a flashing or dark order is active at x',
+      'a flashing or dark override is active at x',
     ]);
     const ended = apply(flashing, end);
     expect(validateCommand(ended, green(9_199, 20_000)).join()).toContain(

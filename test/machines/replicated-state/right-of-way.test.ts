@@ -67,7 +67,7 @@ describe('a timescale', () => {
 
   test('must be newer than all existing timescales', () => {
     expect(problemText(stateWith(...UP), open(1, 2000))).toBe(
-      'timescale 1 is not newer than timescale 1',
+      'the leader clock of term 1 is not newer than that of term 1',
     );
   });
 

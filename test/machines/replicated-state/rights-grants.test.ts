@@ -38,25 +38,25 @@ describe('a grant', () => {
       'on a timescale that is not the newest',
       stateWith(...UP, open(2, 2000, [1, 7])),
       grantAt(3000, [['a', 3000, 4000]]),
-      'timescale 1 is not the newest',
+      'the grant uses the leader clock of term 1, which is not the latest',
     ],
     [
       'before any timescale is opened',
       stateWith(...admissions),
       grantAt(1000, [['a', 1000, 2000]]),
-      'timescale 1 is not the newest',
+      'the grant uses the leader clock of term 1, which is not the latest',
     ],
     [
       'with a grant time before the start of its timescale',
       stateWith(...UP),
       grantAt(999, [['a', 1000, 2000]]),
-      'the grant time 999 ms is before the start of its timescale',
+      'the grant time 999 ms is before the start of the leader clock of term 1',
     ],
     [
       'for an unknown signal group',
       stateWith(...UP),
       grantAt(1000, [['z', 1000, 2000]]),
-      'no group z',
+      'unknown signal group z',
     ],
     [
       'that does not end after it starts',
@@ -256,7 +256,7 @@ describe('a grant', () => {
     ])('%s', (_, present, mostMs) => {
       expect(problemText(stateWith(...UP), at(mostMs, present))).toBe('');
       expect(problemText(stateWith(...UP), at(mostMs + 1, present))).toMatch(
-        /^the end time \d+ ms is more than one horizon after/,
+        /^the end time \d+ ms is more than rightHorizonMs after/,
       );
     });
 
@@ -280,14 +280,14 @@ describe('a grant', () => {
       ['dismissed nodes', [...UP, dismiss('n3')], seen(5000, 5000, 5000)],
     ])('and is rejected if it relies on the presence of %s', (_, given, present) => {
       expect(problemText(stateWith(...given), at(6000, present))).toBe(
-        'the end time 6000 ms is more than one horizon after a majority of n1, n2, n3, n4 was last known to be present',
+        'the end time 6000 ms is more than rightHorizonMs after a majority of n1, n2, n3, n4 was last known to be in this cluster',
       );
     });
 
     test('even when it extends a right of way', () => {
       const extension = grantAt(2000, [['a', 1000, 1001 + H]], far(3));
       expect(problemText(stateWith(...LIT), extension)).toMatch(
-        /^the end time 46001 ms is more than one horizon after/,
+        /^the end time 46001 ms is more than rightHorizonMs after/,
       );
     });
   });

@@ -37,7 +37,7 @@ describe('a configuration change', () => {
   });
 
   test('that changes nothing is rejected', () => {
-    expect(problemsOf({})).toEqual(['timing: is identical to the timing in effect']);
+    expect(problemsOf({})).toEqual(['timing: no value differs from the active configuration']);
   });
 
   test('may not make the heartbeat interval too long for either the old or the new timeout', () => {

@@ -62,12 +62,12 @@ describe('two cluster configurations', () => {
   test('are compared key by key, with both values of each difference', () => {
     expect(contractDifferences(contract(), contract())).toEqual([]);
     expect(contractDifferences(contract(), contract({ beatMs: 321, retryMs: 1 }))).toEqual([
-      'timing.beatMs: 320 here, 321 there',
-      'timing.retryMs: 600 here, 1 there',
+      'timing.beatMs: 321 instead of 320',
+      'timing.retryMs: 1 instead of 600',
     ]);
     const { beatMs: _, ...less } = lan();
     expect(contractDifferences({ timing: less }, { timing: lan() })).toEqual([
-      'timing.beatMs: absent here, 320 there',
+      'timing.beatMs: 320 instead of no value',
     ]);
   });
 });

@@ -41,7 +41,7 @@ test('a road user who stops at a second red of the same signal counts as waiting
   pass(reds, 10, 'green', at('last', false));
   expect(reds.inLine).toBe(0);
   pass(reds, 20, 'red', at('last'), at('new'));
-  expect(reds).toMatchObject({ inLine: 1, longestInLineS: 50, inLinePlace: 'x a' });
+  expect(reds).toMatchObject({ inLine: 1, longestInLineS: 50, longestInLineAt: 'x a' });
   pass(reds, 10, 'green', at('last', false));
   pass(reds, 20, 'red', at('last'));
   expect(reds).toMatchObject({ inLine: 1, longestInLineS: 80, longestS: 20 });

@@ -76,7 +76,7 @@ export const waitForActiveState = (page: Page, state: string): Promise<void> =>
 
 /** Selects a message in the sequence diagram. */
 export const selectMessage = async (page: Page, key: string): Promise<void> => {
-  const marker = page.locator(`[data-key="${key}"] .said`);
+  const marker = page.locator(`[data-key="${key}"] .send-marker`);
   await marker.scrollIntoViewIfNeeded();
   await marker.click({ force: true });
   await page.locator(`[data-message="${key}"]`).waitFor();

@@ -246,7 +246,7 @@ test('the demand slider raises the traffic of a live district and lowers it to z
   await page.keyboard.press('Home');
   await page.locator('[data-demand="0"]').waitFor();
   await page.getByRole('tab', { name: 'Cluster' }).click();
-  await page.getByText('demand of 0 vehicles an hour').waitFor();
+  await page.getByText('demand set to 0 vehicles per hour').waitFor();
   expect(errors).toEqual([]);
 }, 120_000);
 
@@ -282,7 +282,7 @@ test('greenwave watch shows a running district in read-only mode', async () => {
   const up = sandbox.start('up', file, '--json');
   const { leader } = await up.fact('election.elected');
   const watch = sandbox.start('watch', file, '--page-port', '0');
-  const url = await watch.until('the web UI URL', () => /shown at (\S+)/.exec(watch.stdout)?.[1]);
+  const url = await watch.until('the web UI URL', () => /Web UI: (\S+)/.exec(watch.stdout)?.[1]);
   const { page, errors } = await open(fixture.browser, url);
   expect(await waitForLeader(page)).toBe(leader);
   await expect.poll(() => readIntersections(page), { timeout: 20_000 }).toHaveLength(3);

@@ -105,8 +105,8 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
       <td class="number">
         {node.boundMs === undefined ? '' : `± ${formatMilliseconds(node.boundMs)}`}
       </td>
-      <td class="number">{formatByteRate(node.said.perSecond)}</td>
-      <td class="number">{formatByteRate(node.heard.perSecond)}</td>
+      <td class="number">{formatByteRate(node.sent.perSecond)}</td>
+      <td class="number">{formatByteRate(node.received.perSecond)}</td>
       <td>
         {isUp && node.stage} <span class="faint">{isUp && node.mode}</span>
       </td>

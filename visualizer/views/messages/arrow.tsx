@@ -52,7 +52,7 @@ export const Arrow = ({ exchange, rows, frame, isSelected, isInChain }: Props) =
           isOver={isOver}
         />
       ))}
-      <circle class="said" cx={x} cy={y} r={3.2} />
+      <circle class="send-marker" cx={x} cy={y} r={3.2} />
       <text x={x + 7} y={y - 4}>
         {type}
       </text>

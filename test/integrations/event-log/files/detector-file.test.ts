@@ -38,11 +38,11 @@ test.each([
 
 test.each([
   ['DeviceId,Phase,Function,Parameter\n', /detectors lists no detectors$/],
-  ['DeviceId,Phase,Function,Parameter\n12,two,Advance,1', /:2: Phase must be a whole number, but/],
+  ['DeviceId,Phase,Function,Parameter\n12,two,Advance,1', /:2: Phase must be an integer, but/],
   ['DeviceId,Phase,Parameter\n12,2,1', /:1 has no column Function \(found “DeviceId,Phase,Param/],
-  ['[{"DeviceId": 12}]', /, entry 1: Phase must be a whole number, but is “”; correct the row$/],
+  ['[{"DeviceId": 12}]', /, entry 1: Phase must be an integer, but is “”; correct the row$/],
   ['{"DeviceId": 12\n', /:1 is not valid JSON: /],
-  ['[null]', /, entry 1: Phase must be a whole number/],
+  ['[null]', /, entry 1: Phase must be an integer/],
 ])('%j is rejected with the location and the cause', async (text, message) => {
   await expect(read(text)).rejects.toThrow(message);
 });

@@ -151,7 +151,7 @@ describe('an unreadable file is rejected with the location, the cause and a reme
     [
       'a non-numeric event code',
       CSV.replace(',82,', ',on,'),
-      /^log:3: EventId must be a whole number, but is “on”; correct or delete the row$/,
+      /^log:3: EventId must be an integer, but is “on”; correct or delete the row$/,
     ],
     [
       'an invalid timestamp',
@@ -183,7 +183,7 @@ describe('an unreadable file is rejected with the location, the cause and a reme
     [
       'a Parquet row without an event code',
       parquet('missing-code'),
-      /^log, row 2: EventId must be a whole number, but is “”; correct or delete the row$/,
+      /^log, row 2: EventId must be an integer, but is “”; correct or delete the row$/,
     ],
     ['a truncated Parquet file', 'PAR1\u0015\u0004', /^log is a corrupt or truncated Parquet file/],
     [

@@ -16,7 +16,7 @@ const alarm = (kind: string) => ({ node: 'n1', alarm: kind, sinceMs: 0 });
 test.each<[string, Partial<Summary>, string, string[]]>([
   ['no faults', {}, 'well', []],
   ['an emergency vehicle', { preempted: ['x1'] }, 'well', ['1 green for an emergency vehicle']],
-  ['an operator order', { flashing: ['x1', 'x2'] }, 'trouble', ['2 flashing by operator order']],
+  ['an operator order', { flashing: ['x1', 'x2'] }, 'trouble', ['2 flashing by operator override']],
   [
     'a lost node',
     { present: 1, unserved: ['x2'] },

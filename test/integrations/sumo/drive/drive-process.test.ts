@@ -159,7 +159,7 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
       '50 cut 1 of 6 links: n2-n4',
       `60 kill ${first?.leader}`,
       `100 start ${first?.leader}`,
-      '150 restore 1 links',
+      '150 restore 1 link',
     ]);
     expect(second?.leader).not.toBe(first?.leader);
     expect(outcome.leaderlessS).toBeLessThan(10);

@@ -233,7 +233,7 @@ describe('edge cases in networks', () => {
     ]);
     const alone = text.replace(/ *<request index="0".*\n/g, '');
     await expect(importText(alone)).rejects.toThrow(
-      /^no traffic light can be imported: west junction west has 5 right-of-way rows .* \(and 1 more warnings\)$/,
+      /^no traffic light can be imported: west junction west has 5 right-of-way rows .* \(and 1 more warning\)$/,
     );
   });
 

@@ -200,7 +200,7 @@ describe('a response', () => {
 
 describe('a malformed response raises a TraciError with its offset', () => {
   test.each([
-    ['is empty', '', 'step: unexpected end of message; expected 1 bytes (byte 0)'],
+    ['is empty', '', 'step: unexpected end of message; expected 1 byte (byte 0)'],
     [
       'is for another command',
       '07030000000000',
