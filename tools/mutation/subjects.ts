@@ -26,7 +26,16 @@ const signalControl = testFilesIn('signal-control');
  */
 const HAND_WRITTEN_TESTS = {
   election: [consensus('quorum', 'election', 'election-terms', 'former-voter')],
-  replica: [consensus('replica', 'replica-others', 'primary', 'backup', 'learner', 'draining')],
+  replica: [
+    consensus(
+      'replica',
+      'replica-others',
+      'replica-leader',
+      'replica-follower',
+      'learner',
+      'draining',
+    ),
+  ],
   phases: [
     signalControl('phases'),
     ...[

@@ -54,7 +54,7 @@ describe.skipIf(!isAvailable)('a response', () => {
   });
 
   test('is not awaited if the subject has no responders', async () => {
-    await expect(requestOn('nobody', 3_600_000)).rejects.toMatchObject({ isNobody: true });
+    await expect(requestOn('nobody', 3_600_000)).rejects.toMatchObject({ hasNoResponders: true });
   });
 
   test('times out if the responder never sends it', async () => {
